@@ -105,7 +105,7 @@ public final class Monitor implements Feature, AutoCloseable {
             fleet.showOwnGroupsOnly();
             own.keepIn(checkpoints);
         }
-        TrafficSource seen = TrafficSource.sharing(traffic, fleet);
+        TrafficSource seen = new TrafficSource(traffic, fleet);
         ProducerCheckpoint.register(checkpoints, traffic, seen);
         topologies = new TopologyWatcher(
                 fleet,

@@ -20,6 +20,7 @@ import dev.topoxy.filters.monitor.model.discovery.DiscoveredGroups;
 import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
 import dev.topoxy.filters.monitor.observe.telemetry.LiveMetrics;
 import dev.topoxy.filters.monitor.observe.traffic.TopicUse;
+import dev.topoxy.filters.monitor.observe.traffic.Traffic;
 import dev.topoxy.filters.monitor.share.checkpoint.Checkpoints;
 import dev.topoxy.filters.monitor.share.fleet.Fleet;
 import dev.topoxy.filters.monitor.share.fleet.Mode;
@@ -27,6 +28,7 @@ import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.filters.testkit.Clocks;
 import dev.topoxy.filters.testkit.Fleets;
+import dev.topoxy.filters.testkit.GlobalTables;
 import dev.topoxy.filters.testkit.Offsets;
 import java.time.InstantSource;
 import java.util.List;
@@ -55,8 +57,8 @@ public final class StubbedModel {
     private Function<String, Optional<Deployment>> deployments = name -> Optional.empty();
     private Function<String, TopologyChanges> allowedChanges = name -> TopologyChanges.REJECT;
     private TopologySummaryCache summaries = new TopologySummaryCache(HeapShare.unlimited(), new Throttle());
-    private TrafficSource traffic = TrafficSource.NONE;
-    private WaitSource waits = WaitSource.NONE;
+    private TrafficSource traffic;
+    private WaitSource waits = new GlobalTables();
     private ClusterOffsets offsets = Offsets.none();
     private HeapShare groupsShare = HeapShare.unlimited();
     private HeapShare telemetryShare = HeapShare.unlimited();
@@ -72,6 +74,7 @@ public final class StubbedModel {
         this.clock = clock;
         runner = Clocks.inline(clock);
         fleet = Fleets.of(registry);
+        traffic = new TrafficSource(new Traffic(HeapShare.unlimited(), clock::nanoTime, clock), fleet);
     }
 
     public StubbedModel streams(StreamsGroups value) {

@@ -2,8 +2,8 @@ package dev.topoxy.filters.replay;
 
 import dev.topoxy.core.filter.BrokerApis;
 import dev.topoxy.core.wire.ApiVersionRange;
-import dev.topoxy.filters.monitor.observe.offset.BrokerQueries;
 import dev.topoxy.filters.recording.Truth;
+import dev.topoxy.filters.testkit.FakeQueries;
 import dev.topoxy.filters.testkit.TestConnection;
 import java.time.Instant;
 import java.util.Collection;
@@ -33,7 +33,7 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.AbstractRequest;
 
 /** Answers what a proxy asks the brokers itself, from the truth of a recording. */
-final class RecordedBrokers implements BrokerQueries {
+final class RecordedBrokers implements FakeQueries {
 
     /** What brokers 4.3 support. Recorded responses have the versions that the proxy offered instead. */
     static final BrokerApis APIS = apisOfBrokers();

@@ -5,6 +5,8 @@ import dev.topoxy.filters.monitor.model.restore.ChangelogReader;
 import dev.topoxy.filters.monitor.model.restore.ChangelogReader.Owner;
 import dev.topoxy.filters.monitor.model.restore.ChangelogReader.Read;
 import dev.topoxy.filters.monitor.model.restore.GroupReaders;
+import dev.topoxy.filters.monitor.observe.activity.GroupWaits;
+import dev.topoxy.filters.monitor.observe.broker.Obstacles;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -27,5 +29,20 @@ public final class GlobalTables implements WaitSource {
     @Override
     public GroupReaders readers(String groupId) {
         return readers;
+    }
+
+    @Override
+    public GroupWaits waits(String groupId) {
+        return GroupWaits.merge(List.of());
+    }
+
+    @Override
+    public Obstacles obstacles(String groupId) {
+        return Obstacles.NONE;
+    }
+
+    @Override
+    public List<String> loadingGroupIds() {
+        return List.of();
     }
 }

@@ -17,8 +17,6 @@ import dev.topoxy.filters.monitor.model.application.Patience;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -43,31 +41,6 @@ public final class ErrorCatalog {
      */
     public record Entry(Pattern pattern, Patience patience, Problem.Kind kind, String title, String advice) {}
 
-    /** Part of the normal course of a group, a fetch session or a write. Other rules find loops and lost records. */
-    private static final String NORMAL = """
-        NONE OFFSET_OUT_OF_RANGE REPLICA_NOT_AVAILABLE ILLEGAL_GENERATION UNKNOWN_MEMBER_ID REBALANCE_IN_PROGRESS
-        MEMBER_ID_REQUIRED FENCED_MEMBER_EPOCH STALE_MEMBER_EPOCH TOPIC_ALREADY_EXISTS DUPLICATE_SEQUENCE_NUMBER
-        OPERATION_NOT_ATTEMPTED FETCH_SESSION_ID_NOT_FOUND INVALID_FETCH_SESSION_EPOCH FETCH_SESSION_TOPIC_ID_ERROR
-        REBOOTSTRAP_REQUIRED UNKNOWN_SUBSCRIPTION_ID TELEMETRY_TOO_LARGE STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED
-        SHARE_SESSION_NOT_FOUND INVALID_SHARE_SESSION_EPOCH
-        """;
-
-    /** Only for admin tools, and brokers among themselves. */
-    private static final String FOR_OTHERS = """
-        STALE_CONTROLLER_EPOCH SECURITY_DISABLED LOG_DIR_NOT_FOUND REASSIGNMENT_IN_PROGRESS DELEGATION_TOKEN_AUTH_DISABLED
-        DELEGATION_TOKEN_NOT_FOUND DELEGATION_TOKEN_OWNER_MISMATCH DELEGATION_TOKEN_REQUEST_NOT_ALLOWED
-        DELEGATION_TOKEN_AUTHORIZATION_FAILED DELEGATION_TOKEN_EXPIRED INVALID_PRINCIPAL_TYPE NON_EMPTY_GROUP
-        TOPIC_DELETION_DISABLED STALE_BROKER_EPOCH PREFERRED_LEADER_NOT_AVAILABLE ELIGIBLE_LEADERS_NOT_AVAILABLE
-        ELECTION_NOT_NEEDED NO_REASSIGNMENT_IN_PROGRESS GROUP_SUBSCRIBED_TO_TOPIC RESOURCE_NOT_FOUND DUPLICATE_RESOURCE
-        UNACCEPTABLE_CREDENTIAL INCONSISTENT_VOTER_SET INVALID_UPDATE_VERSION FEATURE_UPDATE_FAILED SNAPSHOT_NOT_FOUND
-        POSITION_OUT_OF_RANGE DUPLICATE_BROKER_REGISTRATION BROKER_ID_NOT_REGISTERED INCONSISTENT_CLUSTER_ID
-        TRANSACTIONAL_ID_NOT_FOUND INELIGIBLE_REPLICA NEW_LEADER_ELECTED OFFSET_MOVED_TO_TIERED_STORAGE
-        MISMATCHED_ENDPOINT_TYPE UNSUPPORTED_ENDPOINT_TYPE UNKNOWN_CONTROLLER_ID INVALID_REGISTRATION
-        FENCED_STATE_EPOCH INVALID_VOTER_KEY DUPLICATE_VOTER VOTER_NOT_FOUND GROUP_DELETION_FAILED CONTROLLER_ID_NOT_REGISTERED
-        """;
-
-    private static final Set<String> HARMLESS = names(NORMAL + FOR_OTHERS).collect(Collectors.toUnmodifiableSet());
-
     private static final Map<String, Entry> ENTRIES = new HashMap<>();
 
     static {
@@ -84,10 +57,6 @@ public final class ErrorCatalog {
     /** Returns when and how an error is a problem. Empty if it never is, or if it is unknown. */
     public static Optional<Entry> find(String error) {
         return Optional.ofNullable(ENTRIES.get(error));
-    }
-
-    static boolean isHarmless(String error) {
-        return HARMLESS.contains(error);
     }
 
     private static void access() {
@@ -368,10 +337,6 @@ public final class ErrorCatalog {
     }
 
     private static void add(String errors, Entry entry) {
-        names(errors).forEach(error -> ENTRIES.put(error, entry));
-    }
-
-    private static Stream<String> names(String errors) {
-        return Stream.of(errors.strip().split("\\s+"));
+        Stream.of(errors.split(" ")).forEach(error -> ENTRIES.put(error, entry));
     }
 }

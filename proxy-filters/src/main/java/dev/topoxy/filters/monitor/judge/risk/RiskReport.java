@@ -44,16 +44,6 @@ public record RiskReport(List<Risk> risks, List<NotChecked> notChecked) {
                 List.of(new NotChecked(Cause.UNCERTAIN, List.of(Kind.values()), List.of(), reason, Optional.empty())));
     }
 
-    /** Returns whether there is a risk of losing data. */
-    public boolean losesData() {
-        return risks.stream().anyMatch(risk -> risk.kind().losesData());
-    }
-
-    /** Returns whether Topoxy is about to ask the brokers for facts that are missing. */
-    public boolean isPending() {
-        return notChecked.stream().anyMatch(each -> each.cause() == Cause.PENDING);
-    }
-
     /** Returns this report without some kinds of risks. */
     public RiskReport without(Predicate<Kind> ignored) {
         return new RiskReport(

@@ -12,63 +12,48 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The traffic of applications, as this proxy and the others of its fleet have seen it. Thread-safe; does not block. */
-public interface TrafficSource {
-    /** Has seen no traffic. */
-    TrafficSource NONE = new TrafficSource() {};
+public final class TrafficSource {
 
-    default TopicUse topicUse(String groupId) {
-        return TopicUse.NONE;
+    private final Traffic traffic;
+    private final Fleet fleet;
+    private final Shared<TopicUse> topics;
+    private final Shared<GroupErrors> errors;
+
+    /** Shares what this proxy sees with a fleet. */
+    public TrafficSource(Traffic traffic, Fleet fleet) {
+        this.traffic = traffic;
+        this.fleet = fleet;
+        topics = fleet.share(
+                "topics", TopicUse.class, new Shared.Source<>(traffic::groupIds, traffic::isActive, traffic::topicUse));
+        errors = fleet.share("errors", GroupErrors.class, new Shared.Source<>(traffic::errors));
     }
 
-    default GroupErrors errors(String groupId) {
-        return GroupErrors.NONE;
+    public TopicUse topicUse(String groupId) {
+        return TopicUse.of(both(traffic.topicUse(groupId), topics.all(groupId)));
+    }
+
+    public GroupErrors errors(String groupId) {
+        return GroupErrors.of(both(traffic.errors(groupId), errors.all(groupId)));
     }
 
     /** Returns the latest clients that brokers have kept out at this proxy, and that belong to no known application. */
-    default List<RejectedClient> rejectedClients() {
-        return List.of();
+    public List<RejectedClient> rejectedClients() {
+        return traffic.rejectedClients();
     }
 
     /** Lets this proxy recognize the clients of an application whose members use other proxies. Call it regularly. */
-    default void learnMembers(String groupId) {}
-
-    /** Shares what this proxy sees with a fleet, and returns what all of them see. */
-    static TrafficSource sharing(Traffic traffic, Fleet fleet) {
-        Shared<TopicUse> topics = fleet.share(
-                "topics", TopicUse.class, new Shared.Source<>(traffic::groupIds, traffic::isActive, traffic::topicUse));
-        Shared<GroupErrors> errors = fleet.share("errors", GroupErrors.class, new Shared.Source<>(traffic::errors));
-        return new TrafficSource() {
-            @Override
-            public TopicUse topicUse(String groupId) {
-                return TopicUse.of(both(traffic.topicUse(groupId), topics.all(groupId)));
-            }
-
-            @Override
-            public GroupErrors errors(String groupId) {
-                return GroupErrors.of(both(traffic.errors(groupId), errors.all(groupId)));
-            }
-
-            @Override
-            public List<RejectedClient> rejectedClients() {
-                return traffic.rejectedClients();
-            }
-
-            @Override
-            public void learnMembers(String groupId) {
-                if (fleet.readsAllGroups() && fleet.membership(groupId).equals(Membership.NONE)) {
-                    traffic.learnReaders(groupId, GroupErrors.of(errors.all(groupId)));
-                }
-                // A producer keeps its id when its proxy has gone.
-                traffic.learnProducers(
-                        groupId,
-                        GroupErrors.of(errors.all(groupId)).transactions().producers());
-                traffic.learn(
-                        groupId,
-                        GroupErrors.of(errors.current(groupId)),
-                        TopicUse.of(topics.current(groupId)),
-                        fleet.readsAllGroups());
-            }
-        };
+    public void learnMembers(String groupId) {
+        GroupErrors elsewhere = GroupErrors.of(errors.all(groupId));
+        if (fleet.readsAllGroups() && fleet.membership(groupId).equals(Membership.NONE)) {
+            traffic.learnReaders(groupId, elsewhere);
+        }
+        // A producer keeps its id when its proxy has gone.
+        traffic.learnProducers(groupId, elsewhere.transactions().producers());
+        traffic.learn(
+                groupId,
+                GroupErrors.of(errors.current(groupId)),
+                TopicUse.of(topics.current(groupId)),
+                fleet.readsAllGroups());
     }
 
     private static <T> List<T> both(Optional<T> here, List<T> elsewhere) {

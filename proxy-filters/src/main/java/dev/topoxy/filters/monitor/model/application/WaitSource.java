@@ -7,24 +7,14 @@ import java.util.List;
 
 /** What holds up the threads of applications, as all proxies have seen it. Thread-safe; does not block. */
 public interface WaitSource {
-    /** Has seen nothing. */
-    WaitSource NONE = new WaitSource() {};
 
     /** Returns what the connections of an application have spent the last seconds on. */
-    default GroupWaits waits(String groupId) {
-        return GroupWaits.merge(List.of());
-    }
+    GroupWaits waits(String groupId);
 
-    default Obstacles obstacles(String groupId) {
-        return Obstacles.NONE;
-    }
+    Obstacles obstacles(String groupId);
 
-    default GroupReaders readers(String groupId) {
-        return GroupReaders.NONE;
-    }
+    GroupReaders readers(String groupId);
 
     /** Returns the groups whose instances have not finished loading a global table at this proxy. */
-    default List<String> loadingGroupIds() {
-        return List.of();
-    }
+    List<String> loadingGroupIds();
 }

@@ -152,15 +152,6 @@ public record Membership(
         return Stream.concat(Stream.of(removal), rebalances.stream()).toList();
     }
 
-    /** Returns the member that reads a partition. Always empty with the streams protocol, which only names tasks. */
-    public Optional<Member> ownerOf(String topic, int partition) {
-        return members.stream()
-                .filter(member -> member.partitions()
-                        .filter(owned -> owned.contains(topic, partition))
-                        .isPresent())
-                .findFirst();
-    }
-
     /** Returns whether other members have taken over all tasks of a member whose departure is not recorded. */
     public boolean hasReplaced(Member missing) {
         boolean isRecorded = rebalances.stream()

@@ -53,10 +53,8 @@ public interface BrokerQueries {
             Map<String, Set<TopicPartition>> partitions);
 
     /** Like {@link #commits}, for share groups. Brokers before 4.2 do not tell the lag, so their answers are empty. */
-    default Answers<String, Map<TopicPartition, Optional<ShareOffset>>> shareOffsets(
-            Map<String, Set<TopicPartition>> partitions) {
-        return Answers.none();
-    }
+    Answers<String, Map<TopicPartition, Optional<ShareOffset>>> shareOffsets(
+            Map<String, Set<TopicPartition>> partitions);
 
     /** Returns one bound of each partition. Needs DESCRIBE on the topics. */
     Answers<TopicPartition, Long> offsets(Set<TopicPartition> partitions, Bound bound);
@@ -77,28 +75,20 @@ public interface BrokerQueries {
     Map<TopicPartition, String> transactions(Map<TopicPartition, Long> firstOffsets);
 
     /** Returns the node ids of the brokers that the cluster lists, or none without an answer. Needs no right. */
-    default Set<Integer> runningBrokers() {
-        return Set.of();
-    }
+    Set<Integer> runningBrokers();
 
     /** Returns the questions about the settings and sizes of topics, which use the same connection. */
-    default TopicQueries topics() {
-        return TopicQueries.NONE;
-    }
+    TopicQueries topics();
 
-    /** Returns the budget to which these queries are charged. By default they are free. */
-    default QueryBudget budget() {
-        return QueryBudget.unlimited();
-    }
+    /** Returns the budget to which these queries are charged. */
+    QueryBudget budget();
 
     /** Learns from a relayed client how the brokers expect to be reached. Does not block. */
-    default void sawClient(SecurityProtocol protocol) {}
+    void sawClient(SecurityProtocol protocol);
 
     /** Returns whether a connection is open, so that {@link #disconnectIfIdle} has to be called. Does not block. */
-    default boolean isConnected() {
-        return false;
-    }
+    boolean isConnected();
 
     /** Closes a connection that has not been used for a while. */
-    default void disconnectIfIdle() {}
+    void disconnectIfIdle();
 }

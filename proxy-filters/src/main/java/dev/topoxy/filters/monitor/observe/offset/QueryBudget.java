@@ -29,24 +29,13 @@ public final class QueryBudget {
     }
 
     private final LongSupplier nanoTime;
-    private final double maxSaved;
-    private double saved;
+    private double saved = MAX_SAVED;
     private long savedAt;
     private long spent;
 
     public QueryBudget(LongSupplier nanoTime) {
-        this(MAX_SAVED, nanoTime);
-    }
-
-    private QueryBudget(double maxSaved, LongSupplier nanoTime) {
-        this.maxSaved = maxSaved;
         this.nanoTime = nanoTime;
-        saved = maxSaved;
         savedAt = nanoTime.getAsLong();
-    }
-
-    static QueryBudget unlimited() {
-        return new QueryBudget(Double.POSITIVE_INFINITY, () -> 0);
     }
 
     /** Returns whether work may start. If it then overdraws the budget, the next work waits longer. */
@@ -68,7 +57,7 @@ public final class QueryBudget {
 
     private void refill() {
         long now = nanoTime.getAsLong();
-        saved = Math.min(maxSaved, saved + (now - savedAt) / NANOS_PER_SECOND * PER_SECOND);
+        saved = Math.min(MAX_SAVED, saved + (now - savedAt) / NANOS_PER_SECOND * PER_SECOND);
         savedAt = now;
     }
 }

@@ -186,9 +186,7 @@ final class QueryRound {
                 .forEach(questions -> questions
                         .transactions()
                         .forEach((name, offset) -> seen.ownerOf(name.topic(), name.partition(), offset)
-                                .ifPresentOrElse(
-                                        owner -> ids.put(name, owner.transactionalId()),
-                                        () -> unseen.put(name, offset))));
+                                .ifPresentOrElse(owner -> ids.put(name, owner), () -> unseen.put(name, offset))));
         ids.putAll(brokers.transactions(unseen));
         record((group, questions) -> questions.transactions().forEach((name, offset) -> {
             group.change(name, partition -> partition.transactionAt(offset, Optional.ofNullable(ids.get(name))));

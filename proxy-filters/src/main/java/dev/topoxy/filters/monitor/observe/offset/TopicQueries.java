@@ -17,44 +17,27 @@ public interface TopicQueries {
     /** The key of an answer that is about all of the cluster. */
     String CLUSTER = "";
 
-    /** Never answers. */
-    TopicQueries NONE = new TopicQueries() {};
-
     /** Needs DESCRIBE_CONFIGS on the topics. */
-    default Answers<String, LogSettings> settings(Set<String> topics) {
-        return Answers.none();
-    }
+    Answers<String, LogSettings> settings(Set<String> topics);
 
     /** Returns the lowest number of replicas that a partition of each topic has. Needs DESCRIBE on the topics. */
-    default Answers<String, Integer> replicas(Set<String> topics) {
-        return Answers.none();
-    }
+    Answers<String, Integer> replicas(Set<String> topics);
 
     /**
      * Returns the changelog and repartition topics of groups with the streams protocol, with the settings that their
      * members have asked for. Needs DESCRIBE on the groups and their topics.
      */
-    default Answers<String, RequestedTopics> requestedTopics(Set<String> groups) {
-        return Answers.none();
-    }
+    Answers<String, RequestedTopics> requestedTopics(Set<String> groups);
 
     /** Returns the ids of the brokers that run. */
-    default Answers<String, Set<Integer>> brokers() {
-        return Answers.none();
-    }
+    Answers<String, Set<Integer>> brokers();
 
     /** Returns for how long a broker keeps the offsets of an empty group. Needs DESCRIBE_CONFIGS on the cluster. */
-    default Answers<String, Duration> offsetsRetention(int broker) {
-        return Answers.none();
-    }
+    Answers<String, Duration> offsetsRetention(int broker);
 
     /** Returns the names of all topics that Topoxy may describe. */
-    default Answers<String, Set<String>> topicNames() {
-        return Answers.none();
-    }
+    Answers<String, Set<String>> topicNames();
 
     /** Returns the bytes in the largest replica of each partition of the cluster. Needs DESCRIBE on the cluster. */
-    default Answers<String, Map<TopicPartition, Long>> sizes(Set<Integer> brokers) {
-        return Answers.none();
-    }
+    Answers<String, Map<TopicPartition, Long>> sizes(Set<Integer> brokers);
 }

@@ -15,38 +15,25 @@ public final class OpenTransactions {
     /** Longer than brokers let a transaction last by default. */
     private static final Duration EXPIRY = Duration.ofHours(1);
 
-    /**
-     * Who has opened a transaction.
-     *
-     * @param groupId the application of the producer, if it has one
-     */
-    public record Owner(String transactionalId, String clientId, Optional<String> groupId) {}
-
     /** Any client can name any transactional id in a request that fails, so the client is part of the key. */
     record Key(String transactionalId, String clientId, Attribution.Key client) {}
 
-    private final Attribution attribution;
     private final BoundedMap<Key, Producer> producers;
 
     /** The group of each transactional id whose offsets pass another proxy. */
     private final BoundedMap<String, String> groupsElsewhere;
 
-    OpenTransactions(Attribution attribution, HeapShare share, LongSupplier nanoTime) {
-        this.attribution = attribution;
+    OpenTransactions(HeapShare share, LongSupplier nanoTime) {
         this.producers = new BoundedMap<>(share, EXPIRY, nanoTime);
         this.groupsElsewhere = new BoundedMap<>(share, EXPIRY, nanoTime);
     }
 
-    /** Returns whose transaction holds back the last stable offset of a partition, if its first write has passed here. */
-    public Optional<Owner> ownerOf(String topic, int partition, long lastStableOffset) {
+    /** Returns the transactional id that holds back the last stable offset of a partition, if its first write has passed here. */
+    public Optional<String> ownerOf(String topic, int partition, long lastStableOffset) {
         return producers.entries().stream()
                 .filter(entry -> entry.getValue().startsAt(topic, partition, lastStableOffset))
-                .map(Map.Entry::getKey)
-                .findFirst()
-                .map(key -> new Owner(
-                        key.transactionalId,
-                        key.clientId,
-                        attribution.group(key.client).filter(any -> key.client.streams())));
+                .map(entry -> entry.getKey().transactionalId)
+                .findFirst();
     }
 
     /** Returns a producer whose request a broker has accepted, and adds it if it is new. */

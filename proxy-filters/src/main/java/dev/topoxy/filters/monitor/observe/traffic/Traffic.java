@@ -46,7 +46,7 @@ public final class Traffic implements ObservingFeature {
         this.names = new TopicNames(share.part(HeapPart.TOPIC_NAMES), nanoTime, clock);
         this.attribution = new Attribution(share, nanoTime);
         this.store = new TrafficStore(attribution, share, nanoTime);
-        this.transactions = new OpenTransactions(attribution, share.part(HeapPart.OPEN_TRANSACTIONS), nanoTime);
+        this.transactions = new OpenTransactions(share.part(HeapPart.OPEN_TRANSACTIONS), nanoTime);
         this.clock = clock;
     }
 

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
@@ -46,6 +47,32 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ErrorDiagnosisTest {
+
+    /** Part of the normal course of a group, a fetch session or a write. Other rules find loops and lost records. */
+    private static final String NORMAL = """
+        NONE OFFSET_OUT_OF_RANGE REPLICA_NOT_AVAILABLE ILLEGAL_GENERATION UNKNOWN_MEMBER_ID REBALANCE_IN_PROGRESS
+        MEMBER_ID_REQUIRED FENCED_MEMBER_EPOCH STALE_MEMBER_EPOCH TOPIC_ALREADY_EXISTS DUPLICATE_SEQUENCE_NUMBER
+        OPERATION_NOT_ATTEMPTED FETCH_SESSION_ID_NOT_FOUND INVALID_FETCH_SESSION_EPOCH FETCH_SESSION_TOPIC_ID_ERROR
+        REBOOTSTRAP_REQUIRED UNKNOWN_SUBSCRIPTION_ID TELEMETRY_TOO_LARGE STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED
+        SHARE_SESSION_NOT_FOUND INVALID_SHARE_SESSION_EPOCH
+        """;
+
+    /** Only for admin tools, and brokers among themselves. */
+    private static final String FOR_OTHERS = """
+        STALE_CONTROLLER_EPOCH SECURITY_DISABLED LOG_DIR_NOT_FOUND REASSIGNMENT_IN_PROGRESS DELEGATION_TOKEN_AUTH_DISABLED
+        DELEGATION_TOKEN_NOT_FOUND DELEGATION_TOKEN_OWNER_MISMATCH DELEGATION_TOKEN_REQUEST_NOT_ALLOWED
+        DELEGATION_TOKEN_AUTHORIZATION_FAILED DELEGATION_TOKEN_EXPIRED INVALID_PRINCIPAL_TYPE NON_EMPTY_GROUP
+        TOPIC_DELETION_DISABLED STALE_BROKER_EPOCH PREFERRED_LEADER_NOT_AVAILABLE ELIGIBLE_LEADERS_NOT_AVAILABLE
+        ELECTION_NOT_NEEDED NO_REASSIGNMENT_IN_PROGRESS GROUP_SUBSCRIBED_TO_TOPIC RESOURCE_NOT_FOUND DUPLICATE_RESOURCE
+        UNACCEPTABLE_CREDENTIAL INCONSISTENT_VOTER_SET INVALID_UPDATE_VERSION FEATURE_UPDATE_FAILED SNAPSHOT_NOT_FOUND
+        POSITION_OUT_OF_RANGE DUPLICATE_BROKER_REGISTRATION BROKER_ID_NOT_REGISTERED INCONSISTENT_CLUSTER_ID
+        TRANSACTIONAL_ID_NOT_FOUND INELIGIBLE_REPLICA NEW_LEADER_ELECTED OFFSET_MOVED_TO_TIERED_STORAGE
+        MISMATCHED_ENDPOINT_TYPE UNSUPPORTED_ENDPOINT_TYPE UNKNOWN_CONTROLLER_ID INVALID_REGISTRATION
+        FENCED_STATE_EPOCH INVALID_VOTER_KEY DUPLICATE_VOTER VOTER_NOT_FOUND GROUP_DELETION_FAILED CONTROLLER_ID_NOT_REGISTERED
+        """;
+
+    private static final Set<String> HARMLESS =
+            Set.of((NORMAL + FOR_OTHERS).strip().split("\\s+"));
     private static final String CHANGELOG = "shop-totals-changelog";
 
     private final TrafficScene scene = new TrafficScene();
@@ -84,8 +111,8 @@ class ErrorDiagnosisTest {
         for (Errors error : Errors.values()) {
             Optional<ErrorCatalog.Entry> entry = ErrorCatalog.find(error.name());
             assertThat(entry.isPresent())
-                    .as("%s must be classified in ErrorCatalog, once", error)
-                    .isNotEqualTo(ErrorCatalog.isHarmless(error.name()));
+                    .as("%s must be either in ErrorCatalog or harmless", error)
+                    .isNotEqualTo(HARMLESS.contains(error.name()));
             if (entry.isPresent()) {
                 Failure failure = Failure.of(target, error.name(), "", source, scene.instant());
                 Problem problem =

@@ -104,7 +104,8 @@ class ExpiryRisksTest extends RiskFixture {
                 .membership(members(Protocol.STREAMS, List.of()))
                 .offsets(Offsets.group(Offsets.partition(topic, 0, 0, 1_000, NOW.minusSeconds(60), NOW))));
 
-        assertThat(report.losesData()).isEqualTo(atRisk);
+        assertThat(report.risks().stream().map(Risk::kind).anyMatch(Risk.Kind::losesData))
+                .isEqualTo(atRisk);
         assertThat(report.notChecked().isEmpty()).isNotEqualTo(atRisk);
     }
 

@@ -49,7 +49,9 @@ class RiskChecksTest extends RiskFixture {
     @Test
     void nothing_is_called_fine_without_an_answer() {
         Application shop = classic("shop", COUNTS).build();
-        assertThat(checks.report(shop).isPending()).isTrue();
+        assertThat(checks.report(shop).notChecked())
+                .extracting(NotChecked::cause)
+                .contains(NotChecked.Cause.PENDING);
 
         brokers.whyUnavailable = Optional.of("No credentials.");
 
@@ -87,10 +89,14 @@ class RiskChecksTest extends RiskFixture {
         IntStream.range(0, 20_000).forEach(i -> brokers.bytes.put(new TopicPartition("other", i), 1L));
         IntStream.range(0, 20).forEach(i -> report(classic("app" + i, "app" + i + "-counts-changelog")));
         assertThat(brokers.asked).containsOnlyOnce(new Batch("sizes", 1));
-        assertThat(report(classic("shop", COUNTS)).isPending()).isTrue();
+        assertThat(report(classic("shop", COUNTS)).notChecked())
+                .extracting(NotChecked::cause)
+                .contains(NotChecked.Cause.PENDING);
 
         time.advance(Duration.ofMinutes(10).toMillis());
-        assertThat(report(classic("shop", COUNTS)).isPending()).isFalse();
+        assertThat(report(classic("shop", COUNTS)).notChecked())
+                .extracting(NotChecked::cause)
+                .doesNotContain(NotChecked.Cause.PENDING);
     }
 
     @Test
@@ -126,7 +132,8 @@ class RiskChecksTest extends RiskFixture {
 
         assertThat(RiskChecks.checkOnce(brokers, all, clock).values())
                 .hasSize(500)
-                .allMatch(report -> report.losesData() && report.notChecked().isEmpty());
+                .allMatch(report -> report.risks().stream().map(Risk::kind).anyMatch(Risk.Kind::losesData)
+                        && report.notChecked().isEmpty());
         assertThat(brokers.asked)
                 .containsExactlyInAnyOrder(
                         new Batch("brokers", 1),

@@ -1,10 +1,10 @@
 package dev.topoxy.filters.monitor.judge.risk;
 
-import dev.topoxy.filters.monitor.observe.offset.BrokerQueries;
 import dev.topoxy.filters.monitor.observe.offset.CleanupPolicy;
 import dev.topoxy.filters.monitor.observe.offset.LogSettings;
 import dev.topoxy.filters.monitor.observe.offset.RequestedTopics;
 import dev.topoxy.filters.monitor.observe.offset.TopicQueries;
+import dev.topoxy.filters.testkit.FakeQueries;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /** Brokers whose topics a test sets, and that note each batch of questions. */
-final class StubbedTopics implements BrokerQueries, TopicQueries {
+final class StubbedTopics implements FakeQueries, TopicQueries {
 
     /** One batch, with the number of its questions. */
     record Batch(String subject, int size) {}

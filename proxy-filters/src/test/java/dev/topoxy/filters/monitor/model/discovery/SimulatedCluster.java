@@ -1,6 +1,6 @@
 package dev.topoxy.filters.monitor.model.discovery;
 
-import dev.topoxy.filters.monitor.observe.offset.BrokerQueries;
+import dev.topoxy.filters.testkit.FakeQueries;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -37,7 +37,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 
 /** One broker with classic groups, which answers all of Topoxy's own queries. */
-final class SimulatedCluster implements Brokers, BrokerQueries {
+final class SimulatedCluster implements Brokers, FakeQueries {
 
     /** What Kafka Streams commits with each offset: a version and the stream time. */
     static final String STREAMS_METADATA = Base64.getEncoder()

@@ -20,6 +20,7 @@ import dev.topoxy.filters.monitor.share.fleet.FleetLink;
 import dev.topoxy.filters.monitor.share.fleet.Mode;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.testkit.Clocks;
+import dev.topoxy.filters.testkit.FakeQueries;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /** Brokers, the consumers of the group {@code shop} and a proxy, on a clock that advances in steps. */
-final class Simulation implements BrokerQueries {
+final class Simulation implements FakeQueries {
 
     static final String GROUP = "shop";
     static final String TOPIC = "payments";
@@ -113,7 +114,7 @@ final class Simulation implements BrokerQueries {
                     Clocks.inline(Clocks.of(Simulation.this::nanos, Simulation.this::now)));
 
             ModelClock clock = Clocks.of(Simulation.this::nanos, Simulation.this::now);
-            TrafficSource seen = TrafficSource.sharing(traffic, fleet);
+            TrafficSource seen = new TrafficSource(traffic, fleet);
             ClusterOffsets cluster = new ClusterOffsets(offsets, fleet, mode, share, clock);
             model = new StubbedModel(groups, clock)
                     .fleet(fleet)

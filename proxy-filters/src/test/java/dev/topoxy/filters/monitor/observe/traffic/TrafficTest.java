@@ -23,7 +23,6 @@ import dev.topoxy.filters.testkit.TrafficScene.Instance;
 import dev.topoxy.filters.testkit.VirtualTime;
 import java.lang.management.ManagementFactory;
 import java.util.Collections;
-import java.util.Optional;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
@@ -138,9 +137,8 @@ class TrafficTest {
                 .run();
         OpenTransactions open = scene.traffic.transactions();
 
-        assertThat(open.ownerOf("orders", 0, 638))
-                .contains(new OpenTransactions.Owner("load-1", "loader", Optional.empty()));
-        assertThat(open.ownerOf("orders", 0, 650).orElseThrow().groupId()).contains("shop");
+        assertThat(open.ownerOf("orders", 0, 638)).contains("load-1");
+        assertThat(open.ownerOf("orders", 0, 650)).contains("shop-1");
         assertThat(open.ownerOf("orders", 0, 700)).isEmpty();
 
         scene.connect("loader", "bob", HOST)

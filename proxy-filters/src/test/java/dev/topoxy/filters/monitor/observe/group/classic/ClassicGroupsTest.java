@@ -205,7 +205,10 @@ class ClassicGroupsTest {
         assertThat(last().interruptions())
                 .containsExactly(new Interruption(List.of("1_0"), revoked, Optional.of(now), Reason.MOVED));
         assertThat(shop().processes()).hasValue(2);
-        assertThat(shop().ownerOf("in-1", 0).map(Member::id)).contains("b");
+        assertThat(shop().members())
+                .filteredOn(each -> each.partitions().orElseThrow().contains("in-1", 0))
+                .extracting(Member::id)
+                .containsExactly("b");
         assertThat(groups.layout("shop").orElseThrow().subtopologies()).isEqualTo(layout);
         assertThat(broker.received(ApiKeys.DESCRIBE_GROUPS))
                 .as("the leader has shown everything")
