@@ -200,9 +200,7 @@ final class Diagnostician {
     private Verdict withoutDiagnosis(String name, String reason) {
         return verdicts.find(name).map(last -> last.outdated(reason)).orElseGet(() -> {
             Application blank = Application.blank(name, clock.instant());
-            Verdict.Sight sight = snapshots.sight(blank, startedAt).withoutFigures(reason);
-            return new Verdict(
-                    blank, Optional.empty(), Optional.of(reason), false, false, Verdict.Findings.NONE, sight);
+            return Verdict.unknown(blank, reason, snapshots.sight(blank, startedAt));
         });
     }
 

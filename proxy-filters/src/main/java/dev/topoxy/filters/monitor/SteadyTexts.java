@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Keeps the wording of each problem for a few minutes. Its numbers change with every diagnosis, and as a label, each
- * wording is a new time series. Thread-safe.
+ * wording is a new time series.
  */
 final class SteadyTexts {
 

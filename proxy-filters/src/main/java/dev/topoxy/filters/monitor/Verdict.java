@@ -100,14 +100,12 @@ public record Verdict(
 
     /** Returns the verdict on an application that has not been diagnosed. */
     public static Verdict unknown(Application application, String reason) {
-        return new Verdict(
-                application,
-                Optional.empty(),
-                Optional.of(reason),
-                false,
-                false,
-                Findings.NONE,
-                Sight.NONE.withoutFigures(reason));
+        return unknown(application, reason, Sight.NONE);
+    }
+
+    static Verdict unknown(Application application, String reason, Sight sight) {
+        Sight blind = sight.withoutFigures(reason);
+        return new Verdict(application, Optional.empty(), Optional.of(reason), false, false, Findings.NONE, blind);
     }
 
     /** Returns this verdict after a diagnosis has failed, or is overdue. */

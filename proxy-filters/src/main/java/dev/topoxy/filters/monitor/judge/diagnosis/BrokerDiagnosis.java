@@ -49,7 +49,8 @@ final class BrokerDiagnosis {
             all.add(outage);
         });
         if (all.stream().noneMatch(problem -> problem.kind() == Kind.BROKER_UNAVAILABLE)) {
-            diagnosis.delay().ifPresent(all::add);
+            // A proxy that stalls also measures its own delay as that of the brokers.
+            diagnosis.stalls().or(diagnosis::slowBrokers).ifPresent(all::add);
         }
         return all;
     }
@@ -108,11 +109,6 @@ final class BrokerDiagnosis {
         boolean responds = application.activity().brokers().stream()
                 .anyMatch(each -> each.broker() == outage.broker() && each.responses() > 0);
         return !responds && Patience.OUTAGE.hasPassed(outage.since(), outage.last());
-    }
-
-    /** A proxy that stalls also measures its own delay as that of the brokers. */
-    private Optional<Problem> delay() {
-        return stalls().or(this::slowBrokers);
     }
 
     private Optional<Problem> stalls() {

@@ -157,9 +157,7 @@ final class LossDiagnosis {
         boolean isOfOldTopic = application.ledger().bookmarks().stream()
                 .anyMatch(each ->
                         each.name().equals(first.name()) && !each.recreatedAt().isBefore(first.at()));
-        Optional<PartitionOffsets> partition = application.offsets().partitions().stream()
-                .filter(each -> each.name().equals(first.name()) && !isOfOldTopic)
-                .findFirst();
+        Optional<PartitionOffsets> partition = isOfOldTopic ? Optional.empty() : partition();
         return partition.flatMap(PartitionOffsets::log).stream()
                 .flatMapToLong(log -> log.start().stream())
                 .filter(start -> start < first.to())
@@ -185,9 +183,12 @@ final class LossDiagnosis {
                 .inPartition(OptionalInt.of(first.partition()))
                 .atOffset(first.from())
                 .inTask(application.taskOf(first.topic(), first.partition()))
-                .atMember(application.offsets().partitions().stream()
-                        .filter(each -> each.name().equals(first.name()))
-                        .findFirst()
-                        .flatMap(PartitionOffsets::member));
+                .atMember(partition().flatMap(PartitionOffsets::member));
+    }
+
+    private Optional<PartitionOffsets> partition() {
+        return application.offsets().partitions().stream()
+                .filter(each -> each.name().equals(first.name()))
+                .findFirst();
     }
 }

@@ -1,6 +1,5 @@
 package dev.topoxy.filters.monitor.judge.diagnosis;
 
-import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.Trigger;
 import dev.topoxy.filters.monitor.judge.diagnosis.Loop.Round;
@@ -16,7 +15,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -30,15 +28,12 @@ final class RestartDiagnosis {
 
     private final Application application;
     private final List<Run> runs;
-    private final Map<String, MemberState> states;
     private final boolean hasSignsOfFailure;
 
     private RestartDiagnosis(Application application) {
         this.application = application;
         runs = application.memberHistory().runs();
         hasSignsOfFailure = hasSignsOfFailure(application);
-        states = application.membership().members().stream()
-                .collect(Collectors.toMap(Member::id, application::stateOf, (one, other) -> one));
     }
 
     static List<Problem> of(Application application) {
@@ -134,12 +129,8 @@ final class RestartDiagnosis {
                 + " for an exception in the log of " + run.client().located() + ".";
     }
 
-    private MemberState stateOf(Run run) {
-        return states.getOrDefault(run.member(), MemberState.GONE);
-    }
-
     private boolean hasEnded(Run run) {
-        return run.left().isPresent() || stateOf(run) == MemberState.GONE;
+        return run.left().isPresent() || application.stateOf(run.member()) == MemberState.GONE;
     }
 
     private boolean mayHaveFailed(Run run) {
@@ -174,7 +165,7 @@ final class RestartDiagnosis {
     private boolean wasRestartedSoon(Run run) {
         // A classic group accepts the next process only after that, so one that runs already is another instance.
         return application.membership().protocol().equals(Optional.of(Protocol.STREAMS))
-                && stateOf(run) == MemberState.SILENT
+                && application.stateOf(run.member()) == MemberState.SILENT
                 && !Patience.SLOW_REPETITION.isOverAfter(run.length())
                 && runs.stream()
                         .anyMatch(next -> next.follows(run)

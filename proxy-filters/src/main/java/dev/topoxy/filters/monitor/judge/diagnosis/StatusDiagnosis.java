@@ -16,21 +16,13 @@ import java.util.regex.Pattern;
  * Explains the statuses of the streams protocol, and the errors in the assignments of the classic one. If a broker words
  * a status differently than expected, its text is quoted.
  */
-final class StatusDiagnosis {
+record StatusDiagnosis(Application application, Failure status) {
 
     private static final Pattern MISSING =
             Pattern.compile("Source topics (.+?)(?: and \\d+ additional topics)? are missing");
     private static final Pattern UNAUTHORIZED = Pattern.compile("Unauthorized to CREATE on topics (.+?)\\.?$");
     private static final Pattern COUNTS =
             Pattern.compile("topic (\\S+) has different number of partitions: expected (\\d{1,9}), found (\\d{1,9})");
-
-    private final Application application;
-    private final Failure status;
-
-    private StatusDiagnosis(Application application, Failure status) {
-        this.application = application;
-        this.status = status;
-    }
 
     /** Returns the problem for a failure of the operation {@code ASSIGNMENT}, if it is one. */
     static Optional<Problem> of(Application application, Failure status) {

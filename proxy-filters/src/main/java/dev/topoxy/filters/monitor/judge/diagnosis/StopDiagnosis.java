@@ -100,8 +100,7 @@ record StopDiagnosis(Application application, GroupOffsets offsets, ApplicationA
                 .filter(age -> age.toSeconds() > 0)
                 .map(age -> " The oldest has waited " + HumanReadable.duration(age) + ".")
                 .orElse("");
-        return Optional.of(
-                bound + HumanReadable.plural(records, "record") + (records == 1 ? " waits." : " wait.") + oldest);
+        return Optional.of(bound + LagDiagnosis.waiting(records) + "." + oldest);
     }
 
     /** A Streams application is meant to run all the time, but a plain consumer may be a job that has finished. */

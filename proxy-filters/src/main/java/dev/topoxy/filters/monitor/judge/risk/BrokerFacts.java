@@ -2,6 +2,7 @@ package dev.topoxy.filters.monitor.judge.risk;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.monitor.judge.risk.NotChecked.Cause;
+import dev.topoxy.filters.monitor.judge.risk.RecordAges.OldRecords;
 import dev.topoxy.filters.monitor.judge.risk.RiskQuestions.Subject;
 import dev.topoxy.filters.monitor.observe.offset.BrokerQueries;
 import dev.topoxy.filters.monitor.observe.offset.BrokerQueries.Answers;
@@ -34,7 +35,7 @@ import org.apache.kafka.common.TopicPartition;
  * Asks the brokers for the facts that the rules need, and keeps the answers. Each kind of question is one batch for all
  * applications. One thread updates, while others read.
  */
-final class BrokerFacts implements RiskFacts {
+final class BrokerFacts {
 
     private static final String CLUSTER = TopicQueries.CLUSTER;
 
@@ -287,50 +288,47 @@ final class BrokerFacts implements RiskFacts {
         return new Answers<>(values, errors);
     }
 
-    @Override
-    public Fact<Integer> brokers() {
+    /** Returns the number of brokers, including those that have been seen and are down now. */
+    Fact<Integer> brokers() {
         return brokers.get(CLUSTER) instanceof Fact.Unknown<Set<Integer>> unknown
                 ? new Fact.Unknown<>(unknown.why())
                 : new Fact.Known<>(Math.max(mostBrokers, brokerIds().size()));
     }
 
-    @Override
-    public Fact<Duration> offsetsRetention() {
+    Fact<Duration> offsetsRetention() {
         return offsetsRetention.get(CLUSTER);
     }
 
-    @Override
-    public Fact<LogSettings> settings(String topic) {
+    Fact<LogSettings> settings(String topic) {
         return settings.get(topic);
     }
 
-    @Override
-    public Fact<Integer> replicas(String topic) {
+    Fact<Integer> replicas(String topic) {
         return replicas.get(topic);
     }
 
-    @Override
-    public Fact<RequestedTopics> requestedTopics(String application) {
+    /** Only known for groups with the streams protocol. */
+    Fact<RequestedTopics> requestedTopics(String application) {
         return requestedTopics.get(application);
     }
 
-    @Override
-    public Fact<Set<String>> topicsWithPrefix(String application) {
+    /** Returns the topics of the cluster whose names look like those of the application's internal topics. */
+    Fact<Set<String>> topicsWithPrefix(String application) {
         return listsCluster ? topicsWithPrefix.get(application) : new Fact.Unknown<>(SIDECAR);
     }
 
-    @Override
-    public Fact<Map<String, Long>> sizes(String application) {
+    /** Returns the bytes in one replica of each of {@link #topicsWithPrefix}. */
+    Fact<Map<String, Long>> sizes(String application) {
         return listsCluster ? sizes.get(application) : new Fact.Unknown<>(SIDECAR);
     }
 
-    @Override
-    public Fact<List<OldRecords>> oldRecords(String application) {
+    /** Returns the unread records that have used up much of their retention. */
+    Fact<List<OldRecords>> oldRecords(String application) {
         return oldRecords.get(application);
     }
 
-    @Override
-    public Fact<Double> bytesPerOffset(String topic) {
+    /** Only known for topics that are limited by size, and in which records wait. */
+    Fact<Double> bytesPerOffset(String topic) {
         if (settings(topic).value().filter(LogSettings::isTiered).isPresent()) {
             return new Fact.Unknown<>(TIERED);
         }

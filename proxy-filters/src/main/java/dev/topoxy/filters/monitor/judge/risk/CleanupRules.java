@@ -47,16 +47,12 @@ final class CleanupRules {
         this.inspection = inspection;
     }
 
-    static void apply(Inspection inspection) {
-        applied(inspection);
-    }
-
     /** Returns whether a store needs the records that the broker has removed from the start of its changelog. */
     static boolean losesWhenTrimmed(Inspection inspection, String changelog) {
-        return applied(inspection).losingWhenTrimmed.contains(changelog);
+        return apply(inspection).losingWhenTrimmed.contains(changelog);
     }
 
-    private static CleanupRules applied(Inspection inspection) {
+    static CleanupRules apply(Inspection inspection) {
         CleanupRules rules = new CleanupRules(inspection);
         TopicRoles roles = inspection.roles();
         Map<String, CleanupPolicy> requested = inspection

@@ -55,14 +55,14 @@ final class ExpiryRules {
     private static Optional<Risk> byAge(
             Inspection inspection, String topic, List<UnreadRecords> unread, Duration retention) {
         Instant now = inspection.application().time();
-        Map<TopicPartition, List<RiskFacts.OldRecords>> old = inspection
+        Map<TopicPartition, List<RecordAges.OldRecords>> old = inspection
                 .need(
                         inspection.facts().oldRecords(inspection.application().name()),
                         List.of(topic),
                         Kind.UNREAD_RECORDS_EXPIRE)
                 .orElse(List.of())
                 .stream()
-                .collect(Collectors.groupingBy(RiskFacts.OldRecords::name));
+                .collect(Collectors.groupingBy(RecordAges.OldRecords::name));
         Stream<Expiring> expiring = unread.stream()
                 .flatMap(waiting -> old.getOrDefault(waiting.partition().name(), List.of()).stream()
                         .filter(each -> each.retention().equals(retention) && waiting.hasRecordsBefore(each.before()))

@@ -21,14 +21,14 @@ final class Inspection {
 
     private final Application application;
     private final ClientSettings clients;
-    private final RiskFacts facts;
+    private final BrokerFacts facts;
     private final TopicRoles roles;
     private final List<Risk> risks = new ArrayList<>();
     private final Map<Fact.Why, Omitted> omitted = new LinkedHashMap<>();
 
     private record Omitted(Set<Kind> kinds, Set<String> topics) {}
 
-    Inspection(Application application, ClientSettings clients, RiskFacts facts) {
+    Inspection(Application application, ClientSettings clients, BrokerFacts facts) {
         this.application = application;
         this.clients = clients;
         this.facts = facts;
@@ -43,7 +43,7 @@ final class Inspection {
         return clients;
     }
 
-    RiskFacts facts() {
+    BrokerFacts facts() {
         return facts;
     }
 

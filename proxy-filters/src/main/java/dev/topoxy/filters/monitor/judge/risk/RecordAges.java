@@ -59,8 +59,8 @@ final class RecordAges {
             return Collections.max(List.of(Instant.EPOCH, now.minus(ages().get(step))));
         }
 
-        RiskFacts.OldRecords olderThan(Duration age, long before, Instant now) {
-            return new RiskFacts.OldRecords(
+        OldRecords olderThan(Duration age, long before, Instant now) {
+            return new OldRecords(
                     unread.topic(), partition().partition(), before, retention, now.plus(retention.minus(age)));
         }
 
@@ -69,12 +69,23 @@ final class RecordAges {
         }
     }
 
+    /**
+     * The records of a partition before an offset. Sidecars share these records, so their names must stay.
+     *
+     * @param expiry when all of them will be older than the retention that the topic had when this was asked
+     */
+    record OldRecords(String topic, int partition, long before, Duration retention, Instant expiry) {
+        TopicPartition name() {
+            return new TopicPartition(topic, partition);
+        }
+    }
+
     private RecordAges() {}
 
     /** Returns the old records of each application. Blocks. */
-    static Answers<String, List<RiskFacts.OldRecords>> ask(
+    static Answers<String, List<OldRecords>> ask(
             BrokerQueries queries, Map<String, List<Waiting>> applications, Instant now) {
-        Map<String, List<RiskFacts.OldRecords>> found = new HashMap<>();
+        Map<String, List<OldRecords>> found = new HashMap<>();
         Map<String, Throwable> errors = new HashMap<>();
         applications.keySet().forEach(name -> found.put(name, new ArrayList<>()));
         Map<String, List<Waiting>> open = applications;

@@ -29,8 +29,7 @@ import java.util.stream.Collectors;
 /** Keeps the facts about a cluster's topics and brokers up to date, and reports the risks of applications. */
 public final class RiskChecks implements AutoCloseable {
 
-    private static final Fact.Why UNANSWERED =
-            Fact.Why.of(Cause.UNANSWERED, "The brokers have not answered Topoxy's queries.");
+    private static final String UNANSWERED = "The brokers have not answered Topoxy's queries.";
 
     private final BrokerFacts facts;
     private final Function<String, ClientSettings> clients;
@@ -85,11 +84,7 @@ public final class RiskChecks implements AutoCloseable {
                 report.notChecked().stream()
                         .map(each -> each.cause() == Cause.PENDING
                                 ? new NotChecked(
-                                        UNANSWERED.cause(),
-                                        each.kinds(),
-                                        each.topics(),
-                                        UNANSWERED.reason(),
-                                        each.right())
+                                        Cause.UNANSWERED, each.kinds(), each.topics(), UNANSWERED, each.right())
                                 : each)
                         .toList());
     }

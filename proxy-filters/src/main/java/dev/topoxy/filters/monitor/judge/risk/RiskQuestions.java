@@ -31,7 +31,7 @@ record RiskQuestions(
         SIZES
     }
 
-    static RiskQuestions of(Application application, RiskFacts facts) {
+    static RiskQuestions of(Application application, BrokerFacts facts) {
         Inspection inspection = new Inspection(application, ClientSettings.NONE, facts);
         List<UnreadRecords> unread = UnreadRecords.of(application);
         Set<String> withSettings =

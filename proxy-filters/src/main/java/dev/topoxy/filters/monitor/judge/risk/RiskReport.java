@@ -21,14 +21,9 @@ public record RiskReport(List<Risk> risks, List<NotChecked> notChecked) {
             unchecked("Topoxy's check of this application has failed. Look for an exception in Topoxy's log.");
 
     /** For a group that only the brokers name. It may belong to anybody, and is not worth the queries. */
-    public static final RiskReport ONLY_LISTED = new RiskReport(
-            List.of(),
-            List.of(new NotChecked(
-                    Cause.NOT_PROXIED,
-                    List.of(Kind.values()),
-                    List.of(),
-                    "Topoxy has not seen this group use a proxy. `topoxy audit` checks all Streams applications.",
-                    Optional.empty())));
+    public static final RiskReport ONLY_LISTED = unchecked(
+            Cause.NOT_PROXIED,
+            "Topoxy has not seen this group use a proxy. `topoxy audit` checks all Streams applications.");
 
     public RiskReport {
         risks = risks.stream().sorted(Risk.WORST_FIRST).toList();
@@ -39,9 +34,12 @@ public record RiskReport(List<Risk> risks, List<NotChecked> notChecked) {
 
     /** Returns a report in which no kind of risk is checked. */
     public static RiskReport unchecked(String reason) {
+        return unchecked(Cause.UNCERTAIN, reason);
+    }
+
+    private static RiskReport unchecked(Cause cause, String reason) {
         return new RiskReport(
-                List.of(),
-                List.of(new NotChecked(Cause.UNCERTAIN, List.of(Kind.values()), List.of(), reason, Optional.empty())));
+                List.of(), List.of(new NotChecked(cause, List.of(Kind.values()), List.of(), reason, Optional.empty())));
     }
 
     /** Returns this report without some kinds of risks. */

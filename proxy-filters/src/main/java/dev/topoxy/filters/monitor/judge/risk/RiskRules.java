@@ -20,7 +20,7 @@ final class RiskRules {
      *
      * @param borrowed the {@link StorageRules#borrowedTopics} of all applications
      */
-    static RiskReport apply(Application application, ClientSettings clients, RiskFacts facts, Set<String> borrowed) {
+    static RiskReport apply(Application application, ClientSettings clients, BrokerFacts facts, Set<String> borrowed) {
         Inspection inspection = new Inspection(application, clients, facts);
         ExpiryRules.unreadRecords(inspection);
         ClientRules.isolation(inspection);

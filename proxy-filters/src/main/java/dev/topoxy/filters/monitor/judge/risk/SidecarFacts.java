@@ -30,7 +30,7 @@ final class SidecarFacts {
             Map<String, LogSettings> settings,
             Map<String, Integer> replicas,
             Map<String, RequestedTopics> requestedTopics,
-            Map<String, List<RiskFacts.OldRecords>> oldRecords) {}
+            Map<String, List<RecordAges.OldRecords>> oldRecords) {}
 
     /**
      * The section in a summary.

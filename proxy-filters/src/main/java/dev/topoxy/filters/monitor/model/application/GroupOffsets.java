@@ -51,9 +51,7 @@ public record GroupOffsets(
         Optional<String> whyUnknown) {
 
     private static final Comparator<PartitionOffsets> BY_NAME =
-            (one, other) -> one.topic().equals(other.topic())
-                    ? Integer.compare(one.partition(), other.partition())
-                    : one.topic().compareTo(other.topic());
+            Comparator.comparing(PartitionOffsets::topic).thenComparingInt(PartitionOffsets::partition);
 
     /** A group of which no offsets are known. */
     public static final GroupOffsets NONE = new GroupOffsets(
@@ -124,37 +122,31 @@ public record GroupOffsets(
 
     /** Returns the records that wait. */
     public OptionalLong lag() {
-        return backlogs()
-                .map(all -> OptionalLong.of(
-                        all.mapToLong(PartitionOffsets.Backlog::records).sum()))
-                .orElse(OptionalLong.empty());
+        return backlogs().mapToLong(PartitionOffsets.Backlog::records).reduce(Long::sum);
     }
 
     /** Returns the waiting records that should have been committed by now. */
     public OptionalLong overdue() {
-        return backlogs()
-                .map(all -> OptionalLong.of(
-                        all.mapToLong(PartitionOffsets.Backlog::overdue).sum()))
-                .orElse(OptionalLong.empty());
+        return backlogs().mapToLong(PartitionOffsets.Backlog::overdue).reduce(Long::sum);
     }
 
     /** Returns the time for which the oldest record has waited at least. */
     public Optional<Duration> age() {
-        return backlogs().flatMap(all -> all.map(PartitionOffsets.Backlog::age).max(Comparator.naturalOrder()));
+        return backlogs().map(PartitionOffsets.Backlog::age).max(Comparator.naturalOrder());
     }
 
     /** Returns the longest delay in event time. Only Kafka Streams reveals it. */
     public Optional<Duration> eventDelay() {
-        return backlogs()
-                .flatMap(any -> partitions.stream()
-                        .flatMap(each -> each.eventDelay().stream())
-                        .max(Comparator.naturalOrder()));
+        return withKnownLag().flatMap(each -> each.eventDelay().stream()).max(Comparator.naturalOrder());
     }
 
-    private Optional<Stream<PartitionOffsets.Backlog>> backlogs() {
-        return isKnown(each -> each.backlog().isPresent())
-                ? Optional.of(partitions.stream().flatMap(each -> each.backlog().stream()))
-                : Optional.empty();
+    private Stream<PartitionOffsets.Backlog> backlogs() {
+        return withKnownLag().flatMap(each -> each.backlog().stream());
+    }
+
+    /** Returns all partitions, or none if the backlog of one is unknown. */
+    private Stream<PartitionOffsets> withKnownLag() {
+        return isKnown(each -> each.backlog().isPresent()) ? partitions.stream() : Stream.empty();
     }
 
     public OptionalDouble consumedPerSecond() {

@@ -1,6 +1,5 @@
 package dev.topoxy.filters.monitor.model.application;
 
-import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.monitor.observe.group.Membership;
 import dev.topoxy.filters.monitor.observe.offset.GroupFacts;
@@ -17,19 +16,9 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /** Finds what the brokers must be asked about a group. That is nothing while its members fetch and commit. */
-final class MissingOffsets {
+record MissingOffsets(GroupSituation group, CommitRhythm rhythm, OffsetSources sources) {
     /** A little less than the time between two rounds of queries, so that each renews the answers of the previous one. */
     private static final long FRESH_MS = Application.INTERVAL.minusSeconds(1).toMillis();
-
-    private final GroupSituation group;
-    private final CommitRhythm rhythm;
-    private final OffsetSources sources;
-
-    MissingOffsets(GroupSituation group, CommitRhythm rhythm, OffsetSources sources) {
-        this.group = group;
-        this.rhythm = rhythm;
-        this.sources = sources;
-    }
 
     /**
      * Returns the questions of this proxy.
@@ -68,7 +57,7 @@ final class MissingOffsets {
         Membership membership = group.application().membership();
         return group.hasMembers()
                 ? membership.members().stream().anyMatch(MissingOffsets::mayRead)
-                : membership.kind().equals(Optional.of(GroupKind.STREAMS))
+                : group.isStreams()
                         || group.application().memberHistory().runs().stream()
                                 .anyMatch(run -> run.start().equals(Instant.EPOCH));
     }

@@ -24,15 +24,7 @@ import java.util.stream.Stream;
  * Finds the runs of instances that have not finished their restores. It follows connections and not members, because an
  * instance that never loads its global tables never joins.
  */
-final class RestoreAttempts {
-
-    private final Application application;
-    private final Map<Integer, List<PartitionFacts>> inputs;
-
-    private RestoreAttempts(Application application, Map<Integer, List<PartitionFacts>> inputs) {
-        this.application = application;
-        this.inputs = inputs;
-    }
+record RestoreAttempts(Application application, Map<Integer, List<PartitionFacts>> inputs) {
 
     /**
      * Returns the attempts, oldest first.

@@ -145,10 +145,7 @@ public final class TopologyWatcher implements RunningTopologies {
 
     /** Returns the topics that the members of a group read through this proxy, including internal ones. */
     public Set<String> topicsRead(String groupId) {
-        TopicUse use = traffic.apply(groupId);
-        Set<String> topics = new HashSet<>(use.topics(Kind.READ));
-        topics.addAll(use.topics(Kind.SUBSCRIBED));
-        return topics;
+        return traffic.apply(groupId).inputs();
     }
 
     /** Returns the topics of a group that reads any. Its offsets still tell them when no proxy remembers its traffic. */

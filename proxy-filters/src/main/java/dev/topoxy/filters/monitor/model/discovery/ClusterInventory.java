@@ -50,14 +50,8 @@ public final class ClusterInventory {
     public ClusterInventory(Brokers brokers, BrokerQueries queries, Set<String> wanted, ModelClock clock)
             throws IOException {
         Predicate<String> isWanted = id -> wanted.isEmpty() || wanted.contains(id);
-        HeapShare share = HeapShare.unlimited();
         ClusterQueries cluster = ClusterQueries.start(brokers, brokers.bootstrapServers());
-        scan = new GroupScan(
-                new PolledOffsets(queries, share, clock::nanoTime, clock),
-                id -> Membership.NONE,
-                share,
-                clock::nanoTime,
-                clock);
+        scan = new GroupScan(queries, id -> Membership.NONE, HeapShare.unlimited(), clock);
         gaps = scan.runOnce(cluster, isWanted);
         scan.ids().stream()
                 .filter(isWanted)

@@ -6,12 +6,10 @@ import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.monitor.observe.group.Membership;
 import dev.topoxy.filters.monitor.observe.offset.BrokerQueries;
 import dev.topoxy.filters.monitor.observe.offset.GroupFacts;
-import dev.topoxy.filters.monitor.observe.offset.PolledOffsets;
 import dev.topoxy.filters.monitor.observe.offset.QueryBudget;
 import dev.topoxy.filters.monitor.share.fleet.Fleet;
 import dev.topoxy.filters.support.Backoff;
 import dev.topoxy.filters.support.FeatureLoggers;
-import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
 import java.io.IOException;
@@ -83,14 +81,7 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
         this.budget = queries.budget();
         this.connector = () -> connector.open(maxResponseBytes);
         this.whenUnreachable = connector.hasCredentials() ? Gap.UNREACHABLE : Gap.NO_CREDENTIALS;
-        HeapShare part = share.part(HeapPart.DISCOVERY);
-        ModelClock clock = runner.clock();
-        this.scan = new GroupScan(
-                new PolledOffsets(queries, part, clock::nanoTime, clock),
-                fleet::membership,
-                part,
-                clock::nanoTime,
-                clock);
+        this.scan = new GroupScan(queries, fleet::membership, share.part(HeapPart.DISCOVERY), runner.clock());
         this.queue = runner.newQueue("discovery-" + cluster);
     }
 

@@ -6,11 +6,12 @@ import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.monitor.model.discovery.ListedGroup.Listing;
 import dev.topoxy.filters.monitor.model.discovery.ListedGroup.Result;
 import dev.topoxy.filters.monitor.observe.group.Membership;
+import dev.topoxy.filters.monitor.observe.offset.BrokerQueries;
 import dev.topoxy.filters.monitor.observe.offset.PolledOffsets;
+import dev.topoxy.filters.support.ModelClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,7 +25,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -50,10 +50,9 @@ final class GroupScan {
     private final BoundedMap<String, ListedGroup> groups;
     private final PolledOffsets offsets;
     private final Function<String, Membership> proxied;
-    private final LongSupplier nanoTime;
-    private final InstantSource clock;
+    private final ModelClock clock;
 
-    private final Set<Gap> listingGaps = EnumSet.noneOf(Gap.class);
+    private final EnumSet<Gap> listingGaps = EnumSet.noneOf(Gap.class);
     private long groupsDueAt;
     private long topicsDueAt;
     private long topicsListedAt;
@@ -65,18 +64,12 @@ final class GroupScan {
      *
      * @param proxied returns what proxies have seen of a group
      */
-    GroupScan(
-            PolledOffsets offsets,
-            Function<String, Membership> proxied,
-            HeapShare share,
-            LongSupplier nanoTime,
-            InstantSource clock) {
+    GroupScan(BrokerQueries queries, Function<String, Membership> proxied, HeapShare share, ModelClock clock) {
         this.groups = new BoundedMap<>(share);
-        this.offsets = offsets;
+        this.offsets = new PolledOffsets(queries, share, clock::nanoTime, clock);
         this.proxied = proxied;
-        this.nanoTime = nanoTime;
         this.clock = clock;
-        groupsDueAt = nanoTime.getAsLong();
+        groupsDueAt = clock.nanoTime();
         topicsDueAt = groupsDueAt;
         topicsListedAt = groupsDueAt - LIST_GROUPS.toNanos();
     }
@@ -106,18 +99,17 @@ final class GroupScan {
 
     /** Runs a round, and returns what may be missing from the results. Blocks. */
     Set<Gap> run(ClusterQueries cluster) {
-        if (nanoTime.getAsLong() - groupsDueAt >= 0) {
+        if (clock.nanoTime() - groupsDueAt >= 0) {
             listGroups(cluster);
         }
         List<ListedGroup> described = due();
         describe(cluster, described);
-        if (nanoTime.getAsLong() - topicsDueAt >= 0) {
+        if (clock.nanoTime() - topicsDueAt >= 0) {
             listTopics(cluster);
         }
         described.forEach(this::measure);
         poll(cluster, described);
-        Set<Gap> gaps = EnumSet.noneOf(Gap.class);
-        gaps.addAll(listingGaps);
+        Set<Gap> gaps = EnumSet.copyOf(listingGaps);
         all().forEach(group -> Gap.of(group.result()).ifPresent(gaps::add));
         if (!hasTopics) {
             gaps.add(Gap.NO_TOPICS);
@@ -145,8 +137,7 @@ final class GroupScan {
                             .toList());
         }
         listTopics(cluster);
-        Set<Gap> gaps = EnumSet.noneOf(Gap.class);
-        gaps.addAll(listingGaps);
+        Set<Gap> gaps = EnumSet.copyOf(listingGaps);
         all().filter(group -> matters.test(group.id()))
                 .flatMap(group -> isUnanswered(group) ? Stream.of(Gap.UNANSWERED) : Gap.of(group.result()).stream())
                 .forEach(gaps::add);
@@ -167,7 +158,7 @@ final class GroupScan {
     }
 
     private void listGroups(ClusterQueries cluster) {
-        long now = nanoTime.getAsLong();
+        long now = clock.nanoTime();
         groupsDueAt = now + LIST_GROUPS.toNanos();
         listingGaps.clear();
         Set<String> gone = new HashSet<>(groups.keys());
@@ -215,7 +206,7 @@ final class GroupScan {
 
     /** Returns the groups that have waited longest. */
     private List<ListedGroup> due() {
-        long now = nanoTime.getAsLong();
+        long now = clock.nanoTime();
         return all().filter(group -> group.isDue(now) && !leaveToProxies(group))
                 .sorted(Comparator.comparingLong(group -> group.dueAt() - now))
                 .limit(MAX_GROUPS_PER_ROUND)
@@ -223,7 +214,7 @@ final class GroupScan {
     }
 
     private void describe(ClusterQueries cluster, List<ListedGroup> due) {
-        long now = nanoTime.getAsLong();
+        long now = clock.nanoTime();
         Set<ListedGroup> known =
                 due.stream().filter(group -> group.application().isPresent()).collect(Collectors.toSet());
         Map<String, ListedGroup> undecided = new HashMap<>();
@@ -299,16 +290,16 @@ final class GroupScan {
             if (batch.get(0).listing().protocol() == Protocol.STREAMS) {
                 cluster.describeStreams(broker, ids)
                         .forEach(each -> answered(each.groupId(), each.errorCode())
-                                .ifPresent(group -> group.described(each, time(), nanoTime.getAsLong())));
+                                .ifPresent(group -> group.described(each, time(), clock.nanoTime())));
             } else {
                 cluster.describeClassic(broker, ids)
                         .forEach(each -> answered(each.groupId(), each.errorCode())
-                                .filter(group -> !group.described(each, time(), nanoTime.getAsLong()))
+                                .filter(group -> !group.described(each, time(), clock.nanoTime()))
                                 .ifPresent(group -> undecided.put(group.id(), group)));
             }
             return true;
         } catch (IOException e) {
-            batch.forEach(group -> group.failed(nanoTime.getAsLong()));
+            batch.forEach(group -> group.failed(clock.nanoTime()));
             return false;
         }
     }
@@ -316,7 +307,7 @@ final class GroupScan {
     /** Returns the group if the broker has described it, and otherwise records the error. */
     private Optional<ListedGroup> answered(String id, short errorCode) {
         Optional<ListedGroup> group = Optional.ofNullable(groups.get(id));
-        long now = nanoTime.getAsLong();
+        long now = clock.nanoTime();
         switch (Errors.forCode(errorCode)) {
             case NONE -> {
                 return group;
@@ -330,7 +321,7 @@ final class GroupScan {
     }
 
     private void listTopics(ClusterQueries cluster) {
-        topicsListedAt = nanoTime.getAsLong();
+        topicsListedAt = clock.nanoTime();
         topicsDueAt = topicsListedAt + LIST_TOPICS.toNanos();
         try {
             Set<String> owners =

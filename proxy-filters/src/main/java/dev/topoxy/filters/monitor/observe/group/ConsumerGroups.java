@@ -42,19 +42,15 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
-/** Follows the plain consumers that use {@code group.protocol=consumer}, and those of share groups. */
-public final class ConsumerGroups implements ObservingFeature {
+/**
+ * Follows the plain consumers that use {@code group.protocol=consumer}, and those of share groups.
+ *
+ * @param topicNames is needed because these protocols only send the ids of topics
+ */
+public record ConsumerGroups(GroupRegistry groups, Function<Uuid, Optional<String>> topicNames)
+        implements ObservingFeature {
 
     private static final int DESCRIBE_VERSION = 1;
-
-    private final GroupRegistry groups;
-    private final Function<Uuid, Optional<String>> topicNames;
-
-    /** Creates the feature. These protocols only send the ids of topics, so it needs a source of their names. */
-    public ConsumerGroups(GroupRegistry groups, Function<Uuid, Optional<String>> topicNames) {
-        this.groups = groups;
-        this.topicNames = topicNames;
-    }
 
     @Override
     public List<Observer> observers(ClientConnection connection) {

@@ -131,21 +131,18 @@ public final class AdminQueries implements BrokerQueries {
 
     @Override
     public Answers<TopicPartition, Optional<Stamp>> firstRecords(Map<TopicPartition, Instant> times) {
-        return inBatches(
-                times.keySet(),
-                SEARCHES_PER_REQUEST,
-                batch -> ask(batch, admin -> {
-                    Map<TopicPartition, OffsetSpec> specs = new HashMap<>();
-                    batch.forEach(partition -> specs.put(
-                            partition,
-                            OffsetSpec.forTimestamp(
-                                    times.getOrDefault(partition, Instant.EPOCH).toEpochMilli())));
-                    var result = admin.listOffsets(specs);
-                    return partition -> result.partitionResult(partition)
-                            .thenApply(info -> info.offset() < 0
-                                    ? Optional.empty()
-                                    : Optional.of(new Stamp(info.offset(), Instant.ofEpochMilli(info.timestamp()))));
-                }));
+        return inBatches(times.keySet(), SEARCHES_PER_REQUEST, (admin, batch) -> {
+            Map<TopicPartition, OffsetSpec> specs = new HashMap<>();
+            batch.forEach(partition -> specs.put(
+                    partition,
+                    OffsetSpec.forTimestamp(
+                            times.getOrDefault(partition, Instant.EPOCH).toEpochMilli())));
+            var result = admin.listOffsets(specs);
+            return partition -> result.partitionResult(partition)
+                    .thenApply(info -> info.offset() < 0
+                            ? Optional.empty()
+                            : Optional.of(new Stamp(info.offset(), Instant.ofEpochMilli(info.timestamp()))));
+        });
     }
 
     /** Consumers that assign their partitions themselves are never members, so their groups are empty while they run. */
@@ -276,12 +273,15 @@ public final class AdminQueries implements BrokerQueries {
         return new Answers<>(values, errors);
     }
 
-    static <K, V> Answers<K, V> inBatches(Set<K> keys, int size, Function<List<K>, Answers<K, V>> ask) {
+    /** Like {@link #ask}, with one request for each batch of a size. */
+    <K, V> Answers<K, V> inBatches(
+            Set<K> keys, int size, BiFunction<Admin, List<K>, Function<K, KafkaFuture<V>>> send) {
         List<K> all = List.copyOf(keys);
         Map<K, V> values = new HashMap<>();
         Map<K, Throwable> errors = new HashMap<>();
         for (int from = 0; from < all.size(); from += size) {
-            Answers<K, V> batch = ask.apply(all.subList(from, Math.min(all.size(), from + size)));
+            List<K> asked = all.subList(from, Math.min(all.size(), from + size));
+            Answers<K, V> batch = ask(asked, admin -> send.apply(admin, asked));
             if (batch.equals(Answers.none())) {
                 // The brokers cannot be asked any more. A part of the answers would pass for all.
                 return batch;

@@ -27,30 +27,21 @@ import org.jspecify.annotations.Nullable;
 
 /** Asks about topics with Kafka's admin client. */
 @NullMarked
-final class AdminTopicQueries implements TopicQueries {
+record AdminTopicQueries(AdminQueries queries) implements TopicQueries {
 
     /** Keeps responses small. That for the settings of one topic takes about 10 kB when it is decoded. */
     private static final int NAMES_PER_REQUEST = 100;
 
     private static final String OFFSETS_RETENTION = "offsets.retention.minutes";
 
-    private final AdminQueries queries;
-
-    AdminTopicQueries(AdminQueries queries) {
-        this.queries = queries;
-    }
-
     @Override
     public Answers<String, LogSettings> settings(Set<String> topics) {
-        return AdminQueries.inBatches(
-                topics,
-                NAMES_PER_REQUEST,
-                batch -> queries.ask(batch, admin -> {
-                    var result = admin.describeConfigs(
-                                    batch.stream().map(AdminTopicQueries::topic).toList())
-                            .values();
-                    return name -> AdminQueries.future(result, topic(name)).thenApply(AdminTopicQueries::settingsOf);
-                }));
+        return queries.inBatches(topics, NAMES_PER_REQUEST, (admin, batch) -> {
+            var result = admin.describeConfigs(
+                            batch.stream().map(AdminTopicQueries::topic).toList())
+                    .values();
+            return name -> AdminQueries.future(result, topic(name)).thenApply(AdminTopicQueries::settingsOf);
+        });
     }
 
     private static ConfigResource topic(String name) {
@@ -88,28 +79,22 @@ final class AdminTopicQueries implements TopicQueries {
 
     @Override
     public Answers<String, Integer> replicas(Set<String> topics) {
-        return AdminQueries.inBatches(
-                topics,
-                NAMES_PER_REQUEST,
-                batch -> queries.ask(batch, admin -> {
-                    var result = admin.describeTopics(batch).topicNameValues();
-                    return name -> AdminQueries.future(result, name)
-                            .thenApply(topic -> topic.partitions().stream()
-                                    .mapToInt(partition -> partition.replicas().size())
-                                    .min()
-                                    .orElseThrow());
-                }));
+        return queries.inBatches(topics, NAMES_PER_REQUEST, (admin, batch) -> {
+            var result = admin.describeTopics(batch).topicNameValues();
+            return name -> AdminQueries.future(result, name)
+                    .thenApply(topic -> topic.partitions().stream()
+                            .mapToInt(partition -> partition.replicas().size())
+                            .min()
+                            .orElseThrow());
+        });
     }
 
     @Override
     public Answers<String, RequestedTopics> requestedTopics(Set<String> groups) {
-        return AdminQueries.inBatches(
-                groups,
-                NAMES_PER_REQUEST,
-                batch -> queries.ask(batch, admin -> {
-                    var result = admin.describeStreamsGroups(batch).describedGroups();
-                    return group -> AdminQueries.future(result, group).thenApply(AdminTopicQueries::topicsOf);
-                }));
+        return queries.inBatches(groups, NAMES_PER_REQUEST, (admin, batch) -> {
+            var result = admin.describeStreamsGroups(batch).describedGroups();
+            return group -> AdminQueries.future(result, group).thenApply(AdminTopicQueries::topicsOf);
+        });
     }
 
     private static RequestedTopics topicsOf(StreamsGroupDescription group) {

@@ -17,14 +17,7 @@ import org.apache.kafka.common.TopicPartition;
  * takes the place of its committed offset. Its start offset would not do: the brokers store that one acknowledgement
  * late, so an idle group would never reach the end.
  */
-final class GroupPositions {
-    private final OffsetTracker tracker;
-    private final BrokerQueries brokers;
-
-    GroupPositions(OffsetTracker tracker, BrokerQueries brokers) {
-        this.tracker = tracker;
-        this.brokers = brokers;
-    }
+record GroupPositions(OffsetTracker tracker, BrokerQueries brokers) {
 
     /** Like {@link BrokerQueries#commits}, for all kinds of groups. Blocks. */
     Answers<String, Map<TopicPartition, Optional<OffsetAndMetadata>>> ask(

@@ -89,14 +89,14 @@ public final class OffsetTracker {
 
     /** Returns what this proxy itself has seen of a group. */
     public Optional<GroupFacts> find(String groupId) {
-        Optional<String> why = whyNoQueries();
+        Optional<String> why = whyNoQueries.get();
         return read(groupId, group -> group.facts(id, why, now()));
     }
 
     /** Returns the facts of a group that this proxy has not seen. */
     public GroupFacts nothingSeen() {
         return new GroupFacts(
-                id, List.of(), List.of(), List.of(), false, false, false, Optional.empty(), false, whyNoQueries());
+                id, List.of(), List.of(), List.of(), false, false, false, Optional.empty(), false, whyNoQueries.get());
     }
 
     /** Returns whether the brokers have accepted a commit of the group's reader through this proxy. */
@@ -112,11 +112,6 @@ public final class OffsetTracker {
     /** Returns whether a group was found in the brokers' list, and has not been seen to use a proxy. */
     public boolean isOnlyListed(String groupId) {
         return read(groupId, TrackedOffsets::isOnlyListed).orElse(false);
-    }
-
-    /** Returns why the brokers cannot be asked, and how to change that. */
-    private Optional<String> whyNoQueries() {
-        return whyNoQueries.get();
     }
 
     /** Returns when a group was last found to be deleted or expired. */
@@ -250,11 +245,7 @@ public final class OffsetTracker {
 
     /** Charges the heap share for what a group has added. */
     void measure(String groupId, TrackedOffsets group) {
-        boolean grown;
-        synchronized (group) {
-            grown = group.takeGrowth();
-        }
-        if (grown) {
+        if (group.takeGrowth()) {
             groups.compute(groupId, known -> known);
         }
     }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -92,7 +93,7 @@ final class PushedMetricsReader {
             PushedMetricsReader reader =
                     new PushedMetricsReader(new ProtobufReader(stream, MAX_BYTES, BUFFER_BYTES), false);
             reader.in.readStream(reader::metricsData);
-            return new PushedMetrics(reader.processId, reader.cleanedValues(), reader.ageNanos, reader.hasIncreases);
+            return reader.withoutDuplicates();
         }
     }
 
@@ -240,26 +241,17 @@ final class PushedMetricsReader {
      * with the real name. Two topics whose names differ only in this cannot exist. The consumer's records are also
      * duplicates if the consumer belongs to a Streams application, which counts them for each node.
      */
-    private Map<SeriesKey, Double> cleanedValues() {
-        Map<String, String> dotted = new HashMap<>();
-        for (SeriesKey each : values.keySet()) {
-            if (each.topic().indexOf('.') >= 0) {
-                dotted.put(each.topic().replace('.', '_'), each.topic());
-            }
-        }
+    private PushedMetrics withoutDuplicates() {
+        List<String> dotted = values.keySet().stream()
+                .map(SeriesKey::topic)
+                .filter(each -> each.contains("."))
+                .toList();
         if (values.containsKey(SeriesKey.of(ClientMetric.THREAD_STATE))) {
             values.keySet()
                     .removeIf(series -> series.metric() == ClientMetric.RECORDS_FETCHED
                             || series.metric() == ClientMetric.BYTES_FETCHED);
         }
-        if (dotted.isEmpty()) {
-            return values;
-        }
-        Map<SeriesKey, Double> cleaned = new LinkedHashMap<>();
-        values.forEach((series, reported) -> {
-            String realTopic = dotted.get(series.topic());
-            cleaned.put(realTopic == null ? series : series.withTopic(realTopic), reported);
-        });
-        return cleaned;
+        PushedMetrics pushed = new PushedMetrics(processId, values, ageNanos, hasIncreases);
+        return dotted.isEmpty() ? pushed : pushed.withTrueNames(() -> dotted);
     }
 }

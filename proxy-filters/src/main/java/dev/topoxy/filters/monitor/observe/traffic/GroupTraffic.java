@@ -119,9 +119,7 @@ final class GroupTraffic {
             isNewProducer = !transactions.lastCommits().containsKey(transactionalId);
             transactions = transactions.withCommit(transactionalId, now);
         }
-        if (isNewProducer) {
-            grown.run();
-        }
+        grownIf(isNewProducer);
     }
 
     void usesProducer(String transactionalId) {

@@ -16,7 +16,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -201,10 +200,7 @@ public final class Traffic implements ObservingFeature {
 
     /** Returns the groups whose clients have just used this proxy. */
     public List<String> groupIds() {
-        return store.groups().stream()
-                .map(Map.Entry::getKey)
-                .filter(this::isActive)
-                .toList();
+        return store.groupIds().stream().filter(this::isActive).toList();
     }
 
     /** Returns whether clients of a group have just used this proxy. */

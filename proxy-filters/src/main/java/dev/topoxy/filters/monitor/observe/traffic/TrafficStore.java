@@ -69,8 +69,8 @@ final class TrafficStore {
         return strangers.get(client);
     }
 
-    List<Map.Entry<String, GroupTraffic>> groups() {
-        return groups.entries();
+    List<String> groupIds() {
+        return groups.keys();
     }
 
     /** Returns the traffic of a group that has had an accepted member, and adds it if it is new. */

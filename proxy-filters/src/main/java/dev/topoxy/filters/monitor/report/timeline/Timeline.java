@@ -48,7 +48,7 @@ public record Timeline(List<TimelineEvent> events, Instant omittedUntil) {
 
     /** Returns what this timeline and that of another proxy have together. */
     Timeline with(Timeline other) {
-        return new Timeline(events, latest(omittedUntil, other.omittedUntil)).with(other.events);
+        return new Timeline(events, Collections.max(List.of(omittedUntil, other.omittedUntil))).with(other.events);
     }
 
     private static void add(List<TimelineEvent> all, TimelineEvent event) {
@@ -118,11 +118,7 @@ public record Timeline(List<TimelineEvent> events, Instant omittedUntil) {
             rest.set(rest.indexOf(frequent.get(2)), dropped.repeatedBy(frequent.get(2)));
             return new Timeline(rest, omittedUntil);
         }
-        return new Timeline(rest, latest(omittedUntil, dropped.last()));
-    }
-
-    private static Instant latest(Instant one, Instant other) {
-        return one.isAfter(other) ? one : other;
+        return new Timeline(rest, Collections.max(List.of(omittedUntil, dropped.last())));
     }
 
     /** Returns the events of the day before a time. */

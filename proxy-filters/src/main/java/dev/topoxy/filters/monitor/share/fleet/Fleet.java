@@ -7,6 +7,7 @@ import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
 import dev.topoxy.filters.monitor.observe.group.Membership;
 import dev.topoxy.filters.monitor.share.fleet.SavedSummaries.Saved;
+import dev.topoxy.filters.monitor.share.fleet.Sections.Section;
 import dev.topoxy.filters.monitor.share.fleet.Summaries.Source;
 import dev.topoxy.filters.monitor.share.fleet.Summaries.Summary;
 import java.time.Duration;
@@ -105,7 +106,7 @@ public final class Fleet {
      * @throws IllegalArgumentException if the record contains other types, or the name belongs to another record
      */
     public <T extends Record> Shared<T> share(String name, Class<T> type, Shared.Source<T> source) {
-        sections.register(name, type, source);
+        sections.register(name, new Section(type, source, Optional.empty()));
         return new Shared<>(name, type, this);
     }
 
@@ -116,7 +117,7 @@ public final class Fleet {
      */
     public <T extends Record> Shared<T> shareWithOlder(
             String name, Class<T> type, Shared<?> successor, Function<String, Optional<T>> snapshot) {
-        sections.registerReplaced(name, type, successor.name(), snapshot);
+        sections.register(name, new Section(type, new Shared.Source<>(snapshot), Optional.of(successor.name())));
         return new Shared<>(name, type, this);
     }
 

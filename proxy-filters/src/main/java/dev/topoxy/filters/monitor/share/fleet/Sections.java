@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 
 /**
  * The named records at the end of a summary, and the features that provide them. They follow the time of the sender's
@@ -26,21 +25,11 @@ final class Sections {
     private static final Duration MAX_FUTURE = Duration.ofDays(365);
 
     /** A section. One with a successor is only sent beside that, and only read without it. */
-    private record Section(
-            Class<? extends Record> type, Shared.Source<? extends Record> source, Optional<String> successor) {}
+    record Section(Class<? extends Record> type, Shared.Source<? extends Record> source, Optional<String> successor) {}
 
     private final Map<String, Section> sections = new ConcurrentHashMap<>();
 
-    <T extends Record> void register(String name, Class<T> type, Shared.Source<T> source) {
-        register(name, new Section(type, source, Optional.empty()));
-    }
-
-    <T extends Record> void registerReplaced(
-            String name, Class<T> type, String successor, Function<String, Optional<T>> snapshot) {
-        register(name, new Section(type, new Shared.Source<>(snapshot), Optional.of(successor)));
-    }
-
-    private void register(String name, Section section) {
+    void register(String name, Section section) {
         RecordCodec.check(section.type());
         Section known = sections.get(name);
         if (name.equals(MEMBERSHIP) || (known != null && known.type() != section.type())) {
