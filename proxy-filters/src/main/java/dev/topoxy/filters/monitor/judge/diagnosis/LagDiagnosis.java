@@ -21,7 +21,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -146,8 +145,7 @@ final class LagDiagnosis {
                                 + Advice.forSilent(application, missed::containsKey, since)
                                 + " The others take over after session.timeout.ms, or when you remove its members from the group.",
                         since)
-                .inTopic(first.topic())
-                .inPartition(OptionalInt.of(first.partition()))
+                .in(first)
                 .atMember(first.member()));
     }
 
@@ -288,8 +286,7 @@ final class LagDiagnosis {
     }
 
     private Problem locate(Problem problem, PartitionOffsets partition, long offset) {
-        return problem.inTopic(partition.topic())
-                .inPartition(OptionalInt.of(partition.partition()))
+        return problem.in(partition)
                 .atOffset(offset)
                 .inTask(application.taskOf(partition.topic(), partition.partition()))
                 .atMember(partition.member());

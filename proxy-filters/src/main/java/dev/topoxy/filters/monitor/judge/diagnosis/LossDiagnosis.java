@@ -16,7 +16,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -179,8 +178,7 @@ final class LossDiagnosis {
                         title,
                         text,
                         latest.at())
-                .inTopic(first.topic())
-                .inPartition(OptionalInt.of(first.partition()))
+                .in(first)
                 .atOffset(first.from())
                 .inTask(application.taskOf(first.topic(), first.partition()))
                 .atMember(partition().flatMap(PartitionOffsets::member));

@@ -2,6 +2,7 @@ package dev.topoxy.filters.monitor.judge.diagnosis;
 
 import dev.topoxy.filters.monitor.model.application.HumanReadable;
 import dev.topoxy.filters.monitor.model.application.Patience;
+import dev.topoxy.filters.monitor.observe.offset.OfPartition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -261,6 +262,10 @@ public record Problem(
 
     Problem inPartition(OptionalInt number) {
         return at(new Location(topic(), number, offset(), task(), member()));
+    }
+
+    Problem in(OfPartition place) {
+        return inTopic(place.topic()).inPartition(OptionalInt.of(place.partition()));
     }
 
     Problem atOffset(long first) {

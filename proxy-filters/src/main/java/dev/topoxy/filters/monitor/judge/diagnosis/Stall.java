@@ -9,7 +9,6 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /**
  * The partitions in which an application has been without progress for the longest time. If a record keeps it in a loop,
@@ -88,8 +87,7 @@ record Stall(List<PartitionOffsets> partitions, Instant since) {
     Problem locate(Problem problem, Application application) {
         PartitionOffsets first = partitions.get(0);
         long offset = backlog(first).offset();
-        return problem.inTopic(first.topic())
-                .inPartition(OptionalInt.of(first.partition()))
+        return problem.in(first)
                 .atOffset(offset)
                 .inTask(application.taskOf(first.topic(), first.partition()))
                 .withCommands(ShellCommand.sequence(partitions.stream()

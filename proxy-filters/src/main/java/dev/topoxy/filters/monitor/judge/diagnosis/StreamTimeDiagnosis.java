@@ -10,7 +10,6 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /** Finds tasks whose stream time a record has moved into the future. */
 final class StreamTimeDiagnosis {
@@ -63,8 +62,7 @@ final class StreamTimeDiagnosis {
                                 + " such timestamps in a TimestampExtractor. If you cannot wait for the clock, see"
                                 + " docs/problems.md#rebuild-the-state, which repeats all output.",
                         jump.at())
-                .inTopic(partition.topic())
-                .inPartition(OptionalInt.of(partition.partition()))
+                .in(partition)
                 .atOffset(jump.from())
                 .inTask(Optional.of(task.task())
                         .filter(id -> !id.equals(partition.name().toString())))

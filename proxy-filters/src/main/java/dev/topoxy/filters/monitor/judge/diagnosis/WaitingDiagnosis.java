@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /**
  * Reports records that wait too long and are not being caught up, whatever their application does. Other rules may report
@@ -62,8 +61,7 @@ final class WaitingDiagnosis {
                         "Records wait in " + first.topic(),
                         evidence + LagDiagnosis.others(late.partitions()) + ". " + reason,
                         application.time().minus(Patience.WAITING.orLonger(stalled(first))))
-                .inTopic(first.topic())
-                .inPartition(OptionalInt.of(first.partition()))
+                .in(first)
                 .atMember(first.member());
     }
 }

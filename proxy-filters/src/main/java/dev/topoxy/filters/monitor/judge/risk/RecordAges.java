@@ -4,6 +4,7 @@ import dev.topoxy.filters.monitor.model.application.Patience;
 import dev.topoxy.filters.monitor.observe.offset.BrokerQueries;
 import dev.topoxy.filters.monitor.observe.offset.BrokerQueries.Answers;
 import dev.topoxy.filters.monitor.observe.offset.BrokerQueries.Stamp;
+import dev.topoxy.filters.monitor.observe.offset.OfPartition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -74,11 +75,8 @@ final class RecordAges {
      *
      * @param expiry when all of them will be older than the retention that the topic had when this was asked
      */
-    record OldRecords(String topic, int partition, long before, Duration retention, Instant expiry) {
-        TopicPartition name() {
-            return new TopicPartition(topic, partition);
-        }
-    }
+    record OldRecords(String topic, int partition, long before, Duration retention, Instant expiry)
+            implements OfPartition {}
 
     private RecordAges() {}
 

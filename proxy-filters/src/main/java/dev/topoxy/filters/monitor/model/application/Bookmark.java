@@ -1,10 +1,10 @@
 package dev.topoxy.filters.monitor.model.application;
 
+import dev.topoxy.filters.monitor.observe.offset.OfPartition;
 import dev.topoxy.filters.monitor.observe.offset.Trail.Point;
 import java.time.Instant;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.internals.Topic;
 
 /**
  * How far an application has got in one input or changelog partition. Unknown offsets are negative. Stores keep these
@@ -36,12 +36,11 @@ public record Bookmark(
         long end,
         double recordShare,
         Set<Long> judged,
-        PartitionTime time) {
+        PartitionTime time)
+        implements OfPartition {
 
     public Bookmark {
-        if (!Topic.isValid(topic) || partition < 0) {
-            throw new IllegalArgumentException("Invalid partition");
-        }
+        OfPartition.check(topic, partition);
         judged = Set.copyOf(judged);
     }
 
@@ -62,9 +61,5 @@ public record Bookmark(
                 1,
                 Set.of(),
                 PartitionTime.UNKNOWN);
-    }
-
-    public TopicPartition name() {
-        return new TopicPartition(topic, partition);
     }
 }

@@ -1,6 +1,7 @@
 package dev.topoxy.filters.monitor.model.application;
 
 import dev.topoxy.filters.monitor.observe.offset.GroupFacts.Output;
+import dev.topoxy.filters.monitor.observe.offset.OfPartition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -50,9 +51,6 @@ public record GroupOffsets(
         boolean incomplete,
         Optional<String> whyUnknown) {
 
-    private static final Comparator<PartitionOffsets> BY_NAME =
-            Comparator.comparing(PartitionOffsets::topic).thenComparingInt(PartitionOffsets::partition);
-
     /** A group of which no offsets are known. */
     public static final GroupOffsets NONE = new GroupOffsets(
             List.of(),
@@ -82,7 +80,7 @@ public record GroupOffsets(
     public record Stalled(Instant from, Instant to) {}
 
     public GroupOffsets {
-        partitions = partitions.stream().sorted(BY_NAME).toList();
+        partitions = partitions.stream().sorted(OfPartition.BY_NAME).toList();
         outputs = List.copyOf(outputs);
     }
 

@@ -1,8 +1,7 @@
 package dev.topoxy.filters.monitor.model.application;
 
+import dev.topoxy.filters.monitor.observe.offset.OfPartition;
 import java.time.Instant;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.internals.Topic;
 
 /**
  * Offsets of one partition at which reading or restoring did not follow from what came before. Stores keep these records,
@@ -23,12 +22,11 @@ public record OffsetBreak(
         long to,
         long records,
         Instant before,
-        Instant at) {
+        Instant at)
+        implements OfPartition {
 
     public OffsetBreak {
-        if (!Topic.isValid(topic) || partition < 0) {
-            throw new IllegalArgumentException("Invalid partition");
-        }
+        OfPartition.check(topic, partition);
     }
 
     /** Why the offsets broke. */
@@ -56,10 +54,6 @@ public record OffsetBreak(
         /** They are missing from the changelog of a store. */
         MISSING,
         NONE
-    }
-
-    public TopicPartition name() {
-        return new TopicPartition(topic, partition);
     }
 
     /** Returns whether records are certainly affected in a way that nobody wanted, and that is no ordinary repeat. */

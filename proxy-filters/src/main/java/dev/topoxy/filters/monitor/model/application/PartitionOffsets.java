@@ -1,5 +1,6 @@
 package dev.topoxy.filters.monitor.model.application;
 
+import dev.topoxy.filters.monitor.observe.offset.OfPartition;
 import dev.topoxy.filters.monitor.observe.offset.PartitionFacts.Log;
 import dev.topoxy.filters.monitor.observe.offset.PartitionFacts.Loss;
 import java.time.Duration;
@@ -9,8 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.internals.Topic;
 
 /**
  * The state of a group in one partition, with its evidence. Older proxies read these records, so their names must stay.
@@ -55,12 +54,11 @@ public record PartitionOffsets(
         Timeliness timeliness,
         Optional<Blockage> blockage,
         Optional<OpenTransaction> openTransaction,
-        Optional<Loss> loss) {
+        Optional<Loss> loss)
+        implements OfPartition {
 
     public PartitionOffsets {
-        if (!Topic.isValid(topic) || partition < 0) {
-            throw new IllegalArgumentException("Invalid partition");
-        }
+        OfPartition.check(topic, partition);
     }
 
     /**
@@ -174,9 +172,5 @@ public record PartitionOffsets(
                 || (state == PartitionState.BEHIND
                         && backlog.isPresent()
                         && (timeliness == Timeliness.ON_TIME || timeliness == Timeliness.CATCHING_UP));
-    }
-
-    public TopicPartition name() {
-        return new TopicPartition(topic, partition);
     }
 }

@@ -1,9 +1,9 @@
 package dev.topoxy.filters.monitor.model.application;
 
+import dev.topoxy.filters.monitor.observe.offset.OfPartition;
 import dev.topoxy.filters.monitor.observe.offset.Uptime;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,7 +48,7 @@ record SavedProgress(
 
     SavedProgress {
         waiting = waiting.stream()
-                .sorted(Comparator.comparing(WaitingRecords::topic).thenComparingInt(WaitingRecords::partition))
+                .sorted(OfPartition.BY_NAME)
                 .limit(MAX_PARTITIONS)
                 .toList();
     }

@@ -2,6 +2,7 @@ package dev.topoxy.filters.monitor.model.application;
 
 import dev.topoxy.filters.monitor.model.application.PartitionProgress.Condition;
 import dev.topoxy.filters.monitor.observe.offset.Arrivals.Arrival;
+import dev.topoxy.filters.monitor.observe.offset.OfPartition;
 import dev.topoxy.filters.monitor.observe.offset.OffsetCurve.Point;
 import dev.topoxy.filters.monitor.observe.offset.Uptime;
 import java.time.Duration;
@@ -20,7 +21,8 @@ import org.apache.kafka.common.TopicPartition;
  * @param lateFor the count of {@link LateTime}, which a proxy that keeps restarting would otherwise never complete
  */
 record WaitingRecords(
-        String topic, int partition, long offset, Optional<Instant> stalledSince, List<End> ends, Duration lateFor) {
+        String topic, int partition, long offset, Optional<Instant> stalledSince, List<End> ends, Duration lateFor)
+        implements OfPartition {
 
     record End(Instant time, long offset) {}
 
@@ -72,10 +74,6 @@ record WaitingRecords(
             long arrivedAt = progress.ends().timeAbove(offset, now.millis());
             progress.notAfter(Condition.WAITING, stalledSince.map(now::toMillis).orElse(arrivedAt));
         }
-    }
-
-    TopicPartition name() {
-        return new TopicPartition(topic, partition);
     }
 
     /** Returns whether the record at an offset is one of these. */

@@ -1,12 +1,12 @@
 package dev.topoxy.filters.monitor.model.restore;
 
+import dev.topoxy.filters.monitor.observe.offset.OfPartition;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.TopicPartition;
 
 /**
  * What a restore consumer or a global consumer has fetched on one connection. Proxies share and store these records, so
@@ -61,11 +61,8 @@ public record ChangelogReader(
             long delivered,
             long end,
             Instant since,
-            Instant askedAt) {
-
-        public TopicPartition name() {
-            return new TopicPartition(topic, partition);
-        }
+            Instant askedAt)
+            implements OfPartition {
 
         public long remaining() {
             return Math.max(0, end - Math.max(0, position));
@@ -107,7 +104,7 @@ public record ChangelogReader(
                         Read::name, read -> read, BinaryOperator.maxBy(Comparator.comparing(Read::askedAt))))
                 .values()
                 .stream()
-                .sorted(Comparator.comparing(Read::topic).thenComparingInt(Read::partition))
+                .sorted(OfPartition.BY_NAME)
                 .toList();
     }
 

@@ -38,7 +38,7 @@ public record GroupFacts(
     public static final GroupFacts NONE = merge(List.of());
 
     /** The growth of a partition in offsets per second, which includes markers and the records of other producers. */
-    public record Output(String topic, int partition, double perSecond) {}
+    public record Output(String topic, int partition, double perSecond) implements OfPartition {}
 
     /** Whether the group had any members when the brokers were asked. */
     public record Members(boolean any, Instant at) {}
@@ -62,9 +62,7 @@ public record GroupFacts(
                     .computeIfAbsent(each.name(), first -> new ArrayList<>(1))
                     .add(each));
             part.outputs.forEach(each -> outputs.merge(
-                    new TopicPartition(each.topic, each.partition),
-                    each,
-                    BinaryOperator.maxBy(Comparator.comparingDouble(Output::perSecond))));
+                    each.name(), each, BinaryOperator.maxBy(Comparator.comparingDouble(Output::perSecond))));
         }
         return new GroupFacts(
                 0,

@@ -155,8 +155,7 @@ record OffsetObservers(
 
     private static List<CommittedOffset> only(Set<TopicPartition> accepted, List<CommittedOffset> offsets) {
         return offsets.stream()
-                .filter(each ->
-                        each.offset() >= 0 && accepted.contains(new TopicPartition(each.topic(), each.partition())))
+                .filter(each -> each.offset() >= 0 && accepted.contains(each.name()))
                 .toList();
     }
 

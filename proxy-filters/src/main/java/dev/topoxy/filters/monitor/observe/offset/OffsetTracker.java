@@ -152,9 +152,8 @@ public final class OffsetTracker {
     private void changeCommits(String groupId, List<CommittedOffset> offsets, Consumer<TrackedCommit> change) {
         change(
                 groupId,
-                group -> offsets.forEach(each -> group.change(
-                        new TopicPartition(each.topic(), each.partition()),
-                        partition -> change.accept(partition.commit()))));
+                group -> offsets.forEach(
+                        each -> group.change(each.name(), partition -> change.accept(partition.commit()))));
     }
 
     /**

@@ -11,7 +11,6 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.internals.Topic;
 
 /**
  * What proxies have seen of one group in one partition, and when. Proxies share these records, so their names must stay.
@@ -33,7 +32,8 @@ public record PartitionFacts(
         Optional<Fetch> fetch,
         Optional<Log> log,
         Optional<Loss> loss,
-        Optional<Transaction> transaction) {
+        Optional<Transaction> transaction)
+        implements OfPartition {
 
     /**
      * Offsets that were seen this close together may have been seen in either order. Summaries take seconds to arrive,
@@ -45,9 +45,7 @@ public record PartitionFacts(
     public static final int LIKELY_MARKERS = 2;
 
     public PartitionFacts {
-        if (!Topic.isValid(topic) || partition < 0) {
-            throw new IllegalArgumentException("Invalid partition");
-        }
+        OfPartition.check(topic, partition);
     }
 
     /**
@@ -216,10 +214,6 @@ public record PartitionFacts(
     /** Breaks ties by the content, so that the order of the proxies does not decide. */
     private static <T> Comparator<T> byTime(Function<T, Instant> time) {
         return Comparator.comparing(time).thenComparing(String::valueOf);
-    }
-
-    public TopicPartition name() {
-        return new TopicPartition(topic, partition);
     }
 
     /** Returns the committed offset, or -1 if there is none, it is unknown, or it is from an earlier topic of this name. */

@@ -43,8 +43,7 @@ final class PendingCommits {
     /** Keeps one offset per partition, because a transaction may send offsets after each record. */
     private static List<CommittedOffset> latest(List<CommittedOffset> earlier, List<CommittedOffset> later) {
         Map<TopicPartition, CommittedOffset> latest = new LinkedHashMap<>();
-        Stream.concat(earlier.stream(), later.stream())
-                .forEach(each -> latest.put(new TopicPartition(each.topic(), each.partition()), each));
+        Stream.concat(earlier.stream(), later.stream()).forEach(each -> latest.put(each.name(), each));
         return List.copyOf(latest.values());
     }
 

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.internals.Topic;
 
 /**
  * Where a group has recently begun in a partition, and how far it has got. The partition is an input, or the changelog of
@@ -17,12 +16,11 @@ import org.apache.kafka.common.internals.Topic;
  * @param beginnings oldest first
  */
 public record Trail(
-        String topic, int partition, Point reached, Optional<Instant> noCommitAt, List<Beginning> beginnings) {
+        String topic, int partition, Point reached, Optional<Instant> noCommitAt, List<Beginning> beginnings)
+        implements OfPartition {
 
     public Trail {
-        if (!Topic.isValid(topic) || partition < 0) {
-            throw new IllegalArgumentException("Invalid partition");
-        }
+        OfPartition.check(topic, partition);
         beginnings = beginnings.stream()
                 .sorted(Comparator.comparing(Beginning::at).thenComparingLong(Beginning::id))
                 .toList();
@@ -68,9 +66,5 @@ public record Trail(
                 Stream.concat(beginnings.stream(), other.beginnings.stream())
                         .distinct()
                         .toList());
-    }
-
-    public TopicPartition name() {
-        return new TopicPartition(topic, partition);
     }
 }
