@@ -141,7 +141,6 @@ public final class Monitor implements Feature, AutoCloseable {
         Optional<RiskChecks> risks = setup.hasReaders()
                 ? Optional.of(new RiskChecks(setup.cluster(), setup.mode(), fleet, queries, clients::of, share, runner))
                 : Optional.empty();
-        snapshots.offsets().ledgers().keepIn(checkpoints);
         diagnostician =
                 new Diagnostician(setup.cluster(), snapshots, risks, checkpoints, share, setup.verdictsShare(), runner);
         // A queue of its own, so that a slow diagnosis does not look like a paused process.

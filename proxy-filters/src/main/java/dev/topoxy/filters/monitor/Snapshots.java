@@ -7,7 +7,6 @@ import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.model.application.ClusterOffsets;
 import dev.topoxy.filters.monitor.model.application.GroupOffsets;
 import dev.topoxy.filters.monitor.model.application.LagHistories;
-import dev.topoxy.filters.monitor.model.application.Ledger;
 import dev.topoxy.filters.monitor.model.application.MemberLog;
 import dev.topoxy.filters.monitor.model.application.RestoreAssessment;
 import dev.topoxy.filters.monitor.model.application.Restores;
@@ -200,8 +199,7 @@ final class Snapshots {
         Application known = builder.build();
         Optional<GroupFacts> polled = discovered.map(any -> from.discovered().offsets(name));
 
-        builder.offsets(offsets.update(known, polled))
-                .ledger(offsets.ledgers().find(name).orElse(Ledger.EMPTY));
+        builder.offsets(offsets.update(known, polled)).ledger(offsets.ledger(name));
         return builder.activity(activity.update(builder.build(), waits.waits(name)))
                 .build();
     }

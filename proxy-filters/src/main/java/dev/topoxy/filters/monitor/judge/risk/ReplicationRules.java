@@ -90,39 +90,38 @@ final class ReplicationRules {
     }
 
     private static Risk singleReplica(List<String> topics) {
-        return about(
-                topics,
-                Kind.SINGLE_REPLICA,
-                "Only one replica of ",
-                "When a broker loses its disk, all records of its partitions are gone." + EFFECT
-                        + " Add replicas by reassigning its partitions, and set replication.factor=3 in the application for"
-                        + " future topics.");
+        return Risk.of(
+                        Kind.SINGLE_REPLICA,
+                        "Only one replica of " + RiskText.topics(topics),
+                        "When a broker loses its disk, all records of its partitions are gone." + EFFECT
+                                + " Add replicas by reassigning its partitions, and set replication.factor=3 in the application for"
+                                + " future topics." + RiskText.forEach(topics))
+                .in(topics)
+                .withCommand(ShellCommand.DESCRIBE_TOPIC, topics.get(0));
     }
 
     private static Risk oneInSync(List<String> topics, int replicas) {
-        return about(
-                topics,
-                Kind.MIN_INSYNC_REPLICAS,
-                "min.insync.replicas is 1 for ",
-                "While its followers are down or behind, a leader acknowledges records that only it has. They are gone if it"
-                        + " then loses its disk." + EFFECT
-                        + (replicas < MIN_BROKERS
-                                ? " Make sure of three replicas before you raise it, or writes fail whenever a broker restarts."
-                                : " Set it to 2 if the command shows three replicas in sync. Writes then fail while two are down."));
+        return Risk.of(
+                        Kind.MIN_INSYNC_REPLICAS,
+                        "min.insync.replicas is 1 for " + RiskText.topics(topics),
+                        "While its followers are down or behind, a leader acknowledges records that only it has. They are gone if it"
+                                + " then loses its disk." + EFFECT
+                                + (replicas < MIN_BROKERS
+                                        ? " Make sure of three replicas before you raise it, or writes fail whenever a broker restarts."
+                                        : " Set it to 2 if the command shows three replicas in sync. Writes then fail while two are down.")
+                                + RiskText.forEach(topics))
+                .in(topics)
+                .withCommand(ShellCommand.DESCRIBE_TOPIC, topics.get(0));
     }
 
     private static Risk unclean(List<String> topics) {
-        return about(
-                topics,
-                Kind.UNCLEAN_ELECTION,
-                "Unclean leader elections are allowed for ",
-                "When the last replica that is in sync fails, one that is behind becomes the leader, and drops the records that"
-                        + " it lacks." + EFFECT
-                        + " With unclean.leader.election.enable=false, the partition is offline instead, until that replica returns.");
-    }
-
-    private static Risk about(List<String> topics, Kind kind, String title, String text) {
-        return Risk.of(kind, title + RiskText.topics(topics), text + RiskText.forEach(topics))
+        return Risk.of(
+                        Kind.UNCLEAN_ELECTION,
+                        "Unclean leader elections are allowed for " + RiskText.topics(topics),
+                        "When the last replica that is in sync fails, one that is behind becomes the leader, and drops the records that"
+                                + " it lacks." + EFFECT
+                                + " With unclean.leader.election.enable=false, the partition is offline instead, until that replica returns."
+                                + RiskText.forEach(topics))
                 .in(topics)
                 .withCommand(ShellCommand.DESCRIBE_TOPIC, topics.get(0));
     }

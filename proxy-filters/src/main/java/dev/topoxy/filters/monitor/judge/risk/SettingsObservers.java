@@ -73,16 +73,15 @@ final class SettingsObservers {
 
     /** Notes the isolation level of members, and the speed of restore consumers. */
     static final class Reads implements FieldObserver {
-        private static final Field ISOLATION = Field.inRequest(ApiKeys.FETCH, "isolation_level");
-        private static final Field TOPIC = Field.inResponse(ApiKeys.FETCH, "responses.topic");
-        private static final Field TOPIC_ID = Field.inResponse(ApiKeys.FETCH, "responses.topic_id");
-        private static final Field PARTITIONS = Field.inResponse(ApiKeys.FETCH, "responses.partitions");
-        private static final Field END = Field.inResponse(ApiKeys.FETCH, "responses.partitions.high_watermark");
-        private static final Field LAST_STABLE =
-                Field.inResponse(ApiKeys.FETCH, "responses.partitions.last_stable_offset");
-        private static final Field RECORDS = Field.inResponse(ApiKeys.FETCH, "responses.partitions.records");
-        private static final FieldSelection FIELDS =
-                FieldSelection.of(ISOLATION, TOPIC, TOPIC_ID, PARTITIONS, END, LAST_STABLE, RECORDS);
+        private static final FieldSelection.Builder FETCH = FieldSelection.builder(ApiKeys.FETCH);
+        private static final Field ISOLATION = FETCH.request("isolation_level");
+        private static final Field TOPIC = FETCH.response("responses.topic");
+        private static final Field TOPIC_ID = FETCH.response("responses.topic_id");
+        private static final Field PARTITIONS = FETCH.response("responses.partitions");
+        private static final Field END = FETCH.response(PARTITIONS.path() + ".high_watermark");
+        private static final Field LAST_STABLE = FETCH.response(PARTITIONS.path() + ".last_stable_offset");
+        private static final Field RECORDS = FETCH.response(PARTITIONS.path() + ".records");
+        private static final FieldSelection FIELDS = FETCH.build();
 
         /** Smaller responses are those of small stores, or of standby tasks that wait for changes. */
         private static final long RESTORE_BYTES = 256 * 1024;

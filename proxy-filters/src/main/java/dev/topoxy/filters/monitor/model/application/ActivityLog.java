@@ -48,7 +48,7 @@ public final class ActivityLog {
     }
 
     /** Returns the log of an application, as of its last update. */
-    public GroupActivity of(String name) {
+    private GroupActivity of(String name) {
         return Optional.ofNullable(log.get(name)).orElse(GroupActivity.NONE);
     }
 

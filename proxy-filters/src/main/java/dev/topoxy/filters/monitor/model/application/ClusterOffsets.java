@@ -82,8 +82,8 @@ public final class ClusterOffsets {
         exported = offsets;
     }
 
-    public Ledgers ledgers() {
-        return ledgers;
+    public Ledger ledger(String group) {
+        return ledgers.find(group).orElse(Ledger.EMPTY);
     }
 
     /** Notes that nobody would get to see the stopped groups that only the brokers know, so that they are not asked for them. */
@@ -91,8 +91,9 @@ public final class ClusterOffsets {
         recall.doNotListGroups();
     }
 
-    /** Keeps across a restart which groups have offsets, and since when their records wait. */
+    /** Keeps across a restart which groups have offsets, since when their records wait, and their ledgers. */
     public void keepIn(Checkpoints checkpoints) {
+        ledgers.keepIn(checkpoints);
         checkpoints.register("progress", SavedProgress.class, this::toSave, recall::restore);
     }
 

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The {@link Ledger} of each application of a cluster. One thread updates them, while others read. */
-public final class Ledgers {
+final class Ledgers {
     private static final int SHARE_BYTES_PER_PARTITION = 700;
 
     /** So many partitions fit into a checkpoint. */
@@ -31,7 +31,7 @@ public final class Ledgers {
     }
 
     /** Lets the ledgers outlive this process. Facts that a restored ledger has not seen yet are applied to it. */
-    public void keepIn(Checkpoints checkpoints) {
+    void keepIn(Checkpoints checkpoints) {
         checkpoints.register(
                 "ledger",
                 Ledger.class,
@@ -40,7 +40,7 @@ public final class Ledgers {
         onNews = checkpoints::saveSoon;
     }
 
-    public Optional<Ledger> find(String name) {
+    Optional<Ledger> find(String name) {
         return Optional.ofNullable(entries.get(name)).map(Entry::ledger);
     }
 

@@ -1,6 +1,5 @@
 package dev.topoxy.filters.monitor.model.discovery;
 
-import dev.topoxy.filters.support.KafkaAccess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -40,7 +39,8 @@ final class BrokerClient implements Brokers {
     private final Metrics metrics;
     private final NetworkClient client;
 
-    private BrokerClient(AdminClientConfig config, Duration timeout, int maxResponseBytes) {
+    /** Creates a client that connects to a broker when it first asks it. */
+    BrokerClient(AdminClientConfig config, Duration timeout, int maxResponseBytes) {
         List<InetSocketAddress> addresses = ClientUtils.parseAndValidateAddresses(
                 config.getList(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG), ClientDnsLookup.USE_ALL_DNS_IPS);
         bootstrapServers = Cluster.bootstrap(addresses).nodes();
@@ -75,12 +75,6 @@ final class BrokerClient implements Brokers {
                 MetadataRecoveryStrategy.NONE,
                 BootstrapConfiguration.DISABLED,
                 /* metadataClusterCheckEnable= */ false);
-    }
-
-    /** Creates a client like {@link KafkaAccess#create}. It connects to a broker when it first asks it. */
-    static Brokers open(KafkaAccess access, Duration timeout, int maxResponseBytes) {
-        return access.create(
-                Map.of(), settings -> new BrokerClient(new AdminClientConfig(settings), timeout, maxResponseBytes));
     }
 
     @Override

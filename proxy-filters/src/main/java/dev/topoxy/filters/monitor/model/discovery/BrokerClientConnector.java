@@ -2,6 +2,8 @@ package dev.topoxy.filters.monitor.model.discovery;
 
 import dev.topoxy.filters.support.KafkaAccess;
 import java.time.Duration;
+import java.util.Map;
+import org.apache.kafka.clients.admin.AdminClientConfig;
 
 /** Reaches real brokers, and waits for each response until a timeout. */
 public record BrokerClientConnector(KafkaAccess access, Duration timeout) implements Brokers.Connector {
@@ -12,7 +14,8 @@ public record BrokerClientConnector(KafkaAccess access, Duration timeout) implem
 
     @Override
     public Brokers open(int maxResponseBytes) {
-        return BrokerClient.open(access, timeout, maxResponseBytes);
+        return access.create(
+                Map.of(), settings -> new BrokerClient(new AdminClientConfig(settings), timeout, maxResponseBytes));
     }
 
     @Override

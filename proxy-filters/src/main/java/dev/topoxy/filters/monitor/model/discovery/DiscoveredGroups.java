@@ -8,36 +8,24 @@ import java.util.Optional;
 public interface DiscoveredGroups {
 
     /** Stands in while discovery is off. */
-    DiscoveredGroups NONE = new DiscoveredGroups() {
-        @Override
-        public List<String> ids() {
-            return List.of();
-        }
-
-        @Override
-        public Optional<DiscoveredGroup> find(String groupId) {
-            return Optional.empty();
-        }
-
-        @Override
-        public GroupFacts offsets(String groupId) {
-            return GroupFacts.NONE;
-        }
-
-        @Override
-        public List<String> gaps() {
-            return List.of();
-        }
-    };
+    DiscoveredGroups NONE = new DiscoveredGroups() {};
 
     /** Returns the groups that {@link #find} finds, in no particular order. */
-    List<String> ids();
+    default List<String> ids() {
+        return List.of();
+    }
 
     /** Returns an application, unless proxies know it better. */
-    Optional<DiscoveredGroup> find(String groupId);
+    default Optional<DiscoveredGroup> find(String groupId) {
+        return Optional.empty();
+    }
 
-    GroupFacts offsets(String groupId);
+    default GroupFacts offsets(String groupId) {
+        return GroupFacts.NONE;
+    }
 
     /** Returns why applications may be missing, each with its fix. Names no group. */
-    List<String> gaps();
+    default List<String> gaps() {
+        return List.of();
+    }
 }

@@ -143,11 +143,11 @@ final class ReaderObserver implements FieldObserver {
                         readers.now());
                 measure(reader);
             }
-            return;
-        }
-        String topic = names.nameIn(exchange, NAME, ID);
-        if (reader != null && topic != null) {
-            served(reader, topic, exchange);
+        } else if (array == SERVED) {
+            String topic = names.nameIn(exchange, NAME, ID);
+            if (reader != null && topic != null) {
+                served(reader, topic, exchange);
+            }
         }
     }
 

@@ -125,7 +125,7 @@ final class AssignmentTracker {
         rebalances.changed(cause, trigger, tracked.id(), table.instanceOf(tracked), now);
     }
 
-    private List<String> exclusive(Member member) {
+    List<String> exclusive(Member member) {
         return member.work().exclusive(kind.get());
     }
 }

@@ -86,7 +86,7 @@ public final class GroupMembers {
         }
         if (event.owned().isPresent()) {
             Set<String> started = new HashSet<>(event.owned().get().exclusive(kind()));
-            started.retainAll(new HashSet<>(exclusive(tracked.member())));
+            started.retainAll(new HashSet<>(assignments.exclusive(tracked.member())));
             rebalances.started(started, now);
         }
     }
@@ -113,7 +113,9 @@ public final class GroupMembers {
         TrackedMember tracked = table.get(origin.memberId());
         boolean arrives =
                 event.join().filter(join -> join.trigger().isArrival()).isPresent();
-        if (tracked != null && arrives && !exclusive(tracked.member()).isEmpty()) {
+        if (tracked != null
+                && arrives
+                && !assignments.exclusive(tracked.member()).isEmpty()) {
             // The member has released its work, because the broker had removed it from the group.
             assignments.timedOut(tracked, now);
         } else if (tracked != null) {
@@ -214,7 +216,7 @@ public final class GroupMembers {
                         protocol != Protocol.CLASSIC || tracked.session().epoch() == roster.epoch();
                 if (!member.work().isKnown() && isCurrent) {
                     member = member.with(described.work(), member.tasksChanged());
-                    rebalances.started(new HashSet<>(exclusive(member)), member.tasksChanged());
+                    rebalances.started(new HashSet<>(assignments.exclusive(member)), member.tasksChanged());
                 }
                 table.replace(tracked, member);
             }
@@ -255,7 +257,7 @@ public final class GroupMembers {
      */
     public synchronized void removedElsewhere(Member member, List<Member> remaining, Instant now) {
         rebalances.changed(Cause.TIMED_OUT, Trigger.UNKNOWN, member.id(), member.instance(), now);
-        rebalances.stopped(exclusive(member), member.lastSeen(), now);
+        rebalances.stopped(assignments.exclusive(member), member.lastSeen(), now);
         endInterruptions(remaining);
     }
 
@@ -275,7 +277,8 @@ public final class GroupMembers {
 
     private void endInterruptions(List<Member> owners) {
         if (rebalances.isWaiting()) {
-            owners.forEach(owner -> rebalances.started(new HashSet<>(exclusive(owner)), owner.tasksChanged()));
+            owners.forEach(
+                    owner -> rebalances.started(new HashSet<>(assignments.exclusive(owner)), owner.tasksChanged()));
         }
     }
 
@@ -313,10 +316,6 @@ public final class GroupMembers {
         if (table.matching(tracked -> tracked.session().isWaiting()).isEmpty()) {
             rebalances.forgetWaiting(now.minus(Member.ASSUMED_SESSION_TIMEOUT));
         }
-    }
-
-    private List<String> exclusive(Member member) {
-        return member.work().exclusive(kind());
     }
 
     private GroupKind kind() {

@@ -33,7 +33,10 @@ public final class Arrivals {
     /** Asks once, in the next round of queries, for the records of a group at these offsets. */
     public void request(String group, Map<TopicPartition, Long> offsets) {
         if (!offsets.isEmpty()) {
-            append(questions, group, placesOf(offsets));
+            List<Place> places = offsets.entrySet().stream()
+                    .map(each -> new Place(each.getKey(), each.getValue()))
+                    .toList();
+            append(questions, group, places);
         }
     }
 
@@ -57,12 +60,6 @@ public final class Arrivals {
         if (!found.isEmpty()) {
             append(answers, group, found);
         }
-    }
-
-    static List<Place> placesOf(Map<TopicPartition, Long> offsets) {
-        return offsets.entrySet().stream()
-                .map(each -> new Place(each.getKey(), each.getValue()))
-                .toList();
     }
 
     /** Returns the arrivals by group. Blocks. */

@@ -114,7 +114,7 @@ final class FetchObserver implements FieldObserver {
             enter(requested, exchange, WANTED_TOPIC, WANTED_TOPIC_ID);
         } else if (array == FORGOTTEN) {
             enter(requested, exchange, FORGOTTEN_TOPIC, FORGOTTEN_TOPIC_ID);
-        } else {
+        } else if (array == TOPICS) {
             startRequest(exchange);
         }
     }

@@ -18,9 +18,9 @@ final class ProduceObserver implements FieldObserver {
     private static final Field TOPIC = PRODUCE.response("responses.name");
     private static final Field TOPIC_ID = PRODUCE.response("responses.topic_id");
     private static final Field PARTITIONS = PRODUCE.response("responses.partition_responses");
-    private static final Field NUMBER = PRODUCE.response("responses.partition_responses.index");
-    private static final Field ERROR = PRODUCE.response("responses.partition_responses.error_code");
-    private static final Field OFFSET = PRODUCE.response("responses.partition_responses.base_offset");
+    private static final Field NUMBER = PRODUCE.response(PARTITIONS.path() + ".index");
+    private static final Field ERROR = PRODUCE.response(PARTITIONS.path() + ".error_code");
+    private static final Field OFFSET = PRODUCE.response(PARTITIONS.path() + ".base_offset");
     private static final FieldSelection FIELDS = PRODUCE.build();
 
     private final OffsetTracker tracker;

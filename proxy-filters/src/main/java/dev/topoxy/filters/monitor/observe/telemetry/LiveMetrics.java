@@ -11,25 +11,12 @@ import java.util.Optional;
 public interface LiveMetrics {
 
     /** Has no metrics, because telemetry is disabled. */
-    LiveMetrics NONE = new LiveMetrics() {
-        @Override
-        public Collection<String> groupIds() {
-            return List.of();
-        }
-
-        @Override
-        public Optional<ApplicationMetrics> current(String groupId) {
-            return Optional.empty();
-        }
-
-        @Override
-        public Optional<MetricsHistory> history(String groupId) {
-            return Optional.empty();
-        }
-    };
+    LiveMetrics NONE = new LiveMetrics() {};
 
     /** Returns the groups that have current metrics, in no particular order. */
-    Collection<String> groupIds();
+    default Collection<String> groupIds() {
+        return List.of();
+    }
 
     /** Returns the groups for {@link #receivedHere} and {@link #totals}, which do not need what other proxies know. */
     default Collection<String> groupIdsForExport() {
@@ -37,7 +24,9 @@ public interface LiveMetrics {
     }
 
     /** Returns the group's metrics, or empty if no member has reported any recently. */
-    Optional<ApplicationMetrics> current(String groupId);
+    default Optional<ApplicationMetrics> current(String groupId) {
+        return Optional.empty();
+    }
 
     /** Returns the group's metrics from clients that reported to this proxy. Empty if there are none. */
     default Optional<ApplicationMetrics> receivedHere(String groupId) {
@@ -50,5 +39,7 @@ public interface LiveMetrics {
     }
 
     /** Returns how the group's metrics changed during the last hour, or empty if there are none. */
-    Optional<MetricsHistory> history(String groupId);
+    default Optional<MetricsHistory> history(String groupId) {
+        return Optional.empty();
+    }
 }

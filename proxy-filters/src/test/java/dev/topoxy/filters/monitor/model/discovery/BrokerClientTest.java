@@ -33,10 +33,9 @@ class BrokerClientTest {
     @Test
     void a_response_that_is_too_large_does_not_fail_the_next_request() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-                Brokers brokers = BrokerClient.open(
-                        KafkaAccess.plain("127.0.0.1:" + server.getLocalPort()),
-                        Duration.ofSeconds(10),
-                        MAX_RESPONSE_BYTES)) {
+                Brokers brokers = new BrokerClientConnector(
+                                KafkaAccess.plain("127.0.0.1:" + server.getLocalPort()), Duration.ofSeconds(10))
+                        .open(MAX_RESPONSE_BYTES)) {
             new Thread(() -> serve(server)).start();
             Node broker = brokers.bootstrapServers().get(0);
 

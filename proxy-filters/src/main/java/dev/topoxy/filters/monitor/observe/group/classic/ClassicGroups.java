@@ -21,6 +21,11 @@ public final class ClassicGroups implements ObservingFeature {
 
     @Override
     public List<Observer> observers(ClientConnection connection) {
-        return new MemberConnection(connection, groups, drafts).observers();
+        MemberConnection member = new MemberConnection(connection, groups);
+        return List.of(
+                new JoinObserver(member, groups, drafts),
+                new SyncObserver(member, groups, drafts),
+                new HeartbeatObserver(member),
+                new LeaveObserver(connection.id(), groups));
     }
 }

@@ -2,7 +2,6 @@ package dev.topoxy.filters.monitor.observe.group.classic;
 
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Exchange;
-import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.log.ConnectionId;
 import dev.topoxy.core.wire.Field;
 import dev.topoxy.filters.group.GroupKind;
@@ -43,7 +42,6 @@ final class MemberConnection {
 
     private final ClientConnection connection;
     private final GroupRegistry groups;
-    private final Drafts drafts;
     private final RosterQuery roster;
 
     /** The member that the coordinator has last accepted. */
@@ -52,19 +50,10 @@ final class MemberConnection {
     private boolean needsHandover;
     private Optional<Instant> nextProbe = Optional.empty();
 
-    MemberConnection(ClientConnection connection, GroupRegistry groups, Drafts drafts) {
+    MemberConnection(ClientConnection connection, GroupRegistry groups) {
         this.roster = new RosterQuery(groups);
         this.connection = connection;
         this.groups = groups;
-        this.drafts = drafts;
-    }
-
-    List<Observer> observers() {
-        return List.of(
-                new JoinObserver(this, groups, drafts),
-                new SyncObserver(this, groups, drafts),
-                new HeartbeatObserver(this),
-                new LeaveObserver(connection.id(), groups));
     }
 
     ConnectionId id() {
