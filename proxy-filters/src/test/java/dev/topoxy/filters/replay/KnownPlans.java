@@ -43,6 +43,7 @@ final class KnownPlans {
             "paused-streams:66884", // a new gateway sees fetches, and only commits of the same offset
             "poison-restarts-b:171", // a new sidecar has not heard the others yet
             "poison-threads-a:887", // the next thread joins through another gateway
+            "poison-threads-b:60313", // a restart loses every other run of a loop
             "reset-tool:880", // a restart near the reset
             "restore-2.8:708", // a sidecar restarts during a restore
             "restore-4.4:703", // the member got its tasks during a pause

@@ -213,7 +213,10 @@ final class RestartDiagnosis {
         boolean startsAlone = later.stream()
                 .skip(1)
                 .allMatch(run -> run.follows(next) || Patience.SIMULTANEOUS.hasPassed(next.start(), run.start()));
-        return (startsAlone && !next.client().thread().equals(ended.client().thread()))
+        // Only a process with one thread starts it alone. Runs between the two may have passed a proxy that is gone.
+        boolean hasOtherThreads =
+                Stream.of(ended, next).anyMatch(run -> run.client().thread().orElse(1) > 1);
+        return (startsAlone && hasOtherThreads)
                 || later.stream()
                         .map(Run::start)
                         .anyMatch(start -> start.isAfter(ended.end()) && start.isBefore(othersEnd));
