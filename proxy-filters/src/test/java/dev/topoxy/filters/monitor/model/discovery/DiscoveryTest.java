@@ -202,11 +202,11 @@ class DiscoveryTest {
     }
 
     @Test
-    void an_application_that_may_be_restoring_is_neither_healthy_nor_blamed() {
-        pass(900, now -> produce(100 + now * 50L));
+    void records_that_may_wait_for_a_restore_are_reported_without_a_cause() {
+        pass(180, now -> produce(100 + now * 50L));
 
-        assertThat(reported).isEmpty();
-        assertThat(applications.verdictOn("shop").status()).isEqualTo(Applications.Status.UNKNOWN);
+        assertThat(reported).containsOnly(Problem.Kind.NO_PROGRESS);
+        assertThat(applications.verdictOn("shop").problems().get(0).text()).contains("Topoxy cannot see why.");
     }
 
     @Test
