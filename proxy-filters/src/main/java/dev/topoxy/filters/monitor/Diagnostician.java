@@ -170,6 +170,7 @@ final class Diagnostician {
         }
         problems.update(application, found, lineage, offsets.isDeleted(name));
         keepEvidence(application);
+        keepLearned(application);
         timelines.record(
                 application, problems.reported(name), snapshots.sources().catalog());
         Map<String, Reason> restoring = new HashMap<>();
@@ -193,6 +194,16 @@ final class Diagnostician {
         checkpoints.includeSummaries(application.name(), !whileDown.isEmpty());
         if (whileDown.stream().anyMatch(problem -> problem.kind().isCause())) {
             fleet.renewRestored(application.name());
+        }
+    }
+
+    /** Learning a rhythm may cost an alarm, which a crash before the next regular checkpoint would repeat. */
+    private void keepLearned(Application application) {
+        int known = verdicts.find(application.name())
+                .map(last -> last.application().offsets().learned().size())
+                .orElse(0);
+        if (application.offsets().learned().size() > known) {
+            checkpoints.saveSoon(application.name());
         }
     }
 

@@ -16,6 +16,7 @@ final class KnownPlans {
             "commits-5min:76830", // a restart when the real interval was seen once
             "crashes-with-progress:997", // another gateway still lists the crashed members
             "delay-10min:65385", // restarts before the first record is due
+            "delay-sparse:38730", // crashes before a regular checkpoint has the rhythm
             "delay-sparse:68730", // restarts while the only records wait
             "global-probed:157", // a restarted proxy only knows the global table of an instance
             "global-table:84180", // a new gateway has never heard the paused one that carries a restore

@@ -178,6 +178,9 @@ final class GroupProgress {
         long unprocessedSince = progress.since(Condition.WAITING, Condition.READING);
         long fetchedSince = progress.since(Condition.WAITING, Condition.FETCHED);
         long uncommittedSince = progress.since(Condition.BEFORE_FIRST_COMMIT);
+        // The first wait after a restart is only seen in part, and must not shorten a long rhythm.
+        boolean isSeenInPart =
+                Patience.BLOCKED.isOverAfter(rhythm.usualWait()) && progress.advancedAt() == Uptime.NEVER;
         Move move = progress.move(partition, position, group);
         if (uncommittedSince != Uptime.NEVER
                 && group.lastCommitOfReader(partition.facts()).isPresent()) {
@@ -189,7 +192,9 @@ final class GroupProgress {
             if (position.isCommit()) {
                 long unprocessed = untilMove(progress, unprocessedSince);
                 long fetched = untilMove(progress, fetchedSince);
-                waits.accept(new Wait(unprocessed, fetched, unprocessed >= patience));
+                if (!isSeenInPart || unprocessed > rhythm.usualWait().toMillis()) {
+                    waits.accept(new Wait(unprocessed, fetched, unprocessed >= patience));
+                }
             }
             Duration waited = Duration.ofMillis(waitingSince == Uptime.NEVER ? 0 : progress.movedAt() - waitingSince);
             if (waited.compareTo(rhythm.interval()) > 0) {
