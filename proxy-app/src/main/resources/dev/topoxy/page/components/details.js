@@ -97,7 +97,7 @@ function Partitions({partitions, troubled, app, cluster}) {
 
 function LagChart({cluster, app, topic, tone}) {
   const path = `clusters/${encode(cluster)}/applications/${encode(app.application)}/history?minutes=${HISTORY_MINUTES}`;
-  const {data} = useJson(path, {everyMs: HISTORY_EVERY_MS});
+  const {data} = useJson(app.lagHistory && path, {everyMs: HISTORY_EVERY_MS});
   const lags = new Map(Object.entries(data?.lagByTopic ?? {})).get(topic);
   if (lags === undefined || lags.every(lag => lag === null)) {
     return html`<div class="chart" />`;
