@@ -55,8 +55,9 @@ class AttributionIT {
 
             assertThatThrownBy(() -> write(shop, "bob", "bob-secret")).hasCauseInstanceOf(AuthorizationException.class);
             assertThatThrownBy(() -> join(shop, "bob", "bob-secret")).isInstanceOf(AuthorizationException.class);
-            assertThatThrownBy(() -> join(shop, Scene.USER, "guess")).isInstanceOf(AuthenticationException.class);
             await().atMost(Scene.PATIENCE).untilAsserted(() -> {
+                // The next heartbeat of its namesake clears a failed login, perhaps before a diagnosis lists it.
+                assertThatThrownBy(() -> join(shop, Scene.USER, "guess")).isInstanceOf(AuthenticationException.class);
                 JsonNode rejected = proxy.applications().path("rejectedClients");
                 assertThat(rejected.findValuesAsText("title"))
                         .contains("User alice cannot log in")

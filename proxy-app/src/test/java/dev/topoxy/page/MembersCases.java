@@ -59,6 +59,7 @@ abstract class MembersCases extends PageCases {
         open("");
         String app = """
                 {application: 'mailer', kind: 'consumer', time: '2026-01-01T00:10:00Z', instances: {seen: 1, total: 2},
+                  status: 'unknown', whyUnknown: 'mailer-1 has sent no heartbeat for 30 s.',
                   topics: [], nodes: [], stores: [], taskStates: [], problems: [], rebalances: [], members: [
                     {member: 'a', instance: 'mailer-0', active: [], memberState: 'running'},
                     {member: 'b', instance: 'mailer-1', active: [], memberState: 'silent'}]}

@@ -117,11 +117,11 @@ class ModeConfigTest {
 
     @ParameterizedTest
     @EnumSource
-    void the_shares_take_64_percent_of_the_heap(Mode mode) {
+    void the_shares_take_67_percent_of_the_heap(Mode mode) {
         assertThat(Heap.of(10_000, mode).shares().stream()
                         .mapToLong(HeapShare::capacity)
                         .sum())
-                .isEqualTo(6_400);
+                .isEqualTo(6_700);
     }
 
     @ParameterizedTest

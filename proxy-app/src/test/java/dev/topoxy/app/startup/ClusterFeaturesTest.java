@@ -95,8 +95,12 @@ class ClusterFeaturesTest {
                 join(features);
                 join(features, "denied", Errors.GROUP_AUTHORIZATION_FAILED);
                 join(features, "asked", Errors.MEMBER_ID_REQUIRED);
-                commit(features, "job", Errors.NONE);
                 commit(features, "denied-job", Errors.GROUP_AUTHORIZATION_FAILED);
+                commit(features, "job", Errors.NONE);
+                // The monitor reads the exchanges later, in their order.
+                await().atMost(Duration.ofMinutes(1))
+                        .until(() ->
+                                cluster.applications().orElseThrow().groups().shows("job"));
 
                 assertThat(Stream.of("shop", "denied", "asked", "job", "denied-job")
                                 .filter(cluster.applications().orElseThrow().groups()::shows))
