@@ -79,7 +79,10 @@ final class LiveWatch extends Watch {
     void expectEnd() {
         note("recovered");
         lastRecovery = Instant.now();
-        await(END_TIMEOUT, LiveWatch::assertHealthy);
+        await(END_TIMEOUT, details -> {
+            assertHealthy(details);
+            assertThat(details.path("problems")).as("problems").isEmpty();
+        });
         timeToEnd = Optional.of(Duration.between(lastRecovery, Instant.now()));
         forgetEvidence();
     }
@@ -162,7 +165,8 @@ final class LiveWatch extends Watch {
         assertThat(words)
                 .allSatisfy(
                         word -> assertThat(sentences(details.at("/problems/0"))).contains(word));
-        assertThat(details.path("status").asText()).isIn(ALARMS);
+        // A thread that was replaced must page nobody.
+        assertThat(isAlarm(details)).as("an alarm").isEqualTo(!kind.equals("thread_died"));
         assertThat(details.path("problems"))
                 .as("problems of other kinds")
                 .allMatch(other -> other.path("effect").asBoolean()
