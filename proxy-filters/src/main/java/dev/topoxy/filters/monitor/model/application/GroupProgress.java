@@ -216,7 +216,7 @@ final class GroupProgress {
                 move == Move.ADVANCED && position.isCommit() ? progress.waitOfLastRecord() : OptionalLong.empty();
         PartitionFigures figures = new PartitionFigures(partition, position, progress, group, rhythm, habits);
         String topic = partition.facts().topic();
-        figures.noteConditions(move);
+        PartitionConditions.note(figures, position, move, group);
         if (delay.isPresent()
                 && figures.trend().filter(PartitionOffsets.Trend::grows).isEmpty()) {
             habits.processed(topic, delay.getAsLong(), progress.movedAt());

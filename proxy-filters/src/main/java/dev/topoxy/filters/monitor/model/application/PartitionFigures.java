@@ -4,7 +4,6 @@ import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.monitor.model.application.PartitionOffsets.Backlog;
 import dev.topoxy.filters.monitor.model.application.PartitionOffsets.Trend;
 import dev.topoxy.filters.monitor.model.application.PartitionProgress.Condition;
-import dev.topoxy.filters.monitor.model.application.PartitionProgress.Move;
 import dev.topoxy.filters.monitor.observe.offset.OffsetCurve;
 import dev.topoxy.filters.monitor.observe.offset.PartitionFacts;
 import dev.topoxy.filters.monitor.observe.offset.Uptime;
@@ -28,6 +27,7 @@ final class PartitionFigures {
     private final GroupSituation group;
     private final CommitRhythm rhythm;
     private final Habits habits;
+    private final MemberState memberState;
 
     PartitionFigures(
             ReadPartition partition,
@@ -43,44 +43,7 @@ final class PartitionFigures {
         this.group = group;
         this.rhythm = rhythm;
         this.habits = habits;
-    }
-
-    /** Records which conditions hold after a move. All other methods rely on that. */
-    void noteConditions(Move move) {
-        long confirmedAt = steady(facts.commit().map(PartitionFacts.Commit::confirmedAt));
-        long offeredAt = steady(facts.offeredAt());
-        progress.note(Condition.COMMIT_UNDECIDED, offeredAt > confirmedAt, offeredAt);
-        progress.notBefore(Condition.COMMIT_UNDECIDED, confirmedAt);
-
-        boolean isWaiting = recordsBefore(readableEnd()) > 0 && !mayBeMarkers();
-        facts.log().ifPresent(log -> progress.sample(log, isWaiting, move, group));
-        progress.note(Condition.WAITING, isWaiting, endKnownAt());
-        if (move == Move.ADVANCED || move == Move.JUMPED) {
-            progress.notBefore(
-                    Condition.WAITING,
-                    Math.max(
-                            progress.movedAt(),
-                            endKnownAt() - Patience.OFFSETS.duration().toMillis()));
-        }
-
-        long now = group.observedUntil();
-        long start = facts.log().map(log -> log.start().orElse(0)).orElse(0L);
-        progress.note(
-                Condition.BEFORE_FIRST_COMMIT,
-                !group.commits() && readableEnd() > Math.max(start, position.seek()),
-                now);
-        progress.note(Condition.FETCHED, partition.isFetched(group), now);
-        facts.fetch().ifPresent(fetch -> progress.sampleFetch(group.now().toMillis(fetch.at()), fetch.offset()));
-        boolean isRead = ((hasLiveMember() && hasBegunToRead()) || isReadWithoutMember()) && !isRestoring();
-        progress.note(Condition.READING, isRead && !memberIs(MemberState.JOINING) && !isIdle(), now);
-        progress.note(
-                Condition.OVERDUE,
-                isRead && group.isCurrent(commitKnownAt()) && behind(Duration.ZERO) > Position.LIKELY_MARKERS,
-                now);
-    }
-
-    private long steady(Optional<Instant> time) {
-        return time.map(group.now()::toMillis).orElse(Uptime.NEVER);
+        memberState = partition.member().map(group.application()::stateOf).orElse(MemberState.GONE);
     }
 
     ReadPartition partition() {
@@ -92,11 +55,11 @@ final class PartitionFigures {
     }
 
     boolean memberIs(MemberState state) {
-        return partition.member().map(group.application()::stateOf).equals(Optional.of(state));
+        return memberState == state;
     }
 
     boolean hasLiveMember() {
-        return memberIs(MemberState.RUNNING) || memberIs(MemberState.JOINING);
+        return memberState.isAlive();
     }
 
     /** Returns whether a consumer that assigns its partitions itself, as that of Flink does, fetches this one. */
@@ -116,7 +79,7 @@ final class PartitionFigures {
     /** Returns whether the group has committed the same offset again, although records had waited for a while. */
     private boolean hasCommittedInPlace() {
         return progress.holds(Condition.WAITING)
-                && steady(group.lastCommitOfReader(facts))
+                && group.now().toMillis(group.lastCommitOfReader(facts))
                         > progress.since(Condition.WAITING) + rhythm.interval().toMillis();
     }
 
@@ -132,7 +95,7 @@ final class PartitionFigures {
 
     /** Returns false if a consumer was seen to get the partition, and has neither fetched nor committed it since. */
     boolean hasBegunToRead() {
-        long usedAt = Math.max(steady(facts.fetch().map(PartitionFacts.Fetch::at)), progress.advancedAt());
+        long usedAt = Math.max(group.now().toMillis(facts.fetch().map(PartitionFacts.Fetch::at)), progress.advancedAt());
         return facts.lookup()
                 .filter(lookup -> !lookup.sender().isEmpty() && group.now().toMillis(lookup.at()) > usedAt)
                 .isEmpty();
@@ -150,15 +113,11 @@ final class PartitionFigures {
     }
 
     /** Some consumers leave their last records uncommitted until more arrive. */
-    private boolean isIdle() {
+    boolean isIdle() {
+        OffsetCurve ends = progress.ends();
         return partition.isFetched(group)
                 && hasFetchedAll()
-                && progress.ends()
-                                .perSecond(
-                                        Patience.OFFSETS.duration().toMillis(),
-                                        progress.ends().lastTime())
-                                .orElse(0)
-                        == 0;
+                && ends.perSecond(Patience.OFFSETS.duration().toMillis(), ends.lastTime()).orElse(0) == 0;
     }
 
     /** Returns whether the group has fetched all that it can read. */
@@ -169,7 +128,11 @@ final class PartitionFigures {
                 >= readableEnd();
     }
 
-    private long readableEnd() {
+    boolean hasReadableRecords() {
+        return recordsBefore(readableEnd()) > 0 && !mayBeMarkers();
+    }
+
+    long readableEnd() {
         return facts.log().map(PartitionFacts.Log::readableEnd).orElse(-1L);
     }
 
@@ -183,7 +146,7 @@ final class PartitionFigures {
     }
 
     long endKnownAt() {
-        return steady(facts.log().map(PartitionFacts.Log::knownAt));
+        return group.now().toMillis(facts.log().map(PartitionFacts.Log::knownAt));
     }
 
     /** Returns the last time at which no commit can have been missed. Those of a live member pass a proxy. */
@@ -195,10 +158,10 @@ final class PartitionFigures {
             // Its fetches would only show its progress if it never committed.
             return Uptime.NEVER;
         }
-        long confirmedAt = steady(facts.commit().map(PartitionFacts.Commit::confirmedAt));
+        long confirmedAt = group.now().toMillis(facts.commit().map(PartitionFacts.Commit::confirmedAt));
         return areCommitsSeen()
                 ? group.now().millis()
-                : Math.max(confirmedAt, steady(facts.fetch().map(PartitionFacts.Fetch::at)));
+                : Math.max(confirmedAt, group.now().toMillis(facts.fetch().map(PartitionFacts.Fetch::at)));
     }
 
     /** Returns whether a live member has the partition, and its commits are seen. An older proxy may not share them. */
@@ -457,7 +420,7 @@ final class PartitionFigures {
     /** Short transactions can spend every other offset on a marker. */
     private OptionalDouble inRecords(OptionalDouble offsets) {
         double share = facts.fetch().map(PartitionFacts.Fetch::recordShare).orElse(1.0);
-        return offsets.stream().map(each -> each * share).findFirst();
+        return offsets.isPresent() ? OptionalDouble.of(offsets.getAsDouble() * share) : offsets;
     }
 
     /**

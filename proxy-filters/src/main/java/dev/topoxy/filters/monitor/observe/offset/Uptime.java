@@ -23,6 +23,11 @@ public record Uptime(long millis, Instant wall) {
         return time == NEVER ? Optional.empty() : Optional.of(toInstant(time));
     }
 
+    /** Returns a time on the steady clock, or {@link #NEVER} if there is none. */
+    public long toMillis(Optional<Instant> time) {
+        return time.isPresent() ? toMillis(time.get()) : NEVER;
+    }
+
     public long toMillis(Instant time) {
         return Math.max(NEVER, millis - Math.max(0, wall.toEpochMilli() - time.toEpochMilli()));
     }
