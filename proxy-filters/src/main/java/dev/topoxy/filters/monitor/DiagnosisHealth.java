@@ -35,17 +35,12 @@ public final class DiagnosisHealth {
     /** Runs one tick of the monitor, and records its duration and its failure. */
     void measure(Runnable tick) {
         long start = nanoTime.getAsLong();
-        guard(tick);
-        duration = Duration.ofNanos(nanoTime.getAsLong() - start);
-    }
-
-    /** Runs work for all applications. If it throws, logs and counts that. */
-    void guard(Runnable work) {
         try {
-            work.run();
+            tick.run();
         } catch (RuntimeException | LinkageError | StackOverflowError e) {
             report("its applications", e);
         }
+        duration = Duration.ofNanos(nanoTime.getAsLong() - start);
     }
 
     /** Applies rules to one application. If they throw, logs and counts that, and returns empty. */

@@ -56,6 +56,9 @@ public final class Monitor implements Feature, AutoCloseable {
     private static final MonitorSettings ALL_OFF =
             new MonitorSettings(Optional.empty(), Optional.empty(), Optional.empty(), false, Norms.NONE);
 
+    /** Covers the last writes of checkpoints and timelines. A diagnosis that hangs prevents them. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(9);
+
     private final MonitorSetup setup;
     private final Coordinator coordinator;
     private final Observations observations;
@@ -307,11 +310,10 @@ public final class Monitor implements Feature, AutoCloseable {
     /** Stores the checkpoints and timelines, and sends last summaries. Blocks for a few seconds at most. */
     @Override
     public void close() {
-        diagnoses.close();
         brokerChecks.close();
         signsOfLife.close();
         observations.close();
-        diagnostician.health().guard(diagnostician::close);
+        diagnoses.closeAndWait(diagnostician::close, CLOSE_TIMEOUT);
         discovery.ifPresent(Discovery::close);
         stopFleetExchange();
         telemetry.ifPresent(TelemetryFilters::close);

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs tasks one after another, in the background. A task may block, which only delays its own queue. The queue has no
- * limit, so its owner must not add tasks faster than they run. Thread-safe; only {@link #executeAndWait} blocks.
+ * limit, so its owner must not add tasks faster than they run. Thread-safe; only the methods that wait block.
  */
 public final class TaskQueue implements AutoCloseable {
 
@@ -131,5 +131,15 @@ public final class TaskQueue implements AutoCloseable {
             close();
             add(last);
         }
+    }
+
+    /** Like {@link #closeWith}, but blocks until the last task has run, or the time is up. */
+    public void closeAndWait(Runnable last, Duration timeout) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        synchronized (this) {
+            closeWith(last);
+            add(() -> done.complete(null));
+        }
+        backend.await(done, timeout);
     }
 }

@@ -28,9 +28,12 @@ import java.lang.management.ManagementFactory;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -155,6 +158,30 @@ class TickTest {
         assertThat(applications.diagnosisHealth().orElseThrow().duration()).hasSeconds(40);
         assertThat(applications.verdictOn("shop").application().observed().from())
                 .isEqualTo(observedFrom);
+    }
+
+    @Test
+    void the_last_checkpoints_wait_for_the_diagnosis_that_runs() {
+        List<String> calls = new ArrayList<>();
+        Queue<ClusterModel> closing = new ArrayDeque<>();
+        ScriptedService store = new ScriptedService();
+        store.history = Optional.of(new CheckpointHistory(intercepted(
+                GroupRecords.class, LastingRecords.likeFiles(time), Map.of(), method -> {
+                    calls.add(method);
+                    if (!closing.isEmpty()) {
+                        calls.clear();
+                        closing.remove().close();
+                        calls.add("the diagnosis goes on");
+                    }
+                })));
+        ClusterModel model = TestModel.on(time.newRunner()).descriptions(store).start();
+        ClusterModelTest.join(model, "shop");
+        time.advance(Duration.ofSeconds(12));
+
+        closing.add(model);
+        time.advance(Application.INTERVAL);
+
+        assertThat(calls).startsWith("the diagnosis goes on");
     }
 
     @Test
