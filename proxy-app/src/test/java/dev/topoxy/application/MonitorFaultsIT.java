@@ -169,19 +169,39 @@ class MonitorFaultsIT {
 
     @Test
     @Order(6)
-    void clients_are_served_while_the_monitor_hangs_with_the_lock_of_a_group() throws Exception {
+    void clients_and_readers_are_served_while_the_monitor_hangs_with_the_members_of_a_group() throws Exception {
         CountDownLatch hangs = new CountDownLatch(1);
+
         try (var fault = new Debugger(DEBUG_PORT, "GroupMembers", "accepted", thread -> hangs.countDown())) {
             await(() -> assertThat(hangs.getCount()).isZero());
 
-            assertRecordsAndDescriptionsFlow("lock");
+            assertClientsAreServed("lock");
+            assertThat(metric("topoxy_groups")).isPositive();
+            for (String name : List.of(SHOP, OTHER)) {
+                ShownApplication shown = new ShownApplication(ADMIN_PORT, name);
+                assertThat(List.of(shown.list().toString(), shown.details().toString(), shown.exported()))
+                        .allMatch(text -> text.contains(name) && text.contains("status"));
+            }
         }
-        // A scrape counts the groups, and waits for that lock.
-        assertNoRequestFailed();
     }
 
     @Test
     @Order(7)
+    void a_scrape_only_lacks_the_groups_while_the_monitor_hangs_with_their_offsets() throws Exception {
+        CountDownLatch hangs = new CountDownLatch(1);
+
+        try (var fault = new Debugger(DEBUG_PORT, "TrackedOffsets", "tick", thread -> hangs.countDown())) {
+            await(() -> assertThat(hangs.getCount()).isZero());
+
+            assertThat(metric("topoxy_diagnosis_age_seconds")).isPositive();
+            assertThat(Scrape.of(ADMIN).lines()).noneMatch(line -> line.startsWith("topoxy_groups{"));
+            assertThat(new ShownApplication(ADMIN_PORT, SHOP).exported()).contains(SHOP, OTHER);
+        }
+        await(() -> assertThat(metric("topoxy_groups")).isPositive());
+    }
+
+    @Test
+    @Order(8)
     void a_full_heap_share_of_the_monitor_takes_no_room_from_descriptions() throws Exception {
         try (var fault = new Debugger(DEBUG_PORT, "Snapshots", "advance", MonitorFaultsIT::fillShare)) {
             await(() -> assertThat(metric("topoxy_heap_share_rejections_total", "owner=\"groups\""))
@@ -203,11 +223,6 @@ class MonitorFaultsIT {
     }
 
     private static void assertClientsAreServed(String fault) throws Exception {
-        assertRecordsAndDescriptionsFlow(fault);
-        assertNoRequestFailed();
-    }
-
-    private static void assertRecordsAndDescriptionsFlow(String fault) throws Exception {
         assertRecordsFlow();
 
         String input = applications.get(0).setup().topics().orders();
@@ -226,9 +241,6 @@ class MonitorFaultsIT {
                 HttpRequest.newBuilder(URI.create("http://" + ADMIN + "/livez")).build();
         assertThat(HTTP.send(probe, HttpResponse.BodyHandlers.discarding()).statusCode())
                 .isEqualTo(200);
-    }
-
-    private static void assertNoRequestFailed() throws Exception {
         assertThat(metric("topoxy_connections_closed_total", "internal_error")).isZero();
         assertThat(metric("topoxy_filter_failures_total")).isZero();
     }

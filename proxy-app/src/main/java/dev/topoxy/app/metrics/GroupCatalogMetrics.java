@@ -3,17 +3,45 @@ package dev.topoxy.app.metrics;
 import dev.topoxy.filters.coordinator.version.DescriptionSizes;
 import dev.topoxy.filters.coordinator.version.DescriptionState;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
+import dev.topoxy.filters.support.TaskQueue;
+import dev.topoxy.filters.support.TaskRunner;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Reports the groups of a cluster by state, and the content and lag of its store. */
-public record GroupCatalogMetrics(GroupCatalog catalog, DescriptionSizes sizes) implements MetricSource {
+public final class GroupCatalogMetrics implements MetricSource {
+
+    /** Half of the default {@code scrape_timeout} of Prometheus. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private final GroupCatalog catalog;
+    private final DescriptionSizes sizes;
+    private final TaskQueue queue = TaskRunner.SYSTEM.newQueue("group-counts");
+    private CompletableFuture<Map<DescriptionState, Integer>> counting = CompletableFuture.completedFuture(Map.of());
+
+    public GroupCatalogMetrics(GroupCatalog catalog, DescriptionSizes sizes) {
+        this.catalog = catalog;
+        this.sizes = sizes;
+    }
+
+    /** Counting reads the monitor's state. If that hangs, a scrape must still deliver the metrics that show it. */
+    private synchronized Optional<Map<DescriptionState, Integer>> countGroups() {
+        if (counting.isDone()) {
+            counting = CompletableFuture.supplyAsync(catalog::counts, queue::execute);
+            TaskRunner.SYSTEM.backend().await(counting, TIMEOUT);
+        }
+        return counting.isDone() ? Optional.of(counting.join()) : Optional.empty();
+    }
 
     @Override
     public void collect(Samples out) {
-        Map<DescriptionState, Integer> counts = catalog.counts();
+        countGroups().ifPresent(counts -> {
         for (DescriptionState state : DescriptionState.values()) {
             out.add(Metric.GROUPS, counts.getOrDefault(state, 0), catalog.cluster(), state);
         }
+});
         out.add(Metric.DESCRIPTIONS, catalog.storedCount(), catalog.cluster());
         sizes.total().ifPresent(bytes -> out.add(Metric.DESCRIPTIONS_BYTES, bytes, catalog.cluster()));
         out.add(Metric.STORE_LOADED, catalog.isLoaded() ? 1 : 0, catalog.cluster());

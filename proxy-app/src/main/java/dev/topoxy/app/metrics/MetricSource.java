@@ -4,6 +4,6 @@ package dev.topoxy.app.metrics;
 @FunctionalInterface
 public interface MetricSource {
 
-    /** Adds the current values. Called on each scrape; must not block. */
+    /** Adds the current values. Called on each scrape; must not wait without a timeout. */
     void collect(Samples out);
 }

@@ -114,6 +114,7 @@ final class Diagnostician {
 
     /** Replaces the verdicts on all applications. Called once per {@link Application#INTERVAL}. */
     void diagnoseAll() {
+        fleet.groups().sweep();
         Set<String> known = names();
         descriptions.start(snapshots.sources(), known);
         checkpoints.restore(known);

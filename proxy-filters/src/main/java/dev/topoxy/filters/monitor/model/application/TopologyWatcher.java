@@ -200,11 +200,7 @@ public final class TopologyWatcher implements RunningTopologies {
 
     @Override
     public int countMembersHere(String groupId) {
-        return streamsGroup(groupId).isPresent()
-                ? registry.countStreamsMembers(groupId)
-                : registry.membership(groupId)
-                        .map(known -> known.members().size())
-                        .orElse(0);
+        return registry.peek(groupId).map(known -> known.members().size()).orElse(0);
     }
 
     /** Returns nothing while the metrics include those of a former member, which may have run another version. */
@@ -237,7 +233,7 @@ public final class TopologyWatcher implements RunningTopologies {
     public Optional<GroupView> streamsGroup(String groupId) {
         return streams.view(groupId)
                 .filter(view -> registry.layout(groupId).isEmpty()
-                        || !registry.membership(groupId)
+                        || !registry.peek(groupId)
                                 .flatMap(Membership::protocol)
                                 .equals(Optional.of(Protocol.CLASSIC)));
     }
@@ -268,7 +264,7 @@ public final class TopologyWatcher implements RunningTopologies {
         return streamsGroup(groupId)
                 .map(this::ofStreams)
                 .or(() -> registry.layout(groupId).map(layout -> ofClassic(groupId, layout)))
-                .or(() -> registry.membership(groupId).map(members -> ofConsumers(groupId, members)))
+                .or(() -> registry.peek(groupId).map(members -> ofConsumers(groupId, members)))
                 .or(() -> withoutMembers(groupId));
     }
 

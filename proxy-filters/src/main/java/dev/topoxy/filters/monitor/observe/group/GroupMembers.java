@@ -48,10 +48,10 @@ public final class GroupMembers {
     private final AssignmentTracker assignments = new AssignmentTracker(table, rebalances, this::kind);
     private final DescribeSchedule schedule = new DescribeSchedule();
 
-    private @Nullable Protocol protocol;
+    private volatile @Nullable Protocol protocol;
 
     /** Null until a join or the broker has shown it, because a classic heartbeat does not. */
-    private @Nullable GroupKind kind;
+    private volatile @Nullable GroupKind kind;
 
     private Optional<Instant> nextProbe = Optional.empty();
     private int generation;
@@ -322,7 +322,7 @@ public final class GroupMembers {
         return Objects.requireNonNullElse(kind, GroupKind.STREAMS);
     }
 
-    synchronized Optional<GroupKind> knownKind() {
+    Optional<GroupKind> knownKind() {
         return Optional.ofNullable(kind);
     }
 
@@ -342,6 +342,11 @@ public final class GroupMembers {
     public synchronized int count(Instant now) {
         removeExpired(now);
         return table.size();
+    }
+
+    Membership peek() {
+        Optional<Protocol> used = Optional.ofNullable(protocol);
+        return new Membership(table.peek(), List.of(), OptionalInt.empty(), used, knownKind(), Optional.empty());
     }
 
     /** Returns the members and the last rebalances. */

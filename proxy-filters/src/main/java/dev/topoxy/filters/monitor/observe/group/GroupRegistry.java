@@ -111,7 +111,7 @@ public final class GroupRegistry implements ObservingFeature {
 
     /** Returns what assignments show of the topology of a Streams application with the classic protocol. */
     public Optional<ClassicLayout> layout(String groupId) {
-        return memberships.find(groupId).flatMap(Memberships.Entry::layout);
+        return memberships.peek(groupId).flatMap(Memberships.Entry::layout);
     }
 
     /** Changes the layout of a known group, unless the new one is too large. */
@@ -136,7 +136,12 @@ public final class GroupRegistry implements ObservingFeature {
 
     /** Returns the ids of all groups whose members are or were known, with any protocol. */
     public Set<String> groupIds() {
-        return memberships.groupIds(now());
+        return memberships.groupIds();
+    }
+
+    /** Removes the short-lived groups whose time is over. Call it regularly. */
+    public void sweep() {
+        memberships.sweep(now());
     }
 
     public PauseDetector pauses() {
@@ -169,17 +174,20 @@ public final class GroupRegistry implements ObservingFeature {
 
     /** Returns whether members of the group have sent heartbeats of the streams protocol through this proxy recently. */
     public boolean hasMembers(String groupId) {
-        return countStreamsMembers(groupId) > 0;
-    }
-
-    /** Returns the number of members that send heartbeats of the streams protocol through this proxy. */
-    public int countStreamsMembers(String groupId) {
-        return streamsMembers(groupId).map(members -> members.count(now())).orElse(0);
+        return streamsMembers(groupId).map(members -> members.count(now())).orElse(0) > 0;
     }
 
     /** Returns whether the brokers have accepted members of a group through this proxy. They may have left since. */
     public boolean hasAcceptedMembers(String groupId) {
-        return memberships.find(groupId).filter(Memberships.Entry::isListed).isPresent();
+        return memberships.peek(groupId).filter(Memberships.Entry::isListed).isPresent();
+    }
+
+    /**
+     * Like {@link #membership}, but takes no lock of the group. It has no rebalances, first joins or times of heartbeats,
+     * and an expired member stays until the next diagnosis.
+     */
+    public Optional<Membership> peek(String groupId) {
+        return memberships.peek(groupId).filter(Memberships.Entry::isListed).map(group -> group.members().peek());
     }
 
     /** Returns the members and rebalances of a group with any protocol, if the group is known. */

@@ -5,10 +5,12 @@ import dev.topoxy.filters.group.InstanceNames;
 import dev.topoxy.filters.group.Member;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The current members of one group. Not thread-safe. */
+/** The current members of one group. Only {@link #peek} is thread-safe. */
 final class MemberTable {
 
     private static final int MAX_MEMBERS = 1_000;
@@ -25,6 +27,7 @@ final class MemberTable {
     }
 
     private final MeasuredMap<String, TrackedMember> table = new MeasuredMap<>();
+    private final transient Map<String, Member> published = new ConcurrentHashMap<>();
 
     @Nullable
     TrackedMember get(String memberId) {
@@ -40,12 +43,18 @@ final class MemberTable {
         TrackedMember replacement = new TrackedMember(changed, tracked.session);
         if (!replacement.equals(table.get(changed.id()))) {
             table.replace(changed.id(), replacement);
+            published.put(changed.id(), changed);
         }
         return replacement;
     }
 
     void remove(TrackedMember tracked) {
         table.remove(tracked.id());
+        published.remove(tracked.id());
+    }
+
+    List<Member> peek() {
+        return List.copyOf(published.values());
     }
 
     /** Returns a copy of the matching members, in the order of their last heartbeats. */

@@ -14,7 +14,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +23,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The members of all groups of a cluster, with any protocol. A group stays for a week after its last heartbeat, like its
@@ -146,7 +147,7 @@ final class Memberships {
     /** Returns false for workers of Kafka Connect and the like, and for classic heartbeats until their group is identified. */
     boolean isFromConsumer(MemberEvent event) {
         return event.origin().protocol() != Protocol.CLASSIC
-                || find(event.origin().groupId()).map(Entry::isListed).orElse(event instanceof MemberEvent.Rejected);
+                || peek(event.origin().groupId()).map(Entry::isListed).orElse(event instanceof MemberEvent.Rejected);
     }
 
     private void accepted(Accepted event, Instant now) {
@@ -186,9 +187,12 @@ final class Memberships {
 
     /** Returns a group without marking it as used. The caller must not let it grow. */
     Optional<Entry> find(String groupId) {
-        return Optional.ofNullable(applications.get(groupId))
-                .or(() -> Optional.ofNullable(others.get(groupId)))
-                .map(this::upToDate);
+        return peek(groupId).map(this::upToDate);
+    }
+
+    /** Like {@link #find}, but takes no lock of the group, so its times may be wrong. */
+    Optional<Entry> peek(String groupId) {
+        return Optional.ofNullable(applications.get(groupId)).or(() -> Optional.ofNullable(others.get(groupId)));
     }
 
     /** Changes the layout of a known group, unless the new one is too large. */
@@ -223,15 +227,20 @@ final class Memberships {
         others.remove(groupId);
     }
 
-    /** Returns the ids of the listed groups. Removes the short-lived ones whose time is over. */
-    Set<String> groupIds(Instant now) {
-        Set<String> ids = new HashSet<>();
-        sweep(applications, now, ids);
-        sweep(others, now, ids);
-        return ids;
+    /** Returns the ids of the listed groups. */
+    Set<String> groupIds() {
+        return Stream.concat(applications.entries().stream(), others.entries().stream())
+                .filter(group -> group.getValue().isListed())
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
     }
 
-    private void sweep(BoundedMap<String, Entry> groups, Instant now, Set<String> listed) {
+    void sweep(Instant now) {
+        sweep(applications, now);
+        sweep(others, now);
+    }
+
+    private void sweep(BoundedMap<String, Entry> groups, Instant now) {
         List<Map.Entry<String, Entry>> newestFirst = new ArrayList<>(groups.entries());
         Collections.reverse(newestFirst);
         long time = nanoTime.getAsLong();
@@ -242,8 +251,6 @@ final class Memberships {
             boolean hasStopped = entry.isShortLived() && !entry.isForeign && entry.members.count(now) == 0;
             if (entry.isForeign ? isOld : hasStopped && (isOld || ++stopped > MAX_SHORT_LIVED)) {
                 groups.remove(group.getKey());
-            } else if (entry.isListed()) {
-                listed.add(group.getKey());
             }
         }
     }

@@ -101,7 +101,8 @@ public final class OffsetTracker {
 
     /** Returns whether the brokers have accepted a commit of the group's reader through this proxy. */
     public boolean hasCommittedHere(String groupId) {
-        return read(groupId, TrackedOffsets::hasCommittedHere).orElse(false);
+        TrackedOffsets group = groups.get(groupId);
+        return group != null && group.hasCommittedHere();
     }
 
     /** Returns whether a group has offsets, but has never been seen with members. */

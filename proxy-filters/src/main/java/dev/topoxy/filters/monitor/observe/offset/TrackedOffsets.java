@@ -38,7 +38,7 @@ final class TrackedOffsets {
     private boolean hadMembers;
     private boolean hasMembers;
     private boolean isShareGroup;
-    private boolean hasCommittedHere;
+    private volatile boolean hasCommittedHere;
     private boolean isOnlyListed;
 
     TrackedOffsets(int maxPartitions) {
@@ -145,7 +145,7 @@ final class TrackedOffsets {
         }
     }
 
-    /** Returns whether the brokers have accepted a commit of the group's reader through this proxy. */
+    /** Returns whether the brokers have accepted a commit of the group's reader through this proxy. Needs no lock. */
     boolean hasCommittedHere() {
         return hasCommittedHere;
     }

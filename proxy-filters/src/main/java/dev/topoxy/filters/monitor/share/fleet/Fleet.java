@@ -278,7 +278,7 @@ public final class Fleet {
 
     /** Returns whether clients of the group have used this proxy. */
     public boolean hasClientsHere(String groupId) {
-        return groups.membership(groupId).isPresent() || sections.hasGroup(groupId);
+        return groups.hasAcceptedMembers(groupId) || sections.hasGroup(groupId);
     }
 
     /** Returns whether this proxy always reads the summaries of all groups, as a gateway does and a sidecar does not. */
@@ -377,7 +377,7 @@ public final class Fleet {
         if (!summaries.tryPut(source, summary, known -> !isCurrent(known))) {
             share.reject(HeapSize.of(summary));
             summaryIgnored();
-            if (groups.membership(groupId).isPresent()) {
+            if (groups.hasAcceptedMembers(groupId)) {
                 summaries.put(source, summary);
             }
         }

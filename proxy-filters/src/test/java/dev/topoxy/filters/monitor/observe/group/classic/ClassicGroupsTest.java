@@ -450,9 +450,11 @@ class ClassicGroupsTest {
             round(1, console.arrive("").gets("0_0"));
             console.leave("the consumer is being closed");
         }
+        groups.sweep();
         assertThat(groups.groupIds()).hasSizeLessThan(60).contains("shop", "console-consumer-999");
         assertThat(share.shortage()).isEmpty();
         now = now.plus(Duration.ofDays(6));
+        groups.sweep();
         assertThat(groups.groupIds()).containsExactly("shop");
 
         DeleteGroupsResponseData deleted = new DeleteGroupsResponseData();
