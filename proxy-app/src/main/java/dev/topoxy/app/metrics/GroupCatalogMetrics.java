@@ -38,10 +38,10 @@ public final class GroupCatalogMetrics implements MetricSource {
     @Override
     public void collect(Samples out) {
         countGroups().ifPresent(counts -> {
-        for (DescriptionState state : DescriptionState.values()) {
-            out.add(Metric.GROUPS, counts.getOrDefault(state, 0), catalog.cluster(), state);
-        }
-});
+            for (DescriptionState state : DescriptionState.values()) {
+                out.add(Metric.GROUPS, counts.getOrDefault(state, 0), catalog.cluster(), state);
+            }
+        });
         out.add(Metric.DESCRIPTIONS, catalog.storedCount(), catalog.cluster());
         sizes.total().ifPresent(bytes -> out.add(Metric.DESCRIPTIONS_BYTES, bytes, catalog.cluster()));
         out.add(Metric.STORE_LOADED, catalog.isLoaded() ? 1 : 0, catalog.cluster());

@@ -143,10 +143,13 @@ public final class HeapShare {
         if (isFull()) {
             return Optional.of("The heap share for " + name + " is full. " + effect + ". Raise -Xmx.");
         }
-        return parts.values().stream()
-                .filter(part -> part.loss == Loss.EVIDENCE)
-                .flatMap(part -> part.shortage().stream())
-                .findFirst();
+        for (HeapShare part : parts.values()) {
+            Optional<String> shortage = part.loss == Loss.EVIDENCE ? part.shortage() : Optional.empty();
+            if (shortage.isPresent()) {
+                return shortage;
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns the state that all maps on this share have in common. */

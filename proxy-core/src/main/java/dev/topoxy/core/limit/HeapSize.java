@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +35,7 @@ public final class HeapSize {
     private static final char LAST_LATIN1 = 0xFF;
 
     /** The size of an object itself, and the fields that refer to others. */
-    private record Shape(long bytes, List<Field> references) {}
+    private record Shape(long bytes, List<Field> references, boolean isContainer) {}
 
     private static final ClassValue<Shape> SHAPES = new ClassValue<>() {
         @Override
@@ -74,7 +75,21 @@ public final class HeapSize {
             return SMALL_OBJECT_BYTES + measured.bytes();
         } else if (value instanceof MeasuredMap<?, ?> map) {
             return 2L * CONTAINER_BYTES + map.bytes();
-        } else if (value instanceof Map<?, ?> map) {
+        }
+        // Failing checks for interfaces are slow, so each class has them once.
+        Shape shape = SHAPES.get(value.getClass());
+        if (shape.isContainer) {
+            return measureContainer(value);
+        } else if (value instanceof Record || shape.references.isEmpty()) {
+            return measureFields(value, shape);
+        }
+        synchronized (value) {
+            return measureFields(value, shape);
+        }
+    }
+
+    private long measureContainer(Object value) {
+        if (value instanceof Map<?, ?> map) {
             return measureAll(map.keySet(), HASH_ENTRY_BYTES) + measureAll(map.values(), 0);
         } else if (value instanceof Map.Entry<?, ?> entry) {
             return SMALL_OBJECT_BYTES + measure(entry.getKey()) + measure(entry.getValue());
@@ -82,17 +97,9 @@ public final class HeapSize {
             return measureAll(elements, elements instanceof Set<?> ? HASH_ENTRY_BYTES : LIST_ELEMENT_BYTES);
         } else if (value instanceof Object[] elements) {
             return measureAll(Arrays.asList(elements), REFERENCE_BYTES);
-        } else if (value.getClass().isArray()) {
-            return HEADER_BYTES
-                    + (long) Array.getLength(value) * bytesOf(value.getClass().getComponentType());
         }
-        Shape shape = SHAPES.get(value.getClass());
-        if (value instanceof Record || shape.references.isEmpty()) {
-            return measureFields(value, shape);
-        }
-        synchronized (value) {
-            return measureFields(value, shape);
-        }
+        return HEADER_BYTES
+                + (long) Array.getLength(value) * bytesOf(value.getClass().getComponentType());
     }
 
     private long measureAll(Collection<?> elements, int bytesPerElement) {
@@ -116,8 +123,11 @@ public final class HeapSize {
     }
 
     private static Shape shapeOf(Class<?> type) {
-        if (type.getModule().isNamed() || type.isHidden()) {
-            return new Shape(SMALL_OBJECT_BYTES, List.of());
+        boolean isContainer = type.isArray()
+                || Stream.of(Map.class, Map.Entry.class, Collection.class)
+                        .anyMatch(each -> each.isAssignableFrom(type));
+        if (isContainer || type.getModule().isNamed() || type.isHidden()) {
+            return new Shape(SMALL_OBJECT_BYTES, List.of(), isContainer);
         }
         long bytes = HEADER_BYTES;
         List<Field> references = new ArrayList<>();
@@ -133,7 +143,7 @@ public final class HeapSize {
                 }
             }
         }
-        return new Shape((bytes + Long.BYTES - 1) / Long.BYTES * Long.BYTES, List.copyOf(references));
+        return new Shape((bytes + Long.BYTES - 1) / Long.BYTES * Long.BYTES, List.copyOf(references), false);
     }
 
     private static int bytesOf(Class<?> type) {

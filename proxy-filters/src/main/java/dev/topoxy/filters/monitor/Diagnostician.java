@@ -43,7 +43,6 @@ final class Diagnostician {
     private final TimelineRecorder timelines;
     private final Checkpoints checkpoints;
     private final SteadyTexts texts;
-    private final Instant startedAt;
     private final DiagnosisHealth health;
     private final Verdicts verdicts;
     private final InstantSource clock;
@@ -71,7 +70,6 @@ final class Diagnostician {
         timelines = new TimelineRecorder(share, runner);
         texts = new SteadyTexts(share, runner.clock()::nanoTime);
         clock = runner.clock();
-        startedAt = clock.instant();
         health = new DiagnosisHealth(cluster, runner.clock()::nanoTime);
         verdicts = new Verdicts(verdictsShare, health);
         descriptions = new DescriptionUpdates(runner.newQueue("versions-" + cluster));
@@ -105,7 +103,7 @@ final class Diagnostician {
     }
 
     Instant startedAt() {
-        return startedAt;
+        return snapshots.startedAt();
     }
 
     TimelineRecorder timelines() {
@@ -158,8 +156,10 @@ final class Diagnostician {
 
     /** Updates the problems and the timeline of an application, and returns the verdict. */
     private Verdict diagnose(String name, Lineage lineage) {
-        Application application = snapshots.advance(name);
-        List<Problem> found = new ArrayList<>(Diagnosis.of(application, snapshots.knowsMembers(name)));
+        Snapshots.Snapshot snapshot = snapshots.advance(name);
+        Application application = snapshot.application();
+        Optional<String> whyMembersUnknown = snapshots.whyMembersUnknown(name);
+        List<Problem> found = new ArrayList<>(Diagnosis.of(application, whyMembersUnknown.isEmpty()));
         found.addAll(Diagnosis.ofShorterChangelogs(
                 application,
                 gap -> risks.map(checks -> checks.provesLoss(application, gap)).orElse(gap.isHarmful())));
@@ -170,10 +170,10 @@ final class Diagnostician {
             found.addAll(risks.get().lossesAhead(application, found));
         }
         problems.update(application, found, lineage, offsets.isDeleted(name));
-        keepEvidence(application);
+        List<Problem> reported = problems.reported(name);
+        keepEvidence(name, application.hasLiveMembers() ? List.of() : reported);
         keepLearned(application);
-        timelines.record(
-                application, problems.reported(name), snapshots.sources().catalog());
+        timelines.record(application, reported, snapshots.sources().catalog());
         Map<String, Reason> restoring = new HashMap<>();
         application.restores().tasks().forEach(task -> restoring.put(task, Reason.RESTORING));
         application.restores().stuckTasks().forEach(task -> restoring.put(task, Reason.STUCK));
@@ -182,19 +182,19 @@ final class Diagnostician {
         return new Verdict(
                 application,
                 Optional.of(application.time()),
-                doubt(application),
+                // A full share may have lost the evidence of a problem.
+                snapshots.shortage().or(() -> whyMembersUnknown).or(() -> doubt(application)),
                 true,
-                snapshots.knowsMembers(name) && Diagnosis.isStopped(application),
-                findings(application),
-                snapshots.sight(application, startedAt));
+                whyMembersUnknown.isEmpty() && Diagnosis.isStopped(application),
+                findings(application, reported),
+                snapshot.sight());
     }
 
     /** An application that is down does not repeat what has ended it, so only the summaries can tell the cause. */
-    private void keepEvidence(Application application) {
-        List<Problem> whileDown = application.hasLiveMembers() ? List.of() : problems.reported(application.name());
-        checkpoints.includeSummaries(application.name(), !whileDown.isEmpty());
+    private void keepEvidence(String name, List<Problem> whileDown) {
+        checkpoints.includeSummaries(name, !whileDown.isEmpty());
         if (whileDown.stream().anyMatch(problem -> problem.kind().isCause())) {
-            fleet.renewRestored(application.name());
+            fleet.renewRestored(name);
         }
     }
 
@@ -212,16 +212,12 @@ final class Diagnostician {
     private Verdict withoutDiagnosis(String name, String reason) {
         return verdicts.find(name).map(last -> last.outdated(reason)).orElseGet(() -> {
             Application blank = Application.blank(name, clock.instant());
-            return Verdict.unknown(blank, reason, snapshots.sight(blank, startedAt));
+            return Verdict.unknown(blank, reason, snapshots.sight(blank, blank.offsets()));
         });
     }
 
-    /** Returns why an application is not known to work. A full share may have lost the evidence of a problem. */
+    /** Returns why an application is not known to work. */
     private Optional<String> doubt(Application application) {
-        Optional<String> shortage = snapshots.shortage().or(() -> snapshots.whyMembersUnknown(application.name()));
-        if (shortage.isPresent()) {
-            return shortage;
-        }
         if (fleet.awaitsFirstSummaries()) {
             return fleet.whyMembersAreMissing(application.name())
                     .or(() -> Optional.of(UnknownStatus.reason(application)));
@@ -229,9 +225,8 @@ final class Diagnostician {
         return Diagnosis.isWorking(application) ? Optional.empty() : Optional.of(UnknownStatus.reason(application));
     }
 
-    private Verdict.Findings findings(Application application) {
+    private Verdict.Findings findings(Application application, List<Problem> reported) {
         String name = application.name();
-        List<Problem> reported = problems.reported(name);
         return new Verdict.Findings(
                 reported,
                 problems.ignored(name),
@@ -263,7 +258,7 @@ final class Diagnostician {
         timelines.close(
                 fleet.groups().groupIds(),
                 name -> timelines.recordLast(
-                        snapshots.advance(name),
+                        snapshots.advance(name).application(),
                         problems.reported(name),
                         snapshots.sources().catalog()));
     }

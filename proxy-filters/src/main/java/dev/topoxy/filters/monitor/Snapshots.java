@@ -8,6 +8,7 @@ import dev.topoxy.filters.monitor.model.application.ClusterOffsets;
 import dev.topoxy.filters.monitor.model.application.GroupOffsets;
 import dev.topoxy.filters.monitor.model.application.LagHistories;
 import dev.topoxy.filters.monitor.model.application.MemberLog;
+import dev.topoxy.filters.monitor.model.application.OffsetSources;
 import dev.topoxy.filters.monitor.model.application.RestoreAssessment;
 import dev.topoxy.filters.monitor.model.application.Restores;
 import dev.topoxy.filters.monitor.model.application.SiblingGroups;
@@ -32,6 +33,8 @@ import java.util.Set;
  */
 final class Snapshots {
 
+    record Snapshot(Application application, Verdict.Sight sight) {}
+
     private final Fleet fleet;
     private final TrafficSource traffic;
     private final WaitSource waits;
@@ -43,6 +46,7 @@ final class Snapshots {
     private final HeapShare share;
     private final HeapShare telemetryShare;
     private final ModelClock clock;
+    private final Instant startedAt;
     private volatile ApplicationSources sources;
 
     Snapshots(
@@ -62,6 +66,7 @@ final class Snapshots {
         this.share = share;
         this.telemetryShare = telemetryShare;
         this.clock = clock;
+        startedAt = clock.instant();
         memberLog = new MemberLog(fleet, share, clock);
         siblings = new SiblingGroups(share.part(HeapPart.RESTARTS), clock::nanoTime);
         lags = new LagHistories(share.part(HeapPart.LAG_HISTORY), clock);
@@ -75,6 +80,10 @@ final class Snapshots {
     /** Replaces the sources. The past of the applications is kept. */
     void use(ApplicationSources next) {
         sources = next;
+    }
+
+    Instant startedAt() {
+        return startedAt;
     }
 
     Fleet fleet() {
@@ -100,24 +109,22 @@ final class Snapshots {
         return names;
     }
 
-    /** Returns how much this proxy, which has run since the given time, sees of an application. */
-    Verdict.Sight sight(Application application, Instant start) {
+    /** Returns how much this proxy sees of an application. */
+    Verdict.Sight sight(Application application, GroupOffsets here) {
         String name = application.name();
         return new Verdict.Sight(
                 fleet.follows(name),
                 offsets.isOnlyListed(name),
-                exportedOffsets(application),
+                exportsAsDiscovered(application) ? application.offsets() : here,
                 fleet.whyMembersAreMissing(name),
-                MissingMetrics.reason(application, sources.metrics(), start, share, telemetryShare));
+                MissingMetrics.reason(application, sources.metrics(), startedAt, share, telemetryShare));
     }
 
-    /** Returns the partitions that this proxy answers for. A discovered application is left to any proxy that follows it. */
-    private GroupOffsets exportedOffsets(Application application) {
+    /** A discovered application is left to any proxy that follows it. */
+    private boolean exportsAsDiscovered(Application application) {
         return sources.exportsDiscovered()
-                        && application.discovered().isPresent()
-                        && offsets.isUnknownToOthers(application.name())
-                ? application.offsets()
-                : offsets.here(application);
+                && application.discovered().isPresent()
+                && offsets.isUnknownToOthers(application.name());
     }
 
     /** Returns whether more is known about an application than its name, and it has not been deleted. */
@@ -143,11 +150,6 @@ final class Snapshots {
         return share.shortage();
     }
 
-    /** Returns false while members of a group may have been dropped for lack of memory. */
-    boolean knowsMembers(String name) {
-        return whyMembersUnknown(name).isEmpty();
-    }
-
     /** Returns why members of a group may have been dropped, and what to do. */
     Optional<String> whyMembersUnknown(String name) {
         if (share.isFull()) {
@@ -165,17 +167,18 @@ final class Snapshots {
     }
 
     /** Adds the present to the past of an application, and returns a snapshot. */
-    Application advance(String name) {
-        memberLog.update(name);
-        traffic.learnMembers(name);
-        Application application = take(name);
+    Snapshot advance(String name) {
+        Membership membership = fleet.membership(name);
+        OffsetSources seen = offsets.sources(name);
+        traffic.learnMembers(name, membership);
+        Application application = take(name, membership, seen);
         lags.record(application);
         siblings.record(application);
-        return application;
+        return new Snapshot(application, sight(application, offsets.here(application, seen)));
     }
 
     /** Takes a snapshot. The states of partitions and then the activities come last, because they depend on the other facts. */
-    private Application take(String name) {
+    private Application take(String name, Membership membership, OffsetSources seen) {
         ApplicationSources from = sources;
         Optional<MetricsHistory> reported = from.metrics().history(name);
         Optional<DiscoveredGroup> discovered = from.discovered().find(name);
@@ -183,23 +186,23 @@ final class Snapshots {
                 .observed(fleet.observed(name))
                 .membership(discovered
                         .map(DiscoveredGroup::membership)
-                        .orElseGet(() -> isDeleted(name) ? Membership.NONE : fleet.membership(name)))
+                        .orElseGet(() -> isDeleted(name) ? Membership.NONE : membership))
                 .reported(from.metrics().current(name))
                 .history(lags.lastHour(name, reported).or(() -> reported))
                 .deployment(from.catalog().deployment(name))
                 .topology(from.catalog().topologyState(name))
-                .memberHistory(memberLog.of(name))
+                .memberHistory(memberLog.update(name, membership))
                 .topicUse(traffic.topicUse(name))
                 .errors(traffic.errors(name))
                 .obstacles(waits.obstacles(name))
                 .discovered(discovered)
                 .siblingSeenAt(siblings.lastSeen(name))
                 .norm(from.norms().of(name));
-        builder.restores(RestoreAssessment.of(builder.build(), waits.readers(name), () -> offsets.facts(name)));
+        builder.restores(RestoreAssessment.of(builder.build(), waits.readers(name), seen.merged()::partitions));
         Application known = builder.build();
         Optional<GroupFacts> polled = discovered.map(any -> from.discovered().offsets(name));
 
-        builder.offsets(offsets.update(known, polled)).ledger(offsets.ledger(name));
+        builder.offsets(offsets.update(known, seen, polled)).ledger(offsets.ledger(name));
         return builder.activity(activity.update(builder.build(), waits.waits(name)))
                 .build();
     }

@@ -16,9 +16,7 @@ import dev.topoxy.filters.monitor.share.fleet.Fleet;
 import dev.topoxy.filters.monitor.share.fleet.Shared;
 import dev.topoxy.filters.support.ModelClock;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Assembles the observers of what threads wait for, and shares their facts with other proxies. Thread-safe. */
 final class Waits implements WaitSource {
@@ -56,16 +54,12 @@ final class Waits implements WaitSource {
 
     @Override
     public GroupWaits waits(String groupId) {
-        return GroupWaits.merge(both(activity.waits(groupId), waitsElsewhere.current(groupId)));
+        return GroupWaits.merge(Shared.both(activity.waits(groupId), waitsElsewhere.current(groupId)));
     }
 
     @Override
     public Obstacles obstacles(String groupId) {
-        return Obstacles.of(both(brokers.obstacles(groupId), obstaclesElsewhere.current(groupId)));
-    }
-
-    private static <T> List<T> both(Optional<T> here, List<T> elsewhere) {
-        return Stream.concat(here.stream(), elsewhere.stream()).toList();
+        return Obstacles.of(Shared.both(brokers.obstacles(groupId), obstaclesElsewhere.current(groupId)));
     }
 
     @Override

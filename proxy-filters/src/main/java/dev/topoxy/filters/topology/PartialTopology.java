@@ -49,13 +49,13 @@ public record PartialTopology(
             List<String> unloggedStores) {
 
         public Subtopology {
-            sourceTopics = sorted(sourceTopics.stream());
-            sourcePatterns = sorted(sourcePatterns.stream());
-            repartitionSources = sorted(repartitionSources.stream());
-            repartitionSinks = sorted(repartitionSinks.stream());
-            changelogs = sorted(changelogs.stream());
-            outputs = sorted(outputs.stream());
-            unloggedStores = sorted(unloggedStores.stream());
+            sourceTopics = sorted(sourceTopics);
+            sourcePatterns = sorted(sourcePatterns);
+            repartitionSources = sorted(repartitionSources);
+            repartitionSinks = sorted(repartitionSinks);
+            changelogs = sorted(changelogs);
+            outputs = sorted(outputs);
+            unloggedStores = sorted(unloggedStores);
         }
 
         /** Creates a subtopology of the streams protocol, which names no outputs. */
@@ -91,7 +91,7 @@ public record PartialTopology(
         subtopologies = subtopologies.stream().sorted(BY_NUMBER).toList();
         changelogs = sorted(Stream.concat(changelogs.stream(), all(subtopologies, Subtopology::changelogs)));
         outputs = sorted(Stream.concat(outputs.stream(), all(subtopologies, Subtopology::outputs)));
-        globalTopics = sorted(globalTopics.stream());
+        globalTopics = sorted(globalTopics);
     }
 
     /** Creates a topology of the streams protocol, whose subtopologies name all internal topics. */
@@ -173,6 +173,10 @@ public record PartialTopology(
 
     private static Stream<String> all(List<Subtopology> subtopologies, Function<Subtopology, List<String>> names) {
         return subtopologies.stream().map(names).flatMap(Collection::stream);
+    }
+
+    private static List<String> sorted(List<String> names) {
+        return names.size() < 2 ? List.copyOf(names) : sorted(names.stream());
     }
 
     private static List<String> sorted(Stream<String> names) {

@@ -165,8 +165,8 @@ class TickTest {
         List<String> calls = new ArrayList<>();
         Queue<ClusterModel> closing = new ArrayDeque<>();
         ScriptedService store = new ScriptedService();
-        store.history = Optional.of(new CheckpointHistory(intercepted(
-                GroupRecords.class, LastingRecords.likeFiles(time), Map.of(), method -> {
+        store.history = Optional.of(new CheckpointHistory(
+                intercepted(GroupRecords.class, LastingRecords.likeFiles(time), Map.of(), method -> {
                     calls.add(method);
                     if (!closing.isEmpty()) {
                         calls.clear();

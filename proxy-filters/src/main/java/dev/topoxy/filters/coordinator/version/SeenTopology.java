@@ -51,6 +51,9 @@ public record SeenTopology(
 
     /** Combines what several proxies have seen. The newest assignment counts. There must be at least one part. */
     public static SeenTopology of(List<SeenTopology> parts) {
+        if (parts.size() == 1) {
+            return parts.get(0);
+        }
         List<SeenTopology> newestFirst = parts.stream()
                 .sorted(Comparator.comparing((SeenTopology part) -> part.assigned.isPresent())
                         .thenComparing(SeenTopology::time)

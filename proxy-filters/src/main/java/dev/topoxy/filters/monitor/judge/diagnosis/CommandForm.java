@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** A command line with placeholders. Values come from clients, other proxies and stores, so each is checked and quoted. */
-record CommandForm(String template) {
+record CommandForm(List<String> template) {
 
     private static final Predicate<Object> TOPIC = matching("[\\w.-]{1,249}");
     private static final Predicate<Object> OPERATION = matching("Read|Write|Create|Delete|Describe");
@@ -45,6 +45,10 @@ record CommandForm(String template) {
     /** One word of a command, with its quotes. */
     private static final Pattern WORD = Pattern.compile("(?:'[^']*+'|\\\\'|[^ '])++");
 
+    CommandForm(String template) {
+        this(words(template));
+    }
+
     private static Predicate<Object> matching(String regex) {
         Pattern pattern = Pattern.compile(regex, Pattern.DOTALL);
         return value -> pattern.matcher(value.toString()).matches();
@@ -57,7 +61,7 @@ record CommandForm(String template) {
     Optional<String> with(List<?> values) {
         Iterator<?> remaining = values.iterator();
         List<String> words = new ArrayList<>();
-        for (String word : words(template)) {
+        for (String word : template) {
             Predicate<Object> accepted = PLACEHOLDERS.get(word);
             if (accepted == null) {
                 words.add(word);
@@ -81,12 +85,12 @@ record CommandForm(String template) {
 
     /** Returns whether the values in these words give the same words again. */
     boolean matches(List<String> words) {
-        if (words.isEmpty() || !template.startsWith(words.get(0))) {
+        if (words.isEmpty() || !template.get(0).equals(words.get(0))) {
             return false;
         }
         List<Object> values = new ArrayList<>();
         int next = 0;
-        for (String expected : words(template)) {
+        for (String expected : template) {
             if (next == words.size()) {
                 return false;
             } else if (repeats(expected)) {

@@ -57,6 +57,9 @@ final class MetricsDiagnosis {
 
     /** Returns the problems in no particular order. */
     static List<Problem> of(Application application) {
+        if (application.reported().isEmpty()) {
+            return List.of();
+        }
         MetricsDiagnosis diagnosis = new MetricsDiagnosis(application);
         diagnosis.findBlockedThreads();
         diagnosis.findDroppedRecords();

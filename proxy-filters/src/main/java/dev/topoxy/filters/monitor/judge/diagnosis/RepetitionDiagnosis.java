@@ -131,6 +131,9 @@ final class RepetitionDiagnosis {
 
     /** After scaling, probing rebalances are normal as long as each moves a task. */
     private Optional<Problem> futileProbing() {
+        if (application.membership().nextProbe().isEmpty()) {
+            return Optional.empty();
+        }
         List<Rebalance> rebalances = application.membership().rebalances();
         Instant scaled = newest(rebalances.stream().filter(each -> each.cause() != Cause.ASSIGNMENT));
         Instant moved = newest(rebalances.stream().filter(each -> each.tasksMoved() > 0));
@@ -145,7 +148,7 @@ final class RepetitionDiagnosis {
         boolean catchesUp = Stream.of(Role.WARMUP, Role.STANDBY)
                 .flatMap(role -> application.restores().of(role).stream())
                 .anyMatch(restore -> restore.timeLeft().isPresent());
-        if (application.membership().nextProbe().isEmpty() || catchesUp || (futile < Loop.ROUNDS && !endless)) {
+        if (catchesUp || (futile < Loop.ROUNDS && !endless)) {
             return Optional.empty();
         }
         return Optional.of(Problem.of(

@@ -79,19 +79,17 @@ public enum ShellCommand {
             .map(line -> new CommandForm(line.formatted("--bootstrap-server " + SERVERS)))
             .toList();
 
-    private final String template;
+    @SuppressWarnings("ImmutableEnumChecker") // Its list of words cannot be changed.
+    private final CommandForm form;
 
     ShellCommand(String program, String arguments) {
-        template = program + " --bootstrap-server " + SERVERS + " --command-config " + CONFIG + " " + arguments;
-    }
-
-    private CommandForm form() {
-        return new CommandForm(template);
+        form = new CommandForm(
+                program + " --bootstrap-server " + SERVERS + " --command-config " + CONFIG + " " + arguments);
     }
 
     /** Returns the command with one value for each placeholder, or empty if a value is not acceptable there. */
     public Optional<String> with(Object... values) {
-        return form().with(List.of(values)).filter(command -> command.length() <= MAX_CHARS);
+        return form.with(List.of(values)).filter(command -> command.length() <= MAX_CHARS);
     }
 
     /** Returns one line that runs commands in turn. It leaves out those that would make it too long. */
@@ -128,7 +126,7 @@ public enum ShellCommand {
         if (end >= 0) {
             return areCommands(words.subList(0, end)) && areCommands(words.subList(end + 1, words.size()));
         }
-        return Stream.concat(Stream.of(values()).map(ShellCommand::form), RETIRED.stream())
+        return Stream.concat(Stream.of(values()).map(each -> each.form), RETIRED.stream())
                 .anyMatch(form -> form.matches(words));
     }
 }

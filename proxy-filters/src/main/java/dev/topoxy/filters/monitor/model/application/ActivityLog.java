@@ -47,22 +47,18 @@ public final class ActivityLog {
         log = new BoundedMap<>(share, KEPT, nanoTime);
     }
 
-    /** Returns the log of an application, as of its last update. */
-    private GroupActivity of(String name) {
-        return Optional.ofNullable(log.get(name)).orElse(GroupActivity.NONE);
-    }
-
     /** Adds the time since the last update to the log of an application, and returns that log. */
     public GroupActivity update(Application application, GroupWaits waits) {
         String name = application.name();
+        GroupActivity before = Optional.ofNullable(log.get(name)).orElse(GroupActivity.NONE);
         // After a pause, it is the proxy that has kept the clients waiting.
         ObservedPeriod observed = application.observed();
         boolean isMeasured = observed.isComplete()
                 && observed.since(Instant.EPOCH).compareTo(Application.INTERVAL) >= 0
-                && !hasMissedAnUpdate(of(name), application.time());
+                && !hasMissedAnUpdate(before, application.time());
 
         List<ThreadAssessment> present = ThreadAssessment.all(application, waits.threads());
-        Map<List<String>, ThreadActivity> earlier = byName(of(name).threads(), present);
+        Map<List<String>, ThreadActivity> earlier = byName(before.threads(), present);
         List<ThreadActivity> threads = new ArrayList<>();
         for (ThreadAssessment thread : present) {
             Optional<ThreadActivity> past =
@@ -89,16 +85,16 @@ public final class ActivityLog {
         GroupActivity activity = new GroupActivity(
                 threads,
                 isMeasured ? waits.brokers() : List.of(),
-                lastOutage(application),
-                connected(application, threads, waits));
+                lastOutage(application, before),
+                connected(application.observed().to(), before, threads, waits));
         if (activity.equals(GroupActivity.NONE) || !log.tryPut(name, activity)) {
             log.remove(name);
         }
         return activity;
     }
 
-    private Optional<Connected> connected(Application application, List<ThreadActivity> threads, GroupWaits waits) {
-        Instant now = application.observed().to();
+    private static Optional<Connected> connected(
+            Instant now, GroupActivity before, List<ThreadActivity> threads, GroupWaits waits) {
         // A live member counts as connected even if none of its connections is known.
         if (waits.threads().stream().anyMatch(ThreadWaits::connected)
                 && threads.stream()
@@ -106,20 +102,19 @@ public final class ActivityLog {
                                 thread -> thread.connected() && thread.member().isPresent())) {
             return Optional.of(new Connected(now, false));
         }
-        return of(application.name())
-                .connected()
+        return before.connected()
                 .map(last -> new Connected(
                         last.until(), last.sawClose() || !Patience.HEARTBEAT.hasPassed(last.until(), now)));
     }
 
-    private Optional<Span> lastOutage(Application application) {
+    private static Optional<Span> lastOutage(Application application, GroupActivity before) {
         Instant now = application.time();
         return application.obstacles().outages().stream()
                 .filter(outage -> !outage.down())
                 .max(Comparator.comparing(Outage::last))
                 .map(outage -> new Span(
                         outage.since(), outage.last(), Activity.WAITING_FOR_BROKER, OptionalInt.of(outage.broker())))
-                .or(of(application.name())::lastOutage)
+                .or(before::lastOutage)
                 .filter(span -> span.to().isAfter(now.minus(KEPT)));
     }
 

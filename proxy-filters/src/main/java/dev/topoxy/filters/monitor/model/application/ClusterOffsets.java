@@ -113,11 +113,6 @@ public final class ClusterOffsets {
         return tracker.groupIds();
     }
 
-    /** Returns what all proxies have seen of the partitions of a group. */
-    public List<PartitionFacts> facts(String group) {
-        return sources(group).merged().partitions();
-    }
-
     /** Returns the offsets of a discovered application that is looked at only once, so that it has no rates. */
     public static GroupOffsets withoutHistory(Application known, GroupFacts polled) {
         Uptime now = new Uptime(0, known.time());
@@ -127,13 +122,10 @@ public final class ClusterOffsets {
     }
 
     /** Returns the partitions that this proxy answers for. Adding up those of all proxies counts each one once. */
-    public GroupOffsets here(Application application) {
-        String name = application.name();
-        if (!fleet.follows(name)) {
+    public GroupOffsets here(Application application, OffsetSources sources) {
+        if (!fleet.follows(application.name())) {
             return GroupOffsets.NONE;
         }
-
-        OffsetSources sources = sources(name);
         boolean isAlone = !fleet.isShared() && !sources.hasOthers();
         boolean hearsOthers = !isAlone && application.observed().whyIncomplete().isEmpty();
         // A proxy that this one does not hear may export any partition that was not last read here.
@@ -152,7 +144,8 @@ public final class ClusterOffsets {
                 && sharedByOlder.snapshots(group).stream().allMatch(Shared.Snapshot::old);
     }
 
-    private OffsetSources sources(String group) {
+    /** Returns what all proxies have seen of the partitions of a group. */
+    public OffsetSources sources(String group) {
         Instant deletedAt = tracker.deletedAt(group).orElse(Instant.MIN);
         List<GroupFacts> others = new ArrayList<>();
         List<GroupFacts> gone = new ArrayList<>();
@@ -183,12 +176,11 @@ public final class ClusterOffsets {
      * @param known all else that is known about it
      * @param polled its facts if it was discovered, so that no proxy has any
      */
-    public GroupOffsets update(Application known, Optional<GroupFacts> polled) {
+    public GroupOffsets update(Application known, OffsetSources sources, Optional<GroupFacts> polled) {
         if (polled.isPresent()) {
             return advance(known, polled.get()).offsets();
         }
         String name = known.name();
-        OffsetSources sources = sources(name);
         GroupProgress.Result result = advance(known, sources.merged());
         if (result.isDeleted()) {
             tracker.deleted(name);
@@ -248,6 +240,6 @@ public final class ClusterOffsets {
         tracker.takeToolDeletions(ledgers::deletedByTool);
         Map<String, OffsetQuestions> open = questions;
         questions = new HashMap<>();
-        feature.tick(group -> !fleet.membership(group).members().isEmpty(), open);
+        feature.tick(fleet::hasMembers, open);
     }
 }

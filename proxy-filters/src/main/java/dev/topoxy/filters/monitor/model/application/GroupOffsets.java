@@ -139,7 +139,7 @@ public record GroupOffsets(
     }
 
     private Stream<PartitionOffsets.Backlog> backlogs() {
-        return withKnownLag().flatMap(each -> each.backlog().stream());
+        return withKnownLag().map(each -> each.backlog().orElseThrow());
     }
 
     /** Returns all partitions, or none if the backlog of one is unknown. */
@@ -158,7 +158,7 @@ public record GroupOffsets(
     private OptionalDouble sum(Function<PartitionOffsets, OptionalDouble> rate) {
         return isKnown(each -> rate.apply(each).isPresent())
                 ? OptionalDouble.of(partitions.stream()
-                        .flatMapToDouble(each -> rate.apply(each).stream())
+                        .mapToDouble(each -> rate.apply(each).orElseThrow())
                         .sum())
                 : OptionalDouble.empty();
     }

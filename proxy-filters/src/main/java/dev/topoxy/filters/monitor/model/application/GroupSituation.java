@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** What holds for all partitions of a group at one time. Times are those of the steady clock in {@link #now}. */
 final class GroupSituation {
@@ -114,7 +113,7 @@ final class GroupSituation {
     }
 
     boolean hasLiveMembers() {
-        return memberStates.stream().anyMatch(MemberState::isAlive);
+        return memberStates.contains(MemberState.RUNNING) || isRebalancing();
     }
 
     /** Returns whether no member is left, and the last one did not merely fall silent. */
@@ -177,9 +176,7 @@ final class GroupSituation {
 
     /** Returns the last time at which the group fetched, committed or looked up a partition through a proxy. */
     long readAt(PartitionFacts partition) {
-        return Stream.concat(partition.lastClient().map(Request::at).stream(), lastCommitOfReader(partition).stream())
-                .mapToLong(now::toMillis)
-                .max()
-                .orElse(Uptime.NEVER);
+        return Math.max(
+                now.toMillis(partition.lastClient().map(Request::at)), now.toMillis(lastCommitOfReader(partition)));
     }
 }

@@ -5,6 +5,7 @@ import dev.topoxy.filters.monitor.observe.telemetry.MetricsHistory;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -19,6 +20,11 @@ final class LagHistory {
     private static final int MAX_TOPICS = 4;
     private static final Duration STEP = Duration.ofSeconds(10);
     private static final int LENGTH = 360;
+    private static final float[] UNKNOWN = new float[LENGTH + 1];
+
+    static {
+        Arrays.fill(UNKNOWN, Float.NaN);
+    }
 
     private final Ring total = new Ring();
     private final Ring consumed = new Ring();
@@ -73,7 +79,7 @@ final class LagHistory {
                 consumed.read(nanos),
                 produced.read(nanos),
                 total.read(nanos),
-                reported.map(MetricsHistory::latency).orElseGet(() -> new Ring().read(nanos)),
+                reported.map(MetricsHistory::latency).orElseGet(() -> Arrays.copyOf(UNKNOWN, LENGTH)),
                 byTopic);
     }
 
@@ -83,26 +89,29 @@ final class LagHistory {
         private static final long DELAY_NANOS =
                 Application.INTERVAL.plusSeconds(1).toNanos();
 
-        private final float[] values = new float[LENGTH + 1];
-        private long last = Long.MIN_VALUE;
+        /** Oldest first, up to the step {@link #last}. */
+        private float[] values = UNKNOWN.clone();
+
+        private long last;
 
         void add(double value, long nanos) {
-            long slot = Math.floorDiv(nanos, STEP.toNanos());
-            for (long skipped = Math.max(last + 1, slot - LENGTH); skipped < slot; skipped++) {
-                values[Math.floorMod(skipped, values.length)] = Float.NaN;
-            }
-            values[Math.floorMod(slot, values.length)] = (float) value;
-            last = slot;
+            long step = Math.floorDiv(nanos, STEP.toNanos());
+            values = until(step, LENGTH + 1);
+            values[LENGTH] = (float) value;
+            last = step;
         }
 
-        /** Returns all steps, oldest first. Those without a value are NaN. */
         float[] read(long nanos) {
-            long first = Math.floorDiv(nanos - DELAY_NANOS, STEP.toNanos()) - LENGTH + 1;
-            float[] copy = new float[LENGTH];
-            for (int i = 0; i < LENGTH; i++) {
-                long slot = first + i;
-                copy[i] =
-                        slot <= last && slot >= last - LENGTH ? values[Math.floorMod(slot, values.length)] : Float.NaN;
+            return until(Math.floorDiv(nanos - DELAY_NANOS, STEP.toNanos()), LENGTH);
+        }
+
+        /** Returns the values up to a step, oldest first. Those that are unknown are NaN. */
+        private float[] until(long step, int length) {
+            float[] copy = Arrays.copyOf(UNKNOWN, length);
+            long first = Math.max(step - length, last - LENGTH - 1) + 1;
+            int count = (int) Math.max(0, Math.min(step, last) - first + 1);
+            if (count > 0) {
+                System.arraycopy(values, (int) (first - last) + LENGTH, copy, (int) (first - step) + length - 1, count);
             }
             return copy;
         }

@@ -14,6 +14,7 @@ import dev.topoxy.filters.group.Trigger;
 import dev.topoxy.filters.monitor.model.application.MemberHistory.Client;
 import dev.topoxy.filters.monitor.model.application.MemberHistory.Rejoin;
 import dev.topoxy.filters.monitor.model.application.MemberHistory.Run;
+import dev.topoxy.filters.monitor.observe.group.Membership;
 import dev.topoxy.filters.monitor.share.fleet.Fleet;
 import dev.topoxy.filters.monitor.share.fleet.Shared;
 import dev.topoxy.filters.support.ModelClock;
@@ -53,30 +54,19 @@ public final class MemberLog {
 
     private final BoundedMap<String, MemberFacts> groups;
     private final Shared<Section> elsewhere;
-    private final Fleet fleet;
     private final InstantSource clock;
 
     /** Creates a log that listens to the groups of a fleet. */
     public MemberLog(Fleet fleet, HeapShare groupsShare, ModelClock clock) {
         this.groups = new BoundedMap<>(groupsShare.part(HeapPart.RESTARTS), KEPT, clock::nanoTime);
-        this.fleet = fleet;
         this.clock = clock;
         this.elsewhere = fleet.share("turnover", Section.class, new Shared.Source<>(this::section));
         fleet.groups().subscribe(this::record);
     }
 
-    /** Returns what all proxies have seen, including sidecars that have ended with their instance. */
-    public MemberHistory of(String group) {
-        List<Rejoin> ofOlderProxies = elsewhere.all(group).stream()
-                .filter(section -> section.facts.isEmpty())
-                .flatMap(section -> section.rejoins.stream())
-                .toList();
-        return MemberHistoryBuilder.of(facts(group), ofOlderProxies);
-    }
-
-    private MemberFacts facts(String group) {
-        Stream<MemberFacts> others = elsewhere.all(group).stream()
-                .map(section -> section.facts.orElseGet(() -> MemberFacts.ofRuns(section.runs)));
+    private MemberFacts facts(String group, List<Section> sections) {
+        Stream<MemberFacts> others =
+                sections.stream().map(section -> section.facts.orElseGet(() -> MemberFacts.ofRuns(section.runs)));
         return MemberFacts.of(
                 Stream.concat(Stream.ofNullable(groups.get(group)), others).toList());
     }
@@ -180,14 +170,24 @@ public final class MemberLog {
         return name.substring(0, Math.min(name.length(), MAX_CHARS));
     }
 
-    /** Notes the last heartbeats of the members that have joined lately, and forgets what is too old to be part of a loop. */
-    public void update(String group) {
-        MemberFacts all = facts(group);
-        if (all.equals(MemberFacts.NONE)) {
-            return;
+    /** Adds the present members, and returns what all proxies have seen, including sidecars that have ended. */
+    public MemberHistory update(String group, Membership membership) {
+        List<Section> sections = elsewhere.all(group);
+        if (sections.isEmpty() && groups.get(group) == null) {
+            return MemberHistory.NONE;
         }
+        noteHeartbeats(group, facts(group, sections), membership);
+        List<Rejoin> ofOlderProxies = sections.stream()
+                .filter(section -> section.facts.isEmpty())
+                .flatMap(section -> section.rejoins.stream())
+                .toList();
+        return MemberHistoryBuilder.of(facts(group, sections), ofOlderProxies);
+    }
+
+    /** Notes the last heartbeats of the members that have joined lately, and forgets what is too old to be part of a loop. */
+    private void noteHeartbeats(String group, MemberFacts all, Membership membership) {
         Set<String> members = all.changes().stream().map(MemberChange::member).collect(Collectors.toSet());
-        Map<String, Instant> seen = fleet.membership(group).members().stream()
+        Map<String, Instant> seen = membership.members().stream()
                 .collect(Collectors.toMap(Member::id, Member::lastSeen, (one, other) -> one));
         Instant now = clock.instant();
         Predicate<Instant> isKept = time -> time.isAfter(now.minus(KEPT)) && !time.isAfter(now.plus(TOGETHER));

@@ -16,7 +16,7 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * The facts of all proxies about one group. Each proxy works out from them, with the same result, which one asks the
  * brokers for a partition and which one exports it. */
-final class OffsetSources {
+public final class OffsetSources {
 
     /** How close a proxy is to a partition. The closest has carried its last fetch, or else its commits. */
     private record Rank(long fetchOrder, boolean seesCommits, long proxy) {
@@ -97,7 +97,7 @@ final class OffsetSources {
         return partition.lastClient().or(partition::committer).isPresent();
     }
 
-    GroupFacts merged() {
+    public GroupFacts merged() {
         return merged;
     }
 

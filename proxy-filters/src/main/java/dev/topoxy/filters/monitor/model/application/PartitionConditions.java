@@ -23,7 +23,8 @@ final class PartitionConditions {
         facts.log().ifPresent(log -> progress.sample(log, isWaiting, move, group));
         progress.note(Condition.WAITING, isWaiting, figures.endKnownAt());
         if (move == Move.ADVANCED || move == Move.JUMPED) {
-            long currentFrom = figures.endKnownAt() - Patience.OFFSETS.duration().toMillis();
+            long currentFrom =
+                    figures.endKnownAt() - Patience.OFFSETS.duration().toMillis();
             progress.notBefore(Condition.WAITING, Math.max(progress.movedAt(), currentFrom));
         }
 

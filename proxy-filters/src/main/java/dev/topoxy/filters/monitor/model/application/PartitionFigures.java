@@ -95,7 +95,8 @@ final class PartitionFigures {
 
     /** Returns false if a consumer was seen to get the partition, and has neither fetched nor committed it since. */
     boolean hasBegunToRead() {
-        long usedAt = Math.max(group.now().toMillis(facts.fetch().map(PartitionFacts.Fetch::at)), progress.advancedAt());
+        long usedAt =
+                Math.max(group.now().toMillis(facts.fetch().map(PartitionFacts.Fetch::at)), progress.advancedAt());
         return facts.lookup()
                 .filter(lookup -> !lookup.sender().isEmpty() && group.now().toMillis(lookup.at()) > usedAt)
                 .isEmpty();
@@ -117,7 +118,9 @@ final class PartitionFigures {
         OffsetCurve ends = progress.ends();
         return partition.isFetched(group)
                 && hasFetchedAll()
-                && ends.perSecond(Patience.OFFSETS.duration().toMillis(), ends.lastTime()).orElse(0) == 0;
+                && ends.perSecond(Patience.OFFSETS.duration().toMillis(), ends.lastTime())
+                                .orElse(0)
+                        == 0;
     }
 
     /** Returns whether the group has fetched all that it can read. */

@@ -10,7 +10,6 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -254,12 +253,15 @@ final class PartitionProgress {
 
     /** Returns since when all of these conditions have held, or {@link Uptime#NEVER}. */
     long since(Condition... conditions) {
-        return Stream.of(conditions).allMatch(this::holds)
-                ? Stream.of(conditions)
-                        .mapToLong(each -> since.getOrDefault(each, Uptime.NEVER))
-                        .max()
-                        .orElseThrow()
-                : Uptime.NEVER;
+        long latest = Long.MIN_VALUE;
+        for (Condition each : conditions) {
+            Long start = since.get(each);
+            if (start == null) {
+                return Uptime.NEVER;
+            }
+            latest = Math.max(latest, start);
+        }
+        return latest;
     }
 
     /** Returns the member that has the partition, unless it is only a guess. */

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -105,10 +106,9 @@ record ThreadAssessment(
     }
 
     private static String nameOf(String clientId) {
-        return Member.thread(clientId).stream()
-                .mapToObj(number -> "StreamThread-" + number)
-                .findAny()
-                .orElse(clientId.endsWith(GLOBAL_CONSUMER) ? GLOBAL_THREAD : clientId);
+        OptionalInt number = Member.thread(clientId);
+        String other = clientId.endsWith(GLOBAL_CONSUMER) ? GLOBAL_THREAD : clientId;
+        return number.isPresent() ? "StreamThread-" + number.getAsInt() : other;
     }
 
     Optional<String> memberId() {

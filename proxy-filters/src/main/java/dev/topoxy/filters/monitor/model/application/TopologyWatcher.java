@@ -233,9 +233,7 @@ public final class TopologyWatcher implements RunningTopologies {
     public Optional<GroupView> streamsGroup(String groupId) {
         return streams.view(groupId)
                 .filter(view -> registry.layout(groupId).isEmpty()
-                        || !registry.peek(groupId)
-                                .flatMap(Membership::protocol)
-                                .equals(Optional.of(Protocol.CLASSIC)));
+                        || !registry.peek(groupId).flatMap(Membership::protocol).equals(Optional.of(Protocol.CLASSIC)));
     }
 
     /** Returns what all proxies have seen of a group, or else what the brokers say. */

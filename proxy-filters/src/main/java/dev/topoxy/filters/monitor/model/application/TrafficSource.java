@@ -8,8 +8,6 @@ import dev.topoxy.filters.monitor.observe.traffic.Traffic;
 import dev.topoxy.filters.monitor.share.fleet.Fleet;
 import dev.topoxy.filters.monitor.share.fleet.Shared;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /** The traffic of applications, as this proxy and the others of its fleet have seen it. Thread-safe; does not block. */
 public final class TrafficSource {
@@ -29,11 +27,11 @@ public final class TrafficSource {
     }
 
     public TopicUse topicUse(String groupId) {
-        return TopicUse.of(both(traffic.topicUse(groupId), topics.all(groupId)));
+        return TopicUse.of(Shared.both(traffic.topicUse(groupId), topics.all(groupId)));
     }
 
     public GroupErrors errors(String groupId) {
-        return GroupErrors.of(both(traffic.errors(groupId), errors.all(groupId)));
+        return GroupErrors.of(Shared.both(traffic.errors(groupId), errors.all(groupId)));
     }
 
     /** Returns the latest clients that brokers have kept out at this proxy, and that belong to no known application. */
@@ -42,9 +40,13 @@ public final class TrafficSource {
     }
 
     /** Lets this proxy recognize the clients of an application whose members use other proxies. Call it regularly. */
-    public void learnMembers(String groupId) {
-        GroupErrors elsewhere = GroupErrors.of(errors.all(groupId));
-        if (fleet.readsAllGroups() && fleet.membership(groupId).equals(Membership.NONE)) {
+    public void learnMembers(String groupId, Membership membership) {
+        List<GroupErrors> others = errors.all(groupId);
+        if (others.isEmpty()) {
+            return;
+        }
+        GroupErrors elsewhere = GroupErrors.of(others);
+        if (fleet.readsAllGroups() && membership.equals(Membership.NONE)) {
             traffic.learnReaders(groupId, elsewhere);
         }
         // A producer keeps its id when its proxy has gone.
@@ -54,9 +56,5 @@ public final class TrafficSource {
                 GroupErrors.of(errors.current(groupId)),
                 TopicUse.of(topics.current(groupId)),
                 fleet.readsAllGroups());
-    }
-
-    private static <T> List<T> both(Optional<T> here, List<T> elsewhere) {
-        return Stream.concat(elsewhere.stream(), here.stream()).toList();
     }
 }

@@ -17,6 +17,9 @@ public record GroupWaits(List<ThreadWaits> threads, List<BrokerTime> brokers) {
 
     /** Combines the measurements of several proxies. Their order does not matter. */
     public static GroupWaits merge(List<GroupWaits> parts) {
+        if (parts.size() == 1) {
+            return parts.get(0);
+        }
         return new GroupWaits(
                 ThreadWaits.byThread(
                         parts.stream().flatMap(part -> part.threads.stream()).toList()),

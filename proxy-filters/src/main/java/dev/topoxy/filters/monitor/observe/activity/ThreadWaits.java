@@ -3,9 +3,11 @@ package dev.topoxy.filters.monitor.observe.activity;
 import dev.topoxy.filters.monitor.observe.traffic.Failure;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -54,13 +56,13 @@ public record ThreadWaits(
 
     private static ThreadWaits merge(List<ThreadWaits> parts) {
         List<Share> merged = new ArrayList<>();
-        for (Wait cause : Wait.values()) {
-            List<Share> all = parts.stream().flatMap(part -> part.of(cause)).toList();
-            all.stream()
-                    .max(BY_SIZE)
-                    .map(largest -> cause.addsUp() ? new Share(cause, sum(all.stream()), largest.broker) : largest)
-                    .ifPresent(merged::add);
-        }
+        parts.stream()
+                .flatMap(part -> part.shares.stream())
+                .collect(Collectors.groupingBy(Share::cause, TreeMap::new, Collectors.toList()))
+                .forEach((cause, all) -> {
+                    Share largest = Collections.max(all, BY_SIZE);
+                    merged.add(cause.addsUp() ? new Share(cause, sum(all.stream()), largest.broker) : largest);
+                });
         ThreadWaits any = parts.get(0);
         return new ThreadWaits(
                 any.clientId,

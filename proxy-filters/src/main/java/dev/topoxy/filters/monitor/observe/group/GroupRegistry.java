@@ -187,7 +187,10 @@ public final class GroupRegistry implements ObservingFeature {
      * and an expired member stays until the next diagnosis.
      */
     public Optional<Membership> peek(String groupId) {
-        return memberships.peek(groupId).filter(Memberships.Entry::isListed).map(group -> group.members().peek());
+        return memberships
+                .peek(groupId)
+                .filter(Memberships.Entry::isListed)
+                .map(group -> group.members().peek());
     }
 
     /** Returns the members and rebalances of a group with any protocol, if the group is known. */

@@ -37,6 +37,10 @@ public final class DayOfLag {
     /** Returns the higher values of both, for the day before a time. */
     DayOfLag with(DayOfLag other, Instant now) {
         long last = step(now);
+        // Most diagnoses bring one value, which is no new peak.
+        if (last == lastStep && last == other.lastStep && other.values.length == 1 && other.at(last) <= at(last)) {
+            return this;
+        }
         float[] merged = new float[LENGTH];
         int first = LENGTH;
         for (int i = LENGTH - 1; i >= 0; i--) {

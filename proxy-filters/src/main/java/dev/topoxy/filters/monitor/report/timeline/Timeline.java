@@ -41,6 +41,9 @@ public record Timeline(List<TimelineEvent> events, Instant omittedUntil) {
 
     /** Returns this timeline with more events, or with news about those that it has. */
     Timeline with(List<TimelineEvent> more) {
+        if (events.containsAll(more)) {
+            return this;
+        }
         List<TimelineEvent> all = new ArrayList<>(events);
         more.forEach(event -> add(all, event));
         return new Timeline(all, omittedUntil).folded().limitedTo(MAX_EVENTS);
@@ -135,12 +138,13 @@ public record Timeline(List<TimelineEvent> events, Instant omittedUntil) {
 
     /** Returns whether another timeline has a new event, the end of a problem, or about twice as many repetitions. */
     boolean lacks(Timeline other) {
-        return other.events.stream()
-                .filter(event -> event.last().isAfter(omittedUntil))
-                .anyMatch(event -> events.stream()
-                        .noneMatch(known -> known.overlaps(event)
-                                && (known.hasEnded() || !event.hasEnded())
-                                && Integer.highestOneBit(event.count()) <= known.count()));
+        return !equals(other)
+                && other.events.stream()
+                        .filter(event -> event.last().isAfter(omittedUntil))
+                        .anyMatch(event -> events.stream()
+                                .noneMatch(known -> known.overlaps(event)
+                                        && (known.hasEnded() || !event.hasEnded())
+                                        && Integer.highestOneBit(event.count()) <= known.count()));
     }
 
     Timeline restrictedTo(Predicate<String> visible) {

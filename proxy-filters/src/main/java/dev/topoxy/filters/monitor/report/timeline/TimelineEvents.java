@@ -28,9 +28,12 @@ final class TimelineEvents {
 
     /** Returns the recent breaks of offsets, rebalances and errors. */
     static List<TimelineEvent> of(Application application) {
+        Instant first = application.time().minus(Timeline.LENGTH);
         return Stream.of(
                         BreakEvents.of(application).stream(),
-                        application.membership().rebalances().stream().map(rebalance -> of(application, rebalance)),
+                        application.membership().rebalances().stream()
+                                .filter(rebalance -> rebalance.time().isAfter(first))
+                                .map(rebalance -> of(application, rebalance)),
                         application.errors().failures().stream()
                                 .filter(failure -> matters(application, failure))
                                 .map(failure -> of(application, failure)),

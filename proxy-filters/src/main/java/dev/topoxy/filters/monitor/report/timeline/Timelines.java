@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
@@ -70,9 +71,9 @@ final class Timelines {
             Timeline next = timeline.with(settled)
                     .with(others.stream().map(event -> event.notBefore(watched)).toList())
                     .at(now);
-            DayOfLag current = application.lag().isPresent()
-                    ? DayOfLag.of(now, List.of((float) application.lag().getAsLong()))
-                    : DayOfLag.UNKNOWN;
+            OptionalLong records = application.lag();
+            DayOfLag current =
+                    records.isPresent() ? DayOfLag.of(now, List.of((float) records.getAsLong())) : DayOfLag.UNKNOWN;
             return new Entry(
                     next,
                     lag.with(current, now),

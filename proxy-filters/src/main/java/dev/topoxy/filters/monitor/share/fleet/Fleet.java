@@ -145,15 +145,23 @@ public final class Fleet {
         return unobserved.isEmpty() ? observed : observed.withUnobserved(unobserved, observedUntil(groupId));
     }
 
+    /** Returns whether a group has members at any proxy. An expired one may count until the next diagnosis. */
+    public boolean hasMembers(String groupId) {
+        return !groups.peek(groupId).orElse(Membership.NONE).members().isEmpty()
+                || !membership(groupId).members().isEmpty();
+    }
+
     /** Returns a membership without the members of proxies that have vanished. */
     private Membership observedMembership(String groupId) {
         Membership here = groups.membership(groupId).orElse(Membership.NONE);
         List<Membership> parts = new ArrayList<>(List.of(here));
-        summaries.of(groupId).filter(this::isCurrent).map(Summary::membership).forEach(parts::add);
+        summaries.of(groupId).stream()
+                .filter(this::isCurrent)
+                .map(Summary::membership)
+                .forEach(parts::add);
         // Not beside members, who would have ended the interruptions that a proxy has left open.
         if (parts.stream().allMatch(part -> part.members().isEmpty())) {
-            summaries
-                    .of(groupId)
+            summaries.of(groupId).stream()
                     .filter(summary -> !isCurrent(summary))
                     .forEach(summary -> parts.add(summary.membership().withoutMembers()));
         }
@@ -183,8 +191,7 @@ public final class Fleet {
     }
 
     private Instant observedUntil(String groupId) {
-        Duration oldest = summaries
-                .of(groupId)
+        Duration oldest = summaries.of(groupId).stream()
                 .filter(this::isCurrent)
                 .map(this::age)
                 .max(Comparator.naturalOrder())
@@ -194,7 +201,7 @@ public final class Fleet {
 
     /** Returns why this proxy may have missed the latest summaries of the others that have seen a group. */
     private Optional<String> whyUnobserved(String groupId) {
-        if (summaries.of(groupId).findAny().isEmpty()) {
+        if (summaries.of(groupId).isEmpty()) {
             return Optional.empty();
         }
         boolean isHere = hasClientsHere(groupId);
@@ -204,8 +211,7 @@ public final class Fleet {
     }
 
     private List<Member> membersOf(String groupId, Predicate<Summary> selection) {
-        return summaries
-                .of(groupId)
+        return summaries.of(groupId).stream()
                 .filter(selection)
                 .flatMap(summary -> summary.membership().members().stream())
                 .toList();
@@ -295,7 +301,7 @@ public final class Fleet {
     public SavedSummaries save(String groupId) {
         Membership here = groups.membership(groupId).orElse(Membership.NONE);
         Summary own = new Summary(self, here, sections.snapshots(groupId), nanoTime.getAsLong(), false);
-        return new SavedSummaries(Stream.concat(Stream.of(own), summaries.of(groupId))
+        return new SavedSummaries(Stream.concat(Stream.of(own), summaries.of(groupId).stream())
                 .filter(summary -> !summary.isEmpty())
                 .map(summary -> Saved.of(summary, groups.now().minus(age(summary))))
                 .sorted(Comparator.comparing(Saved::time).reversed())
@@ -315,8 +321,7 @@ public final class Fleet {
 
     /** Keeps the restored summaries of a group beyond the hour after which old summaries expire. */
     public void renewRestored(String groupId) {
-        summaries
-                .of(groupId)
+        summaries.of(groupId).stream()
                 .filter(summary -> summary.isRestored() && age(summary).compareTo(SavedSummaries.MAX_AGE) < 0)
                 .forEach(summary -> summaries.renew(new Source(groupId, summary.proxy())));
     }
@@ -331,13 +336,16 @@ public final class Fleet {
 
     <T> List<Shared.Snapshot<T>> snapshots(String groupId, String section, Class<T> type) {
 
-        return summaries
-                .of(groupId)
-                .filter(summary -> summary.sections().containsKey(section))
-                .sorted((one, other) -> Long.signum(one.receivedNanos() - other.receivedNanos()))
-                .map(summary -> new Shared.Snapshot<>(
-                        type.cast(summary.sections().get(section)), age(summary), !isCurrent(summary)))
-                .toList();
+        List<Shared.Snapshot<T>> snapshots = new ArrayList<>();
+        List<Summary> all = summaries.of(groupId);
+        all.sort((one, other) -> Long.signum(one.receivedNanos() - other.receivedNanos()));
+        for (Summary summary : all) {
+            T value = type.cast(summary.sections().get(section));
+            if (value != null) {
+                snapshots.add(new Shared.Snapshot<>(value, age(summary), !isCurrent(summary)));
+            }
+        }
+        return snapshots;
     }
 
     private Duration age(Summary summary) {

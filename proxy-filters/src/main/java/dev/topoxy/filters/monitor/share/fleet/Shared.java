@@ -1,6 +1,7 @@
 package dev.topoxy.filters.monitor.share.fleet;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -63,14 +64,25 @@ public final class Shared<T extends Record> {
 
     /** Returns the values of all {@link #snapshots}, including old ones. */
     public List<T> all(String groupId) {
-        return snapshots(groupId).stream().map(Snapshot::value).toList();
+        return values(groupId, any -> true);
     }
 
     /** Returns the values of the {@link #snapshots} that are not old. */
     public List<T> current(String groupId) {
-        return snapshots(groupId).stream()
-                .filter(snapshot -> !snapshot.old())
-                .map(Snapshot::value)
-                .toList();
+        return values(groupId, snapshot -> !snapshot.old());
+    }
+
+    private List<T> values(String groupId, Predicate<Snapshot<T>> which) {
+        List<Snapshot<T>> all = snapshots(groupId);
+        return all.isEmpty()
+                ? List.of()
+                : all.stream().filter(which).map(Snapshot::value).toList();
+    }
+
+    /** Returns what other proxies have seen, followed by what this one has. */
+    public static <T> List<T> both(Optional<T> here, List<T> elsewhere) {
+        List<T> all = new ArrayList<>(elsewhere);
+        here.ifPresent(all::add);
+        return all;
     }
 }

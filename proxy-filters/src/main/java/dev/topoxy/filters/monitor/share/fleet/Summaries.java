@@ -4,8 +4,11 @@ import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.monitor.observe.group.Membership;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -46,18 +49,19 @@ final class Summaries {
         return summaries.keys().stream().map(Source::groupId).collect(Collectors.toSet());
     }
 
-    Stream<Summary> of(String groupId) {
-        return proxies(groupId).flatMap(proxy -> Stream.ofNullable(summaries.get(new Source(groupId, proxy))));
+    /** Returns the summaries of a group, in a new list. */
+    List<Summary> of(String groupId) {
+        List<Summary> all = new ArrayList<>();
+        for (Uuid proxy : Objects.requireNonNullElse(proxiesByGroup.get(groupId), List.<Uuid>of())) {
+            Optional.ofNullable(summaries.get(new Source(groupId, proxy))).ifPresent(all::add);
+        }
+        return all;
     }
 
     /** Keeps a summary for another {@link #RETENTION}. */
     void renew(Source source) {
         summaries.use(source);
         proxiesByGroup.use(source.groupId());
-    }
-
-    private Stream<Uuid> proxies(String groupId) {
-        return Stream.ofNullable(proxiesByGroup.get(groupId)).flatMap(List::stream);
     }
 
     /**
@@ -97,8 +101,7 @@ final class Summaries {
     }
 
     private List<Uuid> proxiesWith(Source source) {
-        Stream<Uuid> known =
-                proxies(source.groupId()).filter(proxy -> summaries.get(new Source(source.groupId(), proxy)) != null);
+        Stream<Uuid> known = of(source.groupId()).stream().map(Summary::proxy);
         return Stream.concat(known, Stream.of(source.proxy())).distinct().toList();
     }
 

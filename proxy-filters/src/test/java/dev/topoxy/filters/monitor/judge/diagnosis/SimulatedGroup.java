@@ -14,6 +14,7 @@ import dev.topoxy.filters.group.Trigger;
 import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.model.application.GroupOffsets;
 import dev.topoxy.filters.monitor.model.application.Ledger;
+import dev.topoxy.filters.monitor.model.application.MemberHistory;
 import dev.topoxy.filters.monitor.model.application.MemberLog;
 import dev.topoxy.filters.monitor.model.application.Norm;
 import dev.topoxy.filters.monitor.model.application.PartitionOffsets;
@@ -192,7 +193,7 @@ public final class SimulatedGroup {
     }
 
     public Application application() {
-        memberLog.update(name);
+        MemberHistory members = memberLog.update(name, fleet.membership(name));
         Membership known = fleet.membership(name);
         return new Application(
                 name,
@@ -211,7 +212,7 @@ public final class SimulatedGroup {
                 TopologyState.NONE,
                 offsets.get(),
                 ledger,
-                memberLog.of(name),
+                members,
                 TopicUse.NONE,
                 new GroupActivity(
                         connected,
