@@ -11,17 +11,25 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Each application has the same incident once a day, and the proxy crashes on some days. By default, there is one
- * application for each incident, and a day has one hour. {@code -Dtopoxy.week=true} runs 50 for a whole week.
+ * Each application has the same incident in the first hour of each day, and the proxy crashes on some days. By default,
+ * there is one application for each incident, and a day has only that hour.
+ *
+ * <p>{@code -Dtopoxy.week=true} runs 50 for a whole week. In the other 23 hours, clients fetch and the proxy diagnoses
+ * every 15 seconds instead of every five. No time is skipped, and each verdict is checked.
  */
 @Tag("long")
 class SimulatedWeekTest {
 
+    private static final Logger log = LoggerFactory.getLogger(SimulatedWeekTest.class);
+
     private static final boolean IS_WHOLE = Boolean.getBoolean("topoxy.week");
     private static final int APPLICATIONS = IS_WHOLE ? 50 : Incident.values().length;
-    private static final int DAY = IS_WHOLE ? 86_400 : 3_600;
+    private static final int HOUR = 3_600;
+    private static final int DAY = IS_WHOLE ? 24 * HOUR : HOUR;
     private static final int DAYS = 7;
 
     // Seconds of an application's day.
@@ -54,7 +62,7 @@ class SimulatedWeekTest {
         Service(int number) {
             name = "service-" + number;
             incident = List.of(Incident.values()).get(number % Incident.values().length);
-            shift = number * (DAY - RECOVERED) / APPLICATIONS / 60 * 60;
+            shift = number * (HOUR - RECOVERED) / APPLICATIONS / 60 * 60;
             input = new TopicPartition(name + "-input", 0);
             world.readers.put(input.topic(), name);
             consumer = world.start(List.of(input));
@@ -63,7 +71,7 @@ class SimulatedWeekTest {
         void step(int second) {
             int time = second % DAY - shift;
             check(second / DAY, time);
-            world.log(input).append(5);
+            world.log(input).append(world.step);
             world.log(input).deleteBefore(world.committed.getOrDefault(input, 0L) - 1_000);
             if (time == BEGIN) {
                 begin();
@@ -114,7 +122,6 @@ class SimulatedWeekTest {
 
     @Test
     void the_fifth_occurrence_of_an_incident_is_reported_as_fast_as_the_first() {
-        world.step = 5;
         world.checkpoints = Optional.of(LastingRecords.likeFiles(world::now));
         world.restartProxy();
         List<Service> services =
@@ -122,12 +129,21 @@ class SimulatedWeekTest {
         world.input = second -> {
             services.forEach(each -> each.step(second));
             // The fifth day is like the first, so that only what the proxy has learned can make a difference.
-            if (second % (4 * DAY) == DAY / 4 || second % (4 * DAY) == DAY / 2) {
+            if (second % (4 * DAY) == HOUR / 4 || second % (4 * DAY) == HOUR / 2) {
                 world.restartProxy();
             }
         };
 
-        world.run(DAYS * DAY - world.step);
+        for (int day = 1; day <= DAYS; day++) {
+            world.step = 5;
+            world.run(HOUR);
+            world.step = 15;
+            world.run(DAY - HOUR);
+            log.info(
+                    "Day {} is over. Seconds until each alarm: {}",
+                    day,
+                    services.stream().map(each -> each.alarms.values()).toList());
+        }
 
         assertThat(services).allSatisfy(service -> {
             assertThat(service.alarms).as("%s", service.incident).hasSize(DAYS);

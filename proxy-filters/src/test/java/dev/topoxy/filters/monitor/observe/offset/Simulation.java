@@ -54,7 +54,7 @@ final class Simulation implements FakeQueries {
     /** The topics that another group than {@link #GROUP} reads, with that group. */
     final Map<String, String> readers = new HashMap<>();
 
-    /** The seconds in one step of the clock, which is 1 or 5. */
+    /** The seconds in one step of the clock, which is 1 or a multiple of 5. */
     int step = 1;
 
     /** Runs in each step, and gets the seconds since the start. */
