@@ -69,7 +69,7 @@ public final class InternalTopics {
 
     /** Returns whether a topic has the name of a repartition topic of the application. */
     public static boolean isRepartitionTopic(String applicationId, String topic) {
-        return topic.startsWith(applicationId + "-") && looksInternal(topic);
+        return looksInternal(topic) && topic.startsWith(applicationId + "-");
     }
 
     /** Returns the name of the store with the given changelog topic. */

@@ -180,7 +180,6 @@ final class MetricsDiagnosis {
     }
 
     private void findHotPartitions() {
-        Map<String, String> members = application.activeTasks();
         Map<String, Double> busy = metrics.threads().stream()
                 .collect(Collectors.toMap(
                         ApplicationMetrics.StreamThread::memberId,
@@ -196,12 +195,14 @@ final class MetricsDiagnosis {
             double total = flows.stream().mapToDouble(rate::apply).sum();
             Flow hottest = flows.stream().max(Comparator.comparing(rate)).orElseThrow();
             double others = (total - rate.apply(hottest)) / Math.max(1, flows.size() - 1);
-            String member = members.getOrDefault(hottest.task(), "");
-            double load = busy.getOrDefault(member, 0.0);
             if (flows.size() < 3
-                    || load < BUSY
                     || rate.apply(hottest) < total * HOT_PART
                     || rate.apply(hottest) < others * HOT_FACTOR) {
+                return;
+            }
+            String member = application.activeTasks().getOrDefault(hottest.task(), "");
+            double load = busy.getOrDefault(member, 0.0);
+            if (load < BUSY) {
                 return;
             }
             String partition = Tasks.partition(hottest.task());

@@ -68,7 +68,7 @@ final class Inspection {
     /** Returns whether the coordinator has a topology. Without one, Kafka's admin client fails for all groups of a request. */
     boolean canAskForTopology() {
         return hasStreamsProtocol()
-                && (!application.activeTasks().isEmpty()
+                && (application.hasActiveTasks()
                         || application
                                 .discovered()
                                 .flatMap(DiscoveredGroup::topology)

@@ -228,6 +228,12 @@ public record Application(
         return tasks;
     }
 
+    /** Returns whether there are any {@link #activeTasks}, mostly without the cost of sorting them. */
+    public boolean hasActiveTasks() {
+        return membership.members().stream().anyMatch(member -> !member.active().isEmpty())
+                || !activeTasks().isEmpty();
+    }
+
     /** Returns the tasks that have no member, or a silent one. */
     public Set<String> waitingTasks() {
         Stream<String> moving = interruptions()

@@ -146,15 +146,14 @@ public final class ClusterOffsets {
 
     /** Returns what all proxies have seen of the partitions of a group. */
     public OffsetSources sources(String group) {
-        Instant deletedAt = tracker.deletedAt(group).orElse(Instant.MIN);
         List<GroupFacts> others = new ArrayList<>();
         List<GroupFacts> gone = new ArrayList<>();
-        shared.snapshots(group)
-                .forEach(each -> (each.old() ? gone : others).add(each.value().seenAfter(deletedAt)));
+        shared.snapshots(group).forEach(each -> (each.old() ? gone : others).add(each.value()));
         sharedByOlder
                 .snapshots(group)
-                .forEach(each -> (each.old() ? gone : others)
-                        .add(ReleasedOffsets.factsOf(each.value()).seenAfter(deletedAt)));
+                .forEach(each -> (each.old() ? gone : others).add(ReleasedOffsets.factsOf(each.value())));
+        tracker.deletedAt(group)
+                .ifPresent(time -> List.of(others, gone).forEach(all -> all.replaceAll(each -> each.seenAfter(time))));
         return new OffsetSources(tracker.find(group).orElseGet(tracker::nothingSeen), others, gone);
     }
 

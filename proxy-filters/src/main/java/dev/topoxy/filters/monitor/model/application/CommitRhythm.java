@@ -35,7 +35,7 @@ record CommitRhythm(Duration usualWait, boolean isKnown, Duration waitWhileFetch
 
     /** Returns the time after a commit from which the next one is late. */
     Duration late() {
-        return usualWait.plus(Application.INTERVAL.multipliedBy(2));
+        return usualWait.plus(Application.INTERVAL).plus(Application.INTERVAL);
     }
 
     /**
@@ -46,10 +46,10 @@ record CommitRhythm(Duration usualWait, boolean isKnown, Duration waitWhileFetch
      */
     Duration blockedAfter(boolean keepsFetching) {
         if (keepsFetching && !isKnown) {
-            return Patience.BUSY.orLonger(usualWait.multipliedBy(2));
+            return Patience.BUSY.orLonger(usualWait.plus(usualWait));
         }
         Duration wait = keepsFetching ? Collections.max(List.of(usualWait, waitWhileFetching)) : usualWait;
-        return Patience.BLOCKED.orLonger(wait.multipliedBy(2).plus(Application.INTERVAL));
+        return Patience.BLOCKED.orLonger(wait.plus(wait).plus(Application.INTERVAL));
     }
 
     /** Returns the milliseconds over which rates are averaged, which cover two commits of most groups. */

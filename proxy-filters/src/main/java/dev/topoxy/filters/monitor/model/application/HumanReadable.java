@@ -14,7 +14,8 @@ public final class HumanReadable {
     /** Returns a count such as {@code 1,204}, {@code 118 k} or {@code 2.5 M}. */
     public static String count(double count) {
         if (count < 10_000) {
-            return String.format(Locale.ROOT, "%,d", Math.round(count));
+            long whole = Math.round(count);
+            return Math.abs(whole) < 1_000 ? Long.toString(whole) : String.format(Locale.ROOT, "%,d", whole);
         }
         return count < 1_000_000
                 ? Math.round(count / 1_000) + " k"

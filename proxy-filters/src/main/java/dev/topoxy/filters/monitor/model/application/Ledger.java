@@ -2,6 +2,7 @@ package dev.topoxy.filters.monitor.model.application;
 
 import dev.topoxy.filters.monitor.model.application.OffsetBreak.Cause;
 import dev.topoxy.filters.monitor.model.application.OffsetBreak.Effect;
+import dev.topoxy.filters.monitor.observe.offset.OfPartition;
 import dev.topoxy.filters.monitor.observe.offset.PartitionFacts;
 import dev.topoxy.filters.monitor.observe.offset.Trail;
 import dev.topoxy.filters.monitor.observe.traffic.TopicUse;
@@ -41,9 +42,6 @@ public record Ledger(List<Bookmark> bookmarks, List<OffsetBreak> breaks, Instant
     /** Twice the default of {@code offsets.retention.minutes}. */
     static final Duration RETENTION = Duration.ofDays(14);
 
-    private static final Comparator<TopicPartition> BY_NAME =
-            Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
-
     public Ledger {
         bookmarks = List.copyOf(bookmarks);
         breaks = List.copyOf(breaks);
@@ -58,7 +56,7 @@ public record Ledger(List<Bookmark> bookmarks, List<OffsetBreak> breaks, Instant
     public Stream<OffsetBreak> settledBreaks(Instant now) {
         return breaks.stream()
                 .filter(each -> each.isSettled(now))
-                .sorted(Comparator.comparing(OffsetBreak::name, BY_NAME));
+                .sorted(Comparator.comparing(OffsetBreak::name, OfPartition.NAME_ORDER));
     }
 
     /** Returns this ledger with only so many bookmarks and breaks. */
@@ -94,7 +92,7 @@ public record Ledger(List<Bookmark> bookmarks, List<OffsetBreak> breaks, Instant
                 .map(PartitionOffsets::name)
                 .collect(Collectors.toSet());
 
-        Map<TopicPartition, Bookmark> known = new TreeMap<>(BY_NAME);
+        Map<TopicPartition, Bookmark> known = new TreeMap<>(OfPartition.NAME_ORDER);
         bookmarks.forEach(each -> known.put(each.name(), each));
         Stream.concat(
                         offsets.partitions().stream().map(PartitionOffsets::name),

@@ -25,7 +25,7 @@ public enum MemberState {
         Duration interval = member.heartbeatInterval()
                 .or(() -> member.sessionTimeout().map(session -> session.dividedBy(3)))
                 .orElse(Duration.ZERO);
-        return observed.since(member.lastSeen()).compareTo(Patience.HEARTBEAT.orLonger(interval.multipliedBy(2))) < 0
+        return observed.since(member.lastSeen()).compareTo(Patience.HEARTBEAT.orLonger(interval.plus(interval))) < 0
                 ? RUNNING
                 : SILENT;
     }

@@ -90,11 +90,7 @@ public final class OffsetSources {
     private boolean exportsRatherThanThisProxy(PartitionFacts partition, GroupFacts other) {
         PartitionFacts here = ownPartitions.get(partition.name());
         return here == null
-                || (isCarried(partition) == isCarried(here) ? other.proxy() > own.proxy() : isCarried(partition));
-    }
-
-    private static boolean isCarried(PartitionFacts partition) {
-        return partition.lastClient().or(partition::committer).isPresent();
+                || (partition.isCarried() == here.isCarried() ? other.proxy() > own.proxy() : partition.isCarried());
     }
 
     public GroupFacts merged() {
@@ -124,7 +120,7 @@ public final class OffsetSources {
     /** Returns whether the group has read a partition through this proxy. */
     boolean hasCarried(TopicPartition partition) {
         return Optional.ofNullable(ownPartitions.get(partition))
-                .filter(OffsetSources::isCarried)
+                .filter(PartitionFacts::isCarried)
                 .isPresent();
     }
 

@@ -169,10 +169,7 @@ final class PartitionFigures {
 
     /** Returns whether a live member has the partition, and its commits are seen. An older proxy may not share them. */
     private boolean areCommitsSeen() {
-        return hasLiveMember()
-                && !group.isShareGroup()
-                && !partition.isGuessed()
-                && facts.lastClient().or(facts::committer).isPresent();
+        return hasLiveMember() && !group.isShareGroup() && !partition.isGuessed() && facts.isCarried();
     }
 
     boolean isKnown() {

@@ -84,10 +84,13 @@ final class PartitionOwners {
         String committer = facts.committer().map(Request::sender).orElse("");
         // The next version of an application has the same client ids, but may read other topics.
         boolean isRecent = !Patience.RESTART.hasPassed(client.at(), observed.to());
-        return Stream.of(previous, committer, isRecent ? client.sender() : "")
-                .filter(id -> !id.isEmpty())
-                .flatMap(id -> byId.getOrDefault(id, List.of()).stream())
-                .filter(member -> member.tasks().isEmpty() || withTaskFor(facts).contains(member))
+        List<Member> named = new ArrayList<>();
+        for (String id : List.of(previous, committer, isRecent ? client.sender() : "")) {
+            named.addAll(id.isEmpty() ? List.of() : byId.getOrDefault(id, List.of()));
+        }
+        Set<Member> withTask = withTaskFor(facts);
+        return named.stream()
+                .filter(member -> member.tasks().isEmpty() || withTask.contains(member))
                 .max(Comparator.comparing((Member member) -> member.clientId().equals(client.sender()))
                         .thenComparing(member -> member.id().equals(committer))
                         .thenComparing(Member::lastSeen));

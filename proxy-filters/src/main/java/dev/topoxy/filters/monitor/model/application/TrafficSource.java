@@ -51,9 +51,10 @@ public final class TrafficSource {
         }
         // A producer keeps its id when its proxy has gone.
         traffic.learnProducers(groupId, elsewhere.transactions().producers());
+        List<GroupErrors> current = errors.current(groupId);
         traffic.learn(
                 groupId,
-                GroupErrors.of(errors.current(groupId)),
+                current.equals(others) ? elsewhere : GroupErrors.of(current),
                 TopicUse.of(topics.current(groupId)),
                 fleet.readsAllGroups());
     }

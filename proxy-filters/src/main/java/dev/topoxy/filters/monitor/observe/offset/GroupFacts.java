@@ -51,11 +51,9 @@ public record GroupFacts(
 
     /** Combines what several proxies have seen. Their order does not matter, and neither do repeats. */
     public static GroupFacts merge(List<GroupFacts> parts) {
-        Comparator<TopicPartition> byName =
-                Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
-        Map<TopicPartition, List<PartitionFacts>> partitions = new TreeMap<>(byName);
-        Map<TopicPartition, Output> outputs = new TreeMap<>(byName);
-        Map<TopicPartition, Trail> trails = new TreeMap<>(byName);
+        Map<TopicPartition, List<PartitionFacts>> partitions = new TreeMap<>(OfPartition.NAME_ORDER);
+        Map<TopicPartition, Output> outputs = new TreeMap<>(OfPartition.NAME_ORDER);
+        Map<TopicPartition, Trail> trails = new TreeMap<>(OfPartition.NAME_ORDER);
         for (GroupFacts part : parts) {
             part.trails.forEach(each -> trails.merge(each.name(), each, Trail::and));
             part.partitions.forEach(each -> partitions

@@ -9,6 +9,9 @@ public interface OfPartition {
 
     Comparator<OfPartition> BY_NAME = Comparator.comparing(OfPartition::topic).thenComparingInt(OfPartition::partition);
 
+    Comparator<TopicPartition> NAME_ORDER =
+            Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
+
     String topic();
 
     int partition();

@@ -232,8 +232,14 @@ public record PartitionFacts(
 
     /** Returns the last fetch or lookup, with the id of its client. */
     public Optional<Request> lastClient() {
-        return Stream.concat(fetch.map(last -> new Request(last.clientId, last.at)).stream(), lookup.stream())
-                .max(Comparator.comparing(Request::at));
+        return fetch.filter(last -> lookup.isEmpty() || !lookup.get().at.isAfter(last.at))
+                .map(last -> new Request(last.clientId, last.at))
+                .or(this::lookup);
+    }
+
+    /** Returns whether a proxy has seen a client fetch, look up or commit the partition. */
+    public boolean isCarried() {
+        return fetch.isPresent() || lookup.isPresent() || committer.isPresent();
     }
 
     /** Returns when a proxy last learned anything about the partition. */
@@ -244,8 +250,8 @@ public record PartitionFacts(
                         lookup.map(Request::at),
                         fetch.map(Fetch::at),
                         log.map(Log::knownAt))
-                .flatMap(Optional::stream)
+                .map(time -> time.orElse(Instant.EPOCH))
                 .max(Comparator.naturalOrder())
-                .orElse(Instant.EPOCH);
+                .orElseThrow();
     }
 }
