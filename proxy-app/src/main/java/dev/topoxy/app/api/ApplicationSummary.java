@@ -71,6 +71,16 @@ public record ApplicationSummary(
         return stopped && status.equals("unknown") ? "stopped" : status;
     }
 
+    /** Returns a sentence for people if the tasks and threads of some instances are missing, or else an empty text. */
+    public String partialText() {
+        if (!partial) {
+            return "";
+        }
+        return instances.total == null
+                ? "Topoxy sees only some instances."
+                : "Topoxy sees " + instances.seen + " of " + instances.total + " instances.";
+    }
+
     /** The number of active tasks. */
     public record TaskCount(long running, int total) {}
 

@@ -66,6 +66,7 @@ final class Explanation {
         details.ifPresent(known -> {
             String whyUnknown = Objects.toString(known.summary().whyUnknown(), "");
             text.lines.paragraph(INDENT, whyUnknown);
+            text.lines.paragraph(INDENT, known.summary().partialText());
             known.shortages().stream()
                     .filter(shortage -> !shortage.equals(whyUnknown))
                     .forEach(shortage -> text.lines.paragraph("", shortage));

@@ -112,7 +112,7 @@ final class TopScreen {
         return application.lagUnknown() == null ? count(application, "lag", application.lag()) : "?";
     }
 
-    /** Returns why numbers or the status are unknown, or an empty text. */
+    /** Returns why numbers or the status are unknown or incomplete, or an empty text. */
     private static String note(ApplicationSummary application) {
         ApplicationSummary.UnknownLag unknown = application.lagUnknown();
         if (application.stopped()) {
@@ -123,7 +123,9 @@ final class TopScreen {
             return whyUnknown;
         }
         if (unknown == null) {
-            return application.lag() == null ? Objects.toString(application.noMetrics(), "") : "";
+            return application.lag() == null
+                    ? Objects.toString(application.noMetrics(), "")
+                    : application.partialText();
         }
         Instant since = unknown.since();
         return "The lag is unknown" + (since == null ? "" : " since %.16sZ".formatted(since)) + ". " + unknown.reason();
@@ -154,7 +156,10 @@ final class TopScreen {
                     .forEach(command -> lines.addAll(continued(command, width)));
         }
         Stream.concat(
-                        Stream.of(note(application), Objects.toString(application.noMetrics(), "")),
+                        Stream.of(
+                                note(application),
+                                application.partialText(),
+                                Objects.toString(application.noMetrics(), "")),
                         details.shortages().stream())
                 .filter(note -> !note.isEmpty())
                 .distinct()

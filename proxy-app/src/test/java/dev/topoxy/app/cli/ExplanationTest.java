@@ -48,6 +48,16 @@ class ExplanationTest {
     }
 
     @Test
+    void instances_elsewhere_are_mentioned_with_the_status() throws IOException {
+        assertThat(explain("{'status':'healthy','partial':true,'instances':{'seen':1,'total':2}}"))
+                .contains("Status: healthy\n  Topoxy sees 1 of 2 instances.\n");
+        assertThat(explain("{'status':'healthy','partial':true,'instances':{'seen':1}}"))
+                .contains("Topoxy sees only some instances.");
+        assertThat(explain("{'status':'healthy','instances':{'seen':2,'total':2}}"))
+                .doesNotContain("Topoxy sees");
+    }
+
+    @Test
     void what_was_learned_is_listed() throws IOException {
         assertThat(explain("{'status':'healthy','learned':['It is a job.']}"))
                 .contains("\nLearned as normal\n  It is a job.\n");

@@ -51,6 +51,15 @@ class TopScreenTest {
     }
 
     @Test
+    void an_application_with_instances_elsewhere_does_not_look_complete() throws Exception {
+        ApplicationList list = json(ApplicationList.class, """
+            {'applications':[{'application':'shop','status':'healthy','lag':7,'tasks':{'running':1,'total':1},
+              'partial':true,'instances':{'seen':1,'total':2}}]}
+            """);
+        assertThat(TopScreen.applications(list, 80)).last().asString().endsWith("1/1  Topoxy sees 1 of 2 instances.");
+    }
+
+    @Test
     void a_stopped_application_is_called_so() throws Exception {
         ApplicationDetails job = json(ApplicationDetails.class, """
             {'application':'job','status':'unknown','stopped':true,'lag':0,'problems':[],'members':[],'rebalances':[]}
