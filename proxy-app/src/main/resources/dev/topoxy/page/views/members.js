@@ -50,7 +50,7 @@ function headline(instances, {kind, partial, instances: {seen, total}}) {
   if (total > seen) {
     const counted = `${seen} of ${total} ${kind === 'consumer' ? 'consumers' : 'instances'} seen`;
     const silent = instances.some(({threads}) => threads.every(({memberState}) => memberState === 'silent'));
-    return !silent ? `${counted} here. The others use other proxies.`
+    return !silent ? `${counted} here. The others use other proxies, or none.`
       : `${counted}. ${total - seen === 1 ? 'The other is' : 'The others are'} silent${partial ? ', or use other proxies' : ''}.`;
   }
   if (kind === 'consumer') {

@@ -71,8 +71,10 @@ public final class UnknownStatus {
     private static Optional<String> noMember(Application application) {
         if (application.hasLiveReaders()) {
             return Optional.empty();
-        }
-        if (ApplicationState.of(application) == ApplicationState.OFFSETS_ONLY) {
+        } else if (application.offsets().runsElsewhere()
+                && application.membership().members().isEmpty()) {
+            return Optional.of("The group is active at the brokers, but not here. Its instances may bypass Topoxy.");
+        } else if (ApplicationState.of(application) == ApplicationState.OFFSETS_ONLY) {
             return Optional.of(
                     "Topoxy has seen commits, but no consumer. A tool such as MirrorMaker may set the offsets.");
         }

@@ -234,12 +234,13 @@ public record Application(
                 || !activeTasks().isEmpty();
     }
 
-    /** Returns the tasks that have no member, or a silent one. */
+    /** Returns the tasks that have a silent member, or none, unless one without a proxy may have taken them. */
     public Set<String> waitingTasks() {
-        Stream<String> moving = interruptions()
-                .filter(any -> !membership.isPlainConsumer())
-                .filter(interruption -> interruption.reason() == Reason.MOVED)
-                .flatMap(interruption -> interruption.tasks().stream());
+        Stream<String> moving = membership.isPlainConsumer() || offsets.runsElsewhere()
+                ? Stream.empty()
+                : interruptions()
+                        .filter(interruption -> interruption.reason() == Reason.MOVED)
+                        .flatMap(interruption -> interruption.tasks().stream());
         Stream<String> unattended = membership.members().stream()
                 .filter(member -> !stateOf(member).isAlive())
                 .flatMap(member -> member.active().stream());

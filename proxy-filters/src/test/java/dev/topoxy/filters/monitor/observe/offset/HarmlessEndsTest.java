@@ -27,6 +27,27 @@ class HarmlessEndsTest {
     private final Simulation world = new Simulation();
 
     @Test
+    void an_application_that_no_longer_uses_the_proxy_has_no_stopped_tasks() {
+        world.protocol = Protocol.STREAMS;
+        world.input(10);
+        SimulatedConsumer proxied = world.start(0, 1);
+        proxied.reportTasks("0_0", "0_1");
+        world.run(60);
+        proxied.stop();
+        world.run(10);
+        assertThat(world.shop().waitingTasks()).hasSize(2);
+
+        Simulation.Proxy watched = world.proxy;
+        world.proxy = world.new Proxy();
+        world.start(0, 1);
+        world.proxy = watched;
+        world.run(60);
+
+        assertThat(world.shop().waitingTasks()).isEmpty();
+        assertThat(UnknownStatus.reason(world.shop())).startsWith("The group is active at the brokers");
+    }
+
+    @Test
     void only_records_that_were_fetched_and_not_committed_are_suspects() {
         world.input(5);
         SimulatedConsumer closed = world.start(0, 1);

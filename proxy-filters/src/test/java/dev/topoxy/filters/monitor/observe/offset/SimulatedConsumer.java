@@ -9,6 +9,7 @@ import dev.topoxy.core.wire.FrameSink;
 import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.Partitions;
+import dev.topoxy.filters.group.Tasks;
 import dev.topoxy.filters.group.Trigger;
 import dev.topoxy.filters.testkit.ScriptedConnection;
 import dev.topoxy.filters.testkit.StubBroker;
@@ -392,6 +393,13 @@ final class SimulatedConsumer {
                 false);
         proxy.groups.record(new MemberEvent.Accepted(
                 origin, 1, Optional.of(join), Optional.empty(), Optional.empty(), Optional.empty(), false));
+    }
+
+    /** Tells the coordinator which active tasks it runs. */
+    void reportTasks(String... active) {
+        var work = MemberEvent.Work.of(new Tasks(List.of(active), List.of(), List.of()));
+        proxy.groups.record(new MemberEvent.Accepted(
+                origin, 1, Optional.empty(), Optional.empty(), Optional.of(work), Optional.empty(), false));
     }
 
     /** Asks to join again, and gets no answer. */
