@@ -30,8 +30,7 @@ public record Tasks(List<String> active, List<String> standby, List<String> warm
             Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
 
     /** Sorts task ids by subtopology, then by partition. */
-    public static final Comparator<String> BY_ID =
-            Comparator.comparing(Tasks::subtopology, BY_NUMBER).thenComparing(Tasks::partition, BY_NUMBER);
+    public static final Comparator<String> BY_ID = Tasks::compareIds;
 
     public Tasks {
         active = List.copyOf(active);
@@ -42,6 +41,15 @@ public record Tasks(List<String> active, List<String> standby, List<String> warm
     /** Returns the tasks of a classic member, whose warm-up tasks look like standby tasks. Ids may be repeated. */
     public static Tasks ofIds(List<String> active, List<String> standby) {
         return new Tasks(sorted(active), sorted(standby), List.of());
+    }
+
+    /** Compares both parts {@link #BY_NUMBER}, without creating strings for them. */
+    private static int compareIds(String a, String b) {
+        int end = a.lastIndexOf('_');
+        if (end != b.lastIndexOf('_')) {
+            return Integer.compare(end, b.lastIndexOf('_'));
+        }
+        return a.regionMatches(0, b, 0, end + 1) ? BY_NUMBER.compare(a, b) : a.compareTo(b);
     }
 
     private static List<String> sorted(List<String> ids) {

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
-import java.util.stream.DoubleStream;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,18 +19,29 @@ public final class Series {
     /** Creates a series of these values, which must not change afterwards. */
     public Series(float[] values, Duration interval) {
         this.values = values;
-        this.perMinute = (int) Math.max(1, Duration.ofMinutes(1).dividedBy(interval));
+        this.perMinute = (int) Math.max(1, TimeUnit.MINUTES.toNanos(1) / interval.toNanos());
     }
 
-    /** Returns the known values of one minute. Minute 0 is the last one. */
-    private DoubleStream minute(int ago) {
-        int end = Math.max(0, values.length - ago * perMinute);
-        int start = Math.max(0, end - perMinute);
-        return IntStream.range(start, end).mapToDouble(i -> values[i]).filter(value -> !Double.isNaN(value));
+    /** Returns the index after the values of a minute. Minute 0 is the last one. */
+    private int end(int minutesAgo) {
+        return Math.max(0, values.length - minutesAgo * perMinute);
     }
 
     private double average(int minutesAgo) {
-        return minute(minutesAgo).average().orElse(Double.NaN);
+        return IntStream.range(end(minutesAgo + 1), end(minutesAgo))
+                .mapToDouble(i -> values[i])
+                .filter(value -> !Double.isNaN(value))
+                .average()
+                .orElse(Double.NaN);
+    }
+
+    private @Nullable Long last(int minutesAgo) {
+        for (int i = end(minutesAgo) - 1; i >= end(minutesAgo + 1); i--) {
+            if (!Float.isNaN(values[i])) {
+                return Math.round((double) values[i]);
+            }
+        }
+        return null;
     }
 
     /** Returns the average change per minute during the last minutes, or empty if it is unknown. */
@@ -48,8 +59,7 @@ public final class Series {
     public List<@Nullable Long> lastHour() {
         List<@Nullable Long> minutes = new ArrayList<>();
         for (int ago = 59; ago >= 0; ago--) {
-            OptionalDouble last = minute(ago).reduce((earlier, later) -> later);
-            minutes.add(last.isPresent() ? Math.round(last.getAsDouble()) : null);
+            minutes.add(last(ago));
         }
         return minutes;
     }

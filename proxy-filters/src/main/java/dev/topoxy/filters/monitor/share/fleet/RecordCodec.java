@@ -21,6 +21,7 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -139,9 +140,8 @@ final class RecordCodec {
     }
 
     private static long millis(Duration duration) {
-        return duration.compareTo(MAX_DURATION) > 0
-                ? MAX_DURATION.toMillis()
-                : duration.compareTo(MAX_DURATION.negated()) < 0 ? -MAX_DURATION.toMillis() : duration.toMillis();
+        long max = MAX_DURATION.toMillis();
+        return Math.max(-max, Math.min(max, TimeUnit.MILLISECONDS.convert(duration)));
     }
 
     /** Returns the record that a plain value stands for, or empty if it is unreadable. */
