@@ -49,6 +49,8 @@
         <test.fork.timeout.seconds>1200</test.fork.timeout.seconds>
         <!-- The integration tests that prove the main job. The others run with -P all-tests. -->
         <test.integration>ConformanceIT,MainJobIT,MaxBytesIT,CrashIT</test.integration>
+        <!-- They leave out what only pays off in a long run; see QuickRun. -->
+        <test.quick>true</test.quick>
         <surefire.printSummary>false</surefire.printSummary>
         <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
 
@@ -632,6 +634,7 @@
             <id>all-tests</id>
             <properties>
                 <test.integration>*IT</test.integration>
+                <test.quick>false</test.quick>
                 <test.fork.timeout.seconds>3600</test.fork.timeout.seconds>
                 <surefire.printSummary>true</surefire.printSummary>
             </properties>
@@ -694,6 +697,7 @@
             <id>conformance</id>
             <properties>
                 <test.integration>ConformanceIT</test.integration>
+                <test.quick>false</test.quick>
                 <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
             </properties>
             <build>

@@ -430,6 +430,7 @@
                         <maven.home>${maven.home}</maven.home>
                         <junit.jupiter.execution.timeout.default>${test.integration.timeout}</junit.jupiter.execution.timeout.default>
                         <test.log>failsafe-reports/CLASS-output.txt</test.log>
+                        <test.quick>${test.quick}</test.quick>
                         <!-- The prefixes turn the values into strings. Failsafe ignores properties of other types. -->
                         <testkit.maven.offline>offline:${settings.offline}</testkit.maven.offline>
                         <testkit.maven.settings>file:${session.request.userSettingsFile}</testkit.maven.settings>

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks what a team gets from the examples. It can read every Secret that its pods use or receive. */
+@Tag("long")
 class IsolationTest {
     private static final String EXAMPLES = "dev.topoxy.chart.Chart#examples";
     private static final String SIDECAR = "mode: sidecar\nbootstrapServers: kafka:9092\n";

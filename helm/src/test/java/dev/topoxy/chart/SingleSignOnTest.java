@@ -3,9 +3,11 @@ package dev.topoxy.chart;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks how the chart puts oauth2-proxy in front of the admin port. */
+@Tag("long")
 class SingleSignOnTest {
     static final String OAUTH2_PROXY = """
             oauth2Proxy:

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the warnings about values that work but are unsafe. */
+@Tag("long")
 class WarningsTest {
     private static final String GATEWAY = "bootstrapServers: kafka:9092\n";
     private static final String SIDECAR = "mode: sidecar\n" + GATEWAY;

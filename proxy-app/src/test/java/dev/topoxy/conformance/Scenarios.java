@@ -1,5 +1,6 @@
 package dev.topoxy.conformance;
 
+import dev.topoxy.testkit.QuickRun;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -10,7 +11,7 @@ final class Scenarios {
 
     static List<Scenario> all() {
         return Stream.of(
-                        PluginScenarios.longRunning(),
+                        QuickRun.isActive() ? List.<Scenario>of() : PluginScenarios.longRunning(),
                         ClientScenarios.all(),
                         PluginScenarios.all(),
                         PushScenarios.all(),

@@ -16,12 +16,14 @@ import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Evaluates the alert rules and the queries of the dashboards with {@code promtool}. */
+@Tag("long")
 class MonitoringTest {
 
     private static final Path MONITORING = Example.ROOT.resolve("docs/monitoring");

@@ -34,11 +34,23 @@ final class CdsArchive {
         return Files.exists(archive);
     }
 
-    /** Returns the JVM arguments that use the archive, or that write one when the JVM exits. */
-    List<String> jvmArgs() {
-        return exists()
-                ? List.of("-XX:SharedArchiveFile=" + archive, "-Xshare:auto", "-Xlog:cds=off", "-Xlog:cds+dynamic=off")
-                : List.of("-XX:ArchiveClassesAtExit=" + fresh, "-Xlog:cds=off", "-Xlog:cds+dynamic=off");
+    /** Returns whether a broker should write the archive. */
+    boolean isWanted() {
+        return !exists() && !QuickRun.isActive();
+    }
+
+    /** Returns the JVM arguments that use the archive if it exists. */
+    List<String> readingArgs() {
+        return exists() ? quiet("-XX:SharedArchiveFile=" + archive) : List.of();
+    }
+
+    /** Returns the JVM arguments that write the archive when the JVM exits. */
+    List<String> writingArgs() {
+        return quiet("-XX:ArchiveClassesAtExit=" + fresh);
+    }
+
+    private static List<String> quiet(String argument) {
+        return List.of(argument, "-Xlog:cds=off", "-Xlog:cds+dynamic=off");
     }
 
     /** Moves the archive that an ended JVM has written to its final path. */

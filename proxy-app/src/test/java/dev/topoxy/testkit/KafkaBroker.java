@@ -86,9 +86,11 @@ public final class KafkaBroker {
             throw new IllegalStateException("broker " + nodeId + " is already running");
         }
         String classPath = classPath();
-        CdsArchive classes = CdsArchive.of(version, classPath);
+        // An archive also fits a class path with more jars at its end.
+        CdsArchive withoutPlugin = CdsArchive.of(version, classPath(version));
+        CdsArchive classes = withoutPlugin.exists() ? withoutPlugin : CdsArchive.of(version, classPath);
         List<String> jvmArgs = new ArrayList<>(spec.jvmArgs().isEmpty() ? DEFAULT_JVM_ARGS : spec.jvmArgs());
-        jvmArgs.addAll(classes.jvmArgs());
+        jvmArgs.addAll(classes.isWanted() ? classes.writingArgs() : classes.readingArgs());
         jvmArgs.add("-Dlog4j2.configurationFile=" + Workspace.kafkaFile("log4j2.properties"));
         jvmArgs.add("-Dkafka.logs.dir=" + directory);
         List<String> args = new ArrayList<>(List.of(properties().toString(), "format", "--ignore-formatted"));
@@ -107,10 +109,10 @@ public final class KafkaBroker {
 
     /** Ends a broker whose data is no longer needed. It only shuts down if that writes a missing CDS archive. */
     void discard() {
-        if (archive.filter(CdsArchive::exists).isPresent()) {
-            kill9();
-        } else {
+        if (archive.filter(CdsArchive::isWanted).isPresent()) {
             stop();
+        } else {
+            kill9();
         }
     }
 

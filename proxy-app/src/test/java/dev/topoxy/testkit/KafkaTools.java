@@ -79,10 +79,7 @@ public final class KafkaTools {
     private List<String> withSetup(List<String> jvmArgs) {
         List<String> all = new ArrayList<>(jvmArgs);
         all.add("-Dlog4j2.configurationFile=" + Workspace.kafkaFile("tools-log4j2.properties"));
-        CdsArchive classes = CdsArchive.of(version, KafkaBroker.classPath(version));
-        if (classes.exists()) {
-            all.addAll(classes.jvmArgs());
-        }
+        all.addAll(CdsArchive.of(version, KafkaBroker.classPath(version)).readingArgs());
         return all;
     }
 }

@@ -41,6 +41,7 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ApplicationApiTest {
@@ -225,6 +226,7 @@ class ApplicationApiTest {
     }
 
     @Test
+    @Tag("long")
     void events_arrive_at_once_and_after_changes() throws Exception {
         model.diagnose();
         try (Events list = new Events(listen, "");

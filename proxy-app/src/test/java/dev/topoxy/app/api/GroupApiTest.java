@@ -29,6 +29,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Node;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Processor;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -370,6 +371,7 @@ class GroupApiTest extends AbstractApiTest {
     }
 
     @Test
+    @Tag("long")
     void groups_with_long_ids_cannot_fill_the_heap_through_caches() throws Exception {
         for (int i = 0; i < 60; i++) {
             String group = i + "x".repeat(30_000);

@@ -16,10 +16,12 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the examples of {@code check-topology} in {@code docs/deploying.md}. */
+@Tag("long")
 class CheckTopologyDocumentTest {
 
     /** The application in the example. The placeholders are for an operator before the count, and for the count. */

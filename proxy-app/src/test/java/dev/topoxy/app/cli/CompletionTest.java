@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,6 +46,7 @@ class CompletionTest {
     }
 
     @Test
+    @Tag("long")
     void zsh_completes_words_options_and_values() throws Exception {
         Files.createFile(directory.resolve("topoxy.yaml"));
         assertThat(inZsh(

@@ -8,10 +8,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Closes the admin server while a worker creates a response. */
+@Tag("long")
 class AdminShutdownTest extends AbstractAdminServerTest {
 
     /** The first call responds to the request. The second one repeats it for the event stream. */

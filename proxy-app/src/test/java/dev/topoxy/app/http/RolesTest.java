@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -207,6 +208,7 @@ class RolesTest extends AbstractAdminServerTest {
     }
 
     @Test
+    @Tag("long")
     void each_caller_gets_its_own_events_until_its_token_is_revoked() throws Exception {
         start(AdminAccess.of(VIEWER, BUILD));
         try (Socket one = events(VIEWER);

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,7 @@ class RunningProxyTest {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     @Test
+    @Tag("long")
     void a_proxy_that_cannot_read_its_kafka_store_is_ready_and_degraded(@TempDir Path home) throws Exception {
         try (ServerSocket silentBroker = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             int admin = FreePorts.one();

@@ -38,6 +38,7 @@ import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests logins that hang, because their password file is a named pipe without data. */
 @DisabledOnOs(OS.WINDOWS)
+@Tag("long")
 class SlowLoginTest {
 
     private static final int LOGINS = 10;

@@ -10,6 +10,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -49,6 +50,7 @@ class DecodeBudgetTest {
                 "STREAMS_GROUP_DESCRIBE",
                 "STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE"
             })
+    @Tag("long")
     void a_decoded_message_is_not_larger_than_estimated(ApiKeys api) {
         for (short version = api.oldestVersion(); version <= api.latestVersion(); version++) {
             for (int seed = 0; seed < SEEDS; seed++) {

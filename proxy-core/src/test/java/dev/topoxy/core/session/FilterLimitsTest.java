@@ -30,9 +30,11 @@ import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the size and memory limits for requests and responses that a filter handles. */
+@Tag("long")
 class FilterLimitsTest extends AbstractFilteredRelayTest {
 
     @Test

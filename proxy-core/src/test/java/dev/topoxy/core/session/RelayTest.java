@@ -22,6 +22,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests requests without a filter, between a raw client and a scripted broker. */
@@ -241,6 +242,7 @@ class RelayTest {
     }
 
     @Test
+    @Tag("long")
     void a_reset_by_the_broker_closes_the_client_connection() throws Exception {
         try (ScriptedBroker broker = ScriptedBroker.withScript(c -> {
                     c.read();

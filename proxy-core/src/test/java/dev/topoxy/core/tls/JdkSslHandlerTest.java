@@ -20,10 +20,12 @@ import java.util.Optional;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With TLS 1.3, {@link SSLSocket#startHandshake} on an established connection requests a key update. */
+@Tag("long")
 class JdkSslHandlerTest {
 
     /** More than the socket buffers can store. */

@@ -32,6 +32,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsTopologyDescription
 import org.apache.kafka.coordinator.group.api.streams.StreamsTopologyDescriptionTransientFailureException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -257,6 +258,7 @@ class KafkaPluginServiceTest {
     }
 
     @Test
+    @Tag("long")
     void a_push_can_still_succeed_after_its_timeout() {
         service.close();
         service = service(Duration.ofSeconds(2));

@@ -25,9 +25,11 @@ import java.util.jar.JarOutputStream;
 import java.util.zip.ZipEntry;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class PluginLoaderTest {
 
     private static final TopologyVersion VERSION = new TopologyVersion("g", 0, new Uuid(1, 1));

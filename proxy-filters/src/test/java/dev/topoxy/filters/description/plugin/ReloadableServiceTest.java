@@ -22,6 +22,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.StreamsTopologyDescriptionUpdateFailedException;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -183,6 +184,7 @@ class ReloadableServiceTest {
     }
 
     @Test
+    @Tag("long")
     void a_plugin_that_hangs_does_not_prevent_the_start_and_is_closed_if_it_was_replaced_meanwhile() throws Exception {
         var backend = new BackendPlugin.Backend();
         backend.response = new CompletableFuture<>();

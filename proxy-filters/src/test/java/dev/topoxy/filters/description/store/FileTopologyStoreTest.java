@@ -28,6 +28,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -242,6 +243,7 @@ class FileTopologyStoreTest {
     }
 
     @Test
+    @Tag("long")
     void a_removed_directory_is_created_again_and_its_descriptions_are_missing() throws Exception {
         Path directory = temporary.resolve("store");
         FileTopologyStore store = open(directory);
@@ -323,6 +325,7 @@ class FileTopologyStoreTest {
     }
 
     @Test
+    @Tag("long")
     void a_group_that_is_inactive_since_before_the_restart_expires() throws Exception {
         FileTopologyStore store = open(temporary);
         push(store, "old", ID, "a").join();

@@ -16,6 +16,7 @@ import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.kstream.Repartitioned;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -44,6 +45,7 @@ class RealTopologiesTest {
     }
 
     @Test
+    @Tag("long")
     void a_missing_repeated_or_shortened_line_never_changes_the_nodes_unnoticed() throws Exception {
         Random random = new Random(1);
         for (int seed = 0; seed < 20; seed++) {

@@ -13,9 +13,11 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a gateway without a store beside many groups that stopped a day ago, and never used it. */
+@Tag("long")
 class ForeignGroupsTest {
     private static final int GROUPS = 1_000;
 

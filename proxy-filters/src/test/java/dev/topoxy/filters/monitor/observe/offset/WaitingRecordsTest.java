@@ -8,11 +8,13 @@ import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Kind;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whatever an application does, records that wait and are not caught up end its health, and then raise an alarm. */
+@Tag("long")
 class WaitingRecordsTest {
 
     private final Simulation world = new Simulation();

@@ -31,11 +31,13 @@ import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.MetricsData;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ResourceMetrics;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The collector decodes requests with the classes that OpenTelemetry generates from its protocol. */
 @Timeout(60)
+@Tag("long")
 class OtlpForwarderTest {
 
     private static final Map<String, String> ATTRIBUTES = Map.of("service.name", "orders");

@@ -33,6 +33,7 @@ import java.util.zip.DeflaterOutputStream;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Passes the summaries of groups between proxies as the topic would. */
@@ -253,6 +254,7 @@ class FleetTest {
     }
 
     @Test
+    @Tag("long")
     void the_last_summary_is_sent_also_if_that_takes_more_than_a_second() {
         other.heartbeat("b", 0, 1);
         FleetTransport slow = new FleetTransport() {
@@ -358,6 +360,7 @@ class FleetTest {
     }
 
     @Test
+    @Tag("long")
     void hostile_messages_use_little_memory_and_do_not_displace_groups_with_clients_here() throws IOException {
         one.heartbeat("a", 0, 0);
         byte[] valid = one.messages.summary(GROUP).orElseThrow();
