@@ -34,15 +34,17 @@
         <project.build.outputTimestamp>2026-11-29T00:00:00Z</project.build.outputTimestamp>
         <!-- Leaked buffers fail tests. A report shows who retained and released the buffer, not each read and write. -->
         <test.leak.args>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=16 -Dio.netty.leakDetection.acquireAndReleaseOnly=true</test.leak.args>
-        <test.jvm.args>${test.leak.args} -Xmx1g</test.jvm.args>
+        <!-- These save CPU time; see ChildJvm.shortLived. -->
+        <test.memory.args>-XX:MetaspaceSize=128m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.memory.args>
+        <test.jvm.args>${test.leak.args} ${test.memory.args} -Xmx1g</test.jvm.args>
         <!-- Test classes run in two JVMs. These end too soon to benefit from the optimizing compiler. -->
         <test.forks>2</test.forks>
         <test.jit.args>-XX:TieredStopAtLevel=1</test.jit.args>
         <test.long.jit.args>${test.jit.args}</test.long.jit.args>
         <!-- The JVM would warn that the agent of the fuzzer limits class data sharing. -->
         <test.unit.args>${test.jvm.args} -XX:+UseSerialGC -XX:-PrintWarnings -Dtest.fork=${surefire.forkNumber}</test.unit.args>
-        <!-- Long integration tests mostly wait, so they use more JVMs; see CpuSlots. FreePorts has four ranges. -->
-        <test.long.forks>4</test.long.forks>
+        <!-- Long integration tests mostly wait, so they use more JVMs; see CpuSlots. FreePorts has five ranges. -->
+        <test.long.forks>5</test.long.forks>
         <!-- For each method of a unit test, each method of an integration test, and each JVM. -->
         <test.timeout>5m</test.timeout>
         <test.integration.timeout>15m</test.integration.timeout>
@@ -61,7 +63,7 @@
         <skipTests>false</skipTests>
         <skipITs>false</skipITs>
         <!-- Tags of tests that only run with -P all-tests. Read by Surefire and Failsafe. -->
-        <excludedGroups>long,exclusive</excludedGroups>
+        <excludedGroups>long,heavy</excludedGroups>
 
         <test.sources>src/test/java</test.sources>
         <test.reporting>${maven.multiModuleProjectDirectory}/proxy-core/src/reporting</test.reporting>
@@ -628,7 +630,7 @@
         </profile>
         <profile>
             <!--
-                Adds the other integration tests, the long and the exclusive tests, and brief fuzzing. Each tag has its
+                Adds the other integration tests, the long and the heavy tests, and brief fuzzing. Each tag has its
                 own execution, so tests without one run in the same kind of JVM as they do without this profile.
             -->
             <id>all-tests</id>
@@ -652,7 +654,7 @@
                                     </goals>
                                     <configuration>
                                         <groups>long</groups>
-                                        <excludedGroups>exclusive</excludedGroups>
+                                        <excludedGroups>heavy</excludedGroups>
                                         <reportNameSuffix>long</reportNameSuffix>
                                         <argLine>${test.unit.args} ${test.long.jit.args}</argLine>
                                         <systemPropertyVariables>

@@ -472,7 +472,7 @@
                                 </goals>
                                 <configuration>
                                     <groups>long</groups>
-                                    <excludedGroups>exclusive</excludedGroups>
+                                    <excludedGroups>heavy</excludedGroups>
                                     <reportNameSuffix>long</reportNameSuffix>
                                     <systemPropertyVariables>
                                         <test.log>failsafe-reports/CLASS-long-output.txt</test.log>
@@ -484,21 +484,21 @@
                                 </configuration>
                             </execution>
                             <execution>
-                                <id>exclusive</id>
+                                <!-- These tests need a core each, and their proxies need both compilers. -->
+                                <id>heavy</id>
                                 <goals>
                                     <goal>integration-test</goal>
                                 </goals>
                                 <configuration>
-                                    <groups>exclusive</groups>
+                                    <groups>heavy</groups>
                                     <!-- An empty value would be replaced by the property of this name. -->
                                     <excludedGroups>none()</excludedGroups>
-                                    <reportNameSuffix>exclusive</reportNameSuffix>
+                                    <reportNameSuffix>heavy</reportNameSuffix>
                                     <systemPropertyVariables>
-                                        <test.log>failsafe-reports/CLASS-exclusive-output.txt</test.log>
+                                        <test.log>failsafe-reports/CLASS-heavy-output.txt</test.log>
                                     </systemPropertyVariables>
-                                    <!-- These tests and their proxies need the whole machine and both compilers. -->
-                                    <forkCount>1</forkCount>
-                                    <argLine>${test.jvm.args}</argLine>
+                                    <!-- The slowest class, that of soak, starts at once. -->
+                                    <runOrder>reversealphabetical</runOrder>
                                 </configuration>
                             </execution>
                         </executions>

@@ -1,6 +1,7 @@
 package dev.topoxy.incident;
 
 import dev.topoxy.testkit.BrokerSasl;
+import dev.topoxy.testkit.ChildJvm;
 import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.KafkaArtifacts;
 import java.io.IOException;
@@ -34,7 +35,7 @@ public final class IncidentSuite {
 
     private static final ClusterSpec CLUSTER = ClusterSpec.of(KafkaArtifacts.V4_3)
             .withSasl(BrokerSasl.withAdmin().withPlainUser(Scene.USER, Scene.PASSWORD))
-            .withJvmArgs("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")
+            .withJvmArgs(ChildJvm.shortLived("-Xmx512m"))
             // The tasks of a crashed member wait for the end of its session, which is 45 s by default.
             .withProperty("group.streams.min.session.timeout.ms", "15000")
             .withProperty("group.streams.session.timeout.ms", "15000")

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.topoxy.testkit.ChildJvm;
 import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.Coordinators;
 import dev.topoxy.testkit.FreePorts;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the size of a fleet that a gateway serves without any setting. */
-@Tag("exclusive")
+@Tag("heavy")
 class DefaultCapacityIT {
 
     private static final int APPLICATIONS = 300;
@@ -59,7 +60,7 @@ class DefaultCapacityIT {
     @Test
     void a_gateway_shows_300_applications_with_1500_members_among_5000_connections() throws Exception {
         ClusterSpec spec = ClusterSpec.of(KafkaArtifacts.V4_3)
-                .withJvmArgs("-Xmx1g")
+                .withJvmArgs(ChildJvm.shortLived("-Xmx1g"))
                 .withProperty("group.coordinator.append.linger.ms", "0")
                 .withProperty("group.streams.session.timeout.ms", "600000")
                 .withProperty("group.streams.max.session.timeout.ms", "600000");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.topoxy.testkit.BrokerSasl;
+import dev.topoxy.testkit.ChildJvm;
 import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
@@ -82,10 +83,7 @@ class KerberosIT {
                 .withProperty(jaasSetting(KafkaBroker.CLIENT), login(BROKER_PRINCIPAL))
                 .withProperty(jaasSetting(PROXIED), login(PROXY_PRINCIPAL))
                 .withJvmArgs(
-                        "-Xmx256m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Djava.security.krb5.conf=" + directory.resolve("krb5.conf"));
+                        ChildJvm.shortLived("-Xmx256m", "-Djava.security.krb5.conf=" + directory.resolve("krb5.conf")));
     }
 
     private static String jaasSetting(String listener) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.topoxy.testkit.BrokerSasl;
+import dev.topoxy.testkit.ChildJvm;
 import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
@@ -82,11 +83,8 @@ class UpstreamTokenIT {
                         "org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler")
                 .withProperty("sasl.oauthbearer.jwks.endpoint.url", url("/keys"))
                 .withProperty("connections.max.reauth.ms", "60000")
-                .withJvmArgs(
-                        "-Xmx256m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=" + url("/keys")));
+                .withJvmArgs(ChildJvm.shortLived(
+                        "-Xmx256m", "-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=" + url("/keys"))));
         cluster.createTopics(1, TOPIC);
     }
 

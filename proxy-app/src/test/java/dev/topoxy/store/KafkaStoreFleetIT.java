@@ -128,7 +128,7 @@ class KafkaStoreFleetIT {
 
     /** Runs twenty applications with two instances each, which use different proxies. */
     @Test
-    @Tag("exclusive")
+    @Tag("heavy")
     void several_proxies_request_few_pushes_and_return_the_same_descriptions() throws Exception {
         ClusterSpec spec = ClusterSpec.of(KafkaArtifacts.V4_3).withNodes(1, 2, 3);
         List<ProxyProcess> proxies = new ArrayList<>();

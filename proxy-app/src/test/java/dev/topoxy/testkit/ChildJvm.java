@@ -83,6 +83,13 @@ public final class ChildJvm implements AutoCloseable {
                         Stream.of(
                                 "-XX:+UseSerialGC",
                                 "-XX:TieredStopAtLevel=1",
+                                "-XX:-UsePerfData",
+                                // Otherwise, loading classes causes full collections.
+                                "-XX:MetaspaceSize=128m",
+                                // Page faults are slow in virtual machines. Only Linux has these pages.
+                                "-XX:+IgnoreUnrecognizedVMOptions",
+                                "-XX:+UseTransparentHugePages",
+                                "-Xlog:pagesize=off",
                                 "-XX:+UnlockDiagnosticVMOptions",
                                 "-XX:-BytecodeVerificationRemote"),
                         Stream.of(jvmArgs))

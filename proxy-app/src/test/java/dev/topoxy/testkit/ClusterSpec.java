@@ -184,7 +184,7 @@ public record ClusterSpec(
     /**
      * Replaces the default JVM arguments, which are chosen for a fast start and little memory. Use it for benchmarks.
      */
-    public ClusterSpec withJvmArgs(String... arguments) {
+    public ClusterSpec withJvmArgs(List<String> arguments) {
         return new ClusterSpec(
                 version,
                 nodeIds,
@@ -194,7 +194,7 @@ public record ClusterSpec(
                 sasl,
                 pluginJar,
                 advertisedListeners,
-                List.of(arguments),
+                arguments,
                 linked);
     }
 

@@ -17,8 +17,8 @@ import java.util.concurrent.ThreadLocalRandom;
 public final class FreePorts {
 
     private static final int LOWEST = 20_000;
-    private static final int RANGES = 4;
-    private static final int RANGE = 3_000;
+    private static final int RANGES = 5;
+    private static final int RANGE = 2_500;
 
     /** Keeps other JVMs out of this one's range, because ports are bound some time after the check. */
     private static final Optional<DatagramSocket> CLAIM = claimRange();

@@ -11,7 +11,7 @@ import java.util.Map;
 public final class SharedBrokers {
 
     /** Idle brokers use memory and CPU time. If all kept running, later tests would have less and less of both. */
-    private static final int MAX_IDLE_CLUSTERS = 2;
+    private static final int MAX_IDLE_BROKERS = 2;
 
     /** The least recently used cluster comes first. */
     private static final Map<ClusterSpec, KafkaCluster> RUNNING = new LinkedHashMap<>(16, 0.75f, true);
@@ -44,19 +44,23 @@ public final class SharedBrokers {
 
     /** Stops all but the most recently used clusters. Must not be called while a test class runs. */
     static void stopLeastRecentlyUsed() {
-        stopAllBut(MAX_IDLE_CLUSTERS);
+        stopAllBut(MAX_IDLE_BROKERS);
     }
 
     static void stopAll() {
         stopAllBut(0);
     }
 
-    private static synchronized void stopAllBut(int kept) {
+    private static synchronized void stopAllBut(int keptBrokers) {
         Iterator<KafkaCluster> clusters = RUNNING.values().iterator();
-        while (RUNNING.size() > kept) {
+        while (runningBrokers() > keptBrokers) {
             KafkaCluster oldest = clusters.next();
             clusters.remove();
             oldest.close();
         }
+    }
+
+    private static int runningBrokers() {
+        return RUNNING.keySet().stream().mapToInt(spec -> spec.nodeIds().size()).sum();
     }
 }

@@ -103,7 +103,7 @@ final class AuditBenchmark {
                 .withReplicationFactor(1)
                 .withProperty("log.index.size.max.bytes", "1024")
                 .withProperty("broker.session.timeout.ms", "120000")
-                .withJvmArgs(ChildJvm.shortLived("-Xms512m", "-Xmx1g").toArray(String[]::new));
+                .withJvmArgs(ChildJvm.shortLived("-Xms512m", "-Xmx1g"));
     }
 
     /** Adds applications, and returns how long that took. */

@@ -87,7 +87,7 @@ final class Bench {
 
     private ClusterSpec spec() {
         ClusterSpec spec = ClusterSpec.of(KafkaArtifacts.V4_3)
-                .withJvmArgs("-Xmx1g", "-XX:+UseG1GC")
+                .withJvmArgs(List.of("-Xmx1g", "-XX:+UseG1GC"))
                 .withProperty("log.segment.delete.delay.ms", "1000")
                 // With ten thousand members, joining takes longer than the default session timeout.
                 .withProperty("group.streams.session.timeout.ms", "3600000")

@@ -84,7 +84,7 @@ final class QueryBenchmark implements AutoCloseable {
                 .withListener("GATEWAY")
                 .withListener("ONE")
                 .withListener("TEN")
-                .withJvmArgs(ChildJvm.shortLived("-Xmx1g").toArray(String[]::new));
+                .withJvmArgs(ChildJvm.shortLived("-Xmx1g"));
         boolean passed;
         try (KafkaCluster cluster = KafkaCluster.start(spec);
                 QueryBenchmark benchmark = new QueryBenchmark(cluster)) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.app.config.Heap;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.testkit.ChildJvm;
 import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
@@ -57,7 +58,7 @@ record Siege(
     /** Starts a broker with enough heap for all groups of the attacks, and a short session for members that vanish. */
     static KafkaCluster startCluster() {
         KafkaCluster cluster = KafkaCluster.start(ClusterSpec.of(KafkaArtifacts.V4_3)
-                .withJvmArgs("-Xmx1g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")
+                .withJvmArgs(ChildJvm.shortLived("-Xmx1g"))
                 .withProperty("group.streams.min.session.timeout.ms", "15000")
                 .withProperty("group.streams.session.timeout.ms", "15000"));
         cluster.createTopics(1, LARGE_TOPIC);
