@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
  * Each application has the same incident in the first hour of each day, and the proxy crashes on some days. By default,
  * there is one application for each incident, and a day has only that hour.
  *
- * <p>{@code -Dtopoxy.week=true} runs 50 for a whole week. In the other 23 hours, clients fetch and the proxy diagnoses
- * every 15 seconds instead of every five. No time is skipped, and each verdict is checked.
+ * <p>{@code -Dtopoxy.week=true} runs 50 for a whole week. In the other 23 hours, clients fetch every 15 seconds, and
+ * the proxy diagnoses every two minutes instead of every five seconds. No time is skipped, and each verdict is checked.
  */
 @Tag("long")
 class SimulatedWeekTest {
@@ -120,6 +120,11 @@ class SimulatedWeekTest {
         }
     }
 
+    /** The fifth day is like the first, so that only what the proxy has learned can make a difference. */
+    private static boolean hasCrashes(int day) {
+        return day % 4 == 0;
+    }
+
     @Test
     void the_fifth_occurrence_of_an_incident_is_reported_as_fast_as_the_first() {
         world.checkpoints = Optional.of(LastingRecords.likeFiles(world::now));
@@ -128,16 +133,17 @@ class SimulatedWeekTest {
                 IntStream.range(0, APPLICATIONS).mapToObj(Service::new).toList();
         world.input = second -> {
             services.forEach(each -> each.step(second));
-            // The fifth day is like the first, so that only what the proxy has learned can make a difference.
-            if (second % (4 * DAY) == HOUR / 4 || second % (4 * DAY) == HOUR / 2) {
+            if (hasCrashes(second / DAY) && (second % DAY == HOUR / 4 || second % DAY == HOUR / 2)) {
                 world.restartProxy();
             }
         };
 
         for (int day = 1; day <= DAYS; day++) {
             world.step = 5;
+            world.diagnosisInterval = 5;
             world.run(HOUR);
             world.step = 15;
+            world.diagnosisInterval = 120;
             world.run(DAY - HOUR);
             log.info(
                     "Day {} is over. Seconds until each alarm: {}",
@@ -147,9 +153,18 @@ class SimulatedWeekTest {
 
         assertThat(services).allSatisfy(service -> {
             assertThat(service.alarms).as("%s", service.incident).hasSize(DAYS);
-            assertThat(service.alarms.values())
-                    .as("%s", service.incident)
-                    .allMatch(seconds -> seconds <= Math.min(180, service.alarms.getOrDefault(0, 0) + 10));
+            // A crash during an incident moves its alarm, so other days are compared with the first incident of its
+            // kind.
+            Service first = services.stream()
+                    .filter(each -> each.incident == service.incident)
+                    .findFirst()
+                    .orElseThrow();
+            service.alarms.forEach((day, seconds) -> {
+                int onFirstDay = (hasCrashes(day) ? service : first).alarms.getOrDefault(0, 0);
+                assertThat(seconds)
+                        .as("%s on day %d", service.name, day + 1)
+                        .isLessThanOrEqualTo(Math.min(180, onFirstDay + 10));
+            });
         });
     }
 }

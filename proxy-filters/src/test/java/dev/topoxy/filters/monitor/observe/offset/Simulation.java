@@ -57,6 +57,9 @@ final class Simulation implements FakeQueries {
     /** The seconds in one step of the clock, which is 1 or a multiple of 5. */
     int step = 1;
 
+    /** The seconds between two diagnoses. */
+    int diagnosisInterval = 5;
+
     /** Runs in each step, and gets the seconds since the start. */
     IntConsumer input = second -> {};
 
@@ -197,7 +200,7 @@ final class Simulation implements FakeQueries {
             second += step;
             input.accept(second);
             consumers.forEach(each -> each.run(second));
-            if (second % 5 == 0) {
+            if (second % diagnosisInterval == 0) {
                 proxies().forEach(each -> each.model.diagnose());
                 if (second % 10 == 0 && !peers.isEmpty()) {
                     proxies().forEach(this::share);
