@@ -73,7 +73,15 @@ final class ApplicationAssessment {
         };
     }
 
-    private boolean runs() {
+    /** Returns false if records may wait, because nobody is meant to read them now. */
+boolean expectsReader() {
+// A gap may hide the end of a group that was never meant to last.
+boolean mayHaveFinished = application.hasRecentGap() && (hasOnlyCommits() || GroupRegistry.isSingleUse(application.name()) || wasReplaced());
+ApplicationState state = state();
+return !mayHaveFinished && state.needsRecords() && state != ApplicationState.BETWEEN_RUNS;
+}
+
+private boolean runs() {
         return application.hasLiveReaders()
                 || application.restores().isStarting()
                 || waitsToJoin()

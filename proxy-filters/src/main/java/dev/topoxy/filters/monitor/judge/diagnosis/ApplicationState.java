@@ -28,12 +28,9 @@ public enum ApplicationState {
         return new ApplicationAssessment(application).state();
     }
 
-    /** Returns false if records may wait, because nobody is meant to read them now. */
-    public boolean expectsReader() {
-        return needsRecords() && this != BETWEEN_RUNS;
-    }
+    
 
-    /** Returns false if nobody is meant to read the records later either, so that their deletion is no loss. */
+    /** Returns false if nobody is meant to read the records, so that their deletion is no loss. */
     public boolean needsRecords() {
         return this != FINISHED && this != OFFSETS_ONLY;
     }

@@ -96,8 +96,7 @@ public final class Diagnosis {
 
     /** Returns whether there is evidence that the application runs and keeps up with all its partitions, or is a job between two runs. */
     public static boolean isWorking(Application application) {
-        return application.observed().isComplete()
-                && !followsPause(application)
+        return !application.hasRecentGap()
                 && (ApplicationState.of(application) == ApplicationState.BETWEEN_RUNS
                         || (runs(application) && isKeepingUp(application)));
     }
@@ -108,10 +107,7 @@ public final class Diagnosis {
                         && ApplicationState.of(application) == ApplicationState.RUNNING);
     }
 
-    /** Returns whether a proxy was paused so recently that no new problem is reported. */
-    static boolean followsPause(Application application) {
-        return !Patience.AFTER_PAUSE.hasPassed(application.observed().from(), application.time());
-    }
+    
 
     /** The rate that clients report is the last resort: one busy partition produces it, and so does a retry. */
     private static boolean isKeepingUp(Application application) {

@@ -215,6 +215,12 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, Norm norm, Instant 
         return ranked(this::isIgnored);
     }
 
+    /** Returns the problems that may say why records wait. A stop within its declared limit does not, once they are late. */
+    Stream<Problem> explanations() {
+        return ranked(entry -> !isIgnored(entry) || norm.ignores(entry.problem.kind())).stream()
+                .filter(problem -> !problem.isDelay());
+    }
+
     /** A job may have run while this proxy could not see it. Its pauses do not add up. */
     private boolean isNextPause(Problem found, Entry last) {
         return found.kind() == Kind.STOPPED && isIgnored(last) && found.since().isAfter(last.foundAt);

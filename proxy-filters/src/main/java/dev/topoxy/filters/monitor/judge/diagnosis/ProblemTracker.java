@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -21,6 +22,8 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The results of the diagnoses of one cluster. One thread updates them, while others read. */
 public final class ProblemTracker {
@@ -80,23 +83,14 @@ public final class ProblemTracker {
     public void update(Application application, List<Problem> found, Lineage lineage, boolean isDeleted) {
         String name = application.name();
         ProblemHistory before = history(name);
-        boolean catchingUp = Diagnosis.followsPause(application);
-        boolean looksStopped = before.entries().stream().anyMatch(ProblemTracker::mayLookStopped);
         boolean recovers = !before.isEmpty() && Diagnosis.isWorking(application);
         // A gap in what this proxy sees does not undo a recovery.
-        if (!found.isEmpty() || (!catchingUp && application.observed().isComplete())) {
+        if (!found.isEmpty() || !application.hasRecentGap()) {
             workingSince.compute(
                     name, since -> recovers ? Objects.requireNonNullElse(since, application.time()) : null);
         }
         ProblemHistory after = before.after(
-                found.stream()
-                        .filter(problem -> !looksStopped || problem.kind() != Kind.STOPPED)
-                        .map(problem -> backdated(problem, application))
-
-                        // An event is no illusion of the pause, and may be over before the others are reported again.
-                        .filter(problem -> !catchingUp
-                                || problem.kind().isEvent()
-                                || before.find(problem).isPresent())
+                credible(found, before, application).stream().map(problem -> backdated(problem, application))
                         .map(problem -> problem.kind().delaysOthers()
                                 ? problem.affecting(before.find(problem)
                                         .map(entry -> entry.problem().affects())
@@ -118,7 +112,21 @@ public final class ProblemTracker {
         after.changesSince(before, name).forEach(event -> listeners.forEach(listener -> listener.accept(event)));
     }
 
-    /** Returns whether the rules may only miss a problem because of a restart, a pause, or summaries that do not arrive. */
+    /** Leaves out what may be an illusion of a gap. Events are none, and neither are records that wait by the brokers' offsets. */
+private static List<Problem> credible(List<Problem> found, ProblemHistory before, Application application) {
+boolean looksStopped = before.entries().stream().anyMatch(ProblemTracker::mayLookStopped);
+boolean hasCaughtUp = Patience.AFTER_PAUSE.hasPassed(application.observed().from(), application.time());
+List<Problem> credible = found.stream()
+.filter(problem -> !looksStopped || problem.kind() != Kind.STOPPED)
+.filter(problem -> hasCaughtUp || problem.kind().isEvent() || before.find(problem).isPresent())
+.collect(Collectors.toCollection(ArrayList::new));
+if (application.hasRecentGap()) {
+WaitingDiagnosis.of(application, Stream.concat(credible.stream(), before.explanations()).toList()).ifPresent(credible::add);
+}
+return credible;
+}
+
+/** Returns whether the rules may only miss a problem because of a restart, a pause, or summaries that do not arrive. */
     private static boolean lacksFacts(Entry entry, Application application) {
         ObservedPeriod observed = application.observed();
         if (!observed.isComplete()) {
@@ -141,7 +149,9 @@ public final class ProblemTracker {
         boolean endsAtOnce = kind.showsInOffsets() && !application.instances().isPartial();
         if (found.stream().anyMatch(other -> other.kind() == kind) || (isDeleted && !kind.isCause())) {
             return true;
-        } else if (!application.observed().isComplete()) {
+        } else if (endsAtOnce && entry.problem().isDelay() && application.offsets().isKeepingUp()) {
+return true;
+} else if (!application.observed().isComplete()) {
             return false;
         } else if (works != null && (endsAtOnce || Patience.TAKEOVER.hasPassed(works, application.time()))) {
             return true;

@@ -22,12 +22,7 @@ public final class UnknownStatus {
     /** Returns the reason, as sentences for the user. */
     public static String reason(Application application) {
         GroupOffsets offsets = application.offsets();
-        return application
-                .observed()
-                .whyIncomplete()
-                .or(() -> Optional.of("A proxy was paused, and Topoxy is catching up.")
-                        .filter(any -> Diagnosis.followsPause(application)))
-                .or(() -> obstacle(application, offsets))
+        return obstacle(application, offsets)
                 .or(() -> notCurrent(offsets))
                 .or(offsets::whyUnknown)
                 .orElse(
@@ -36,9 +31,14 @@ public final class UnknownStatus {
                                 : "Topoxy has not confirmed yet that all partitions are current.");
     }
 
-    /** Returns what evidently keeps the application from reading some partitions. */
+    /** Returns what evidently keeps the application from reading some partitions, or Topoxy from seeing that. */
     static Optional<String> obstacle(Application application, GroupOffsets partitions) {
-        if (!partitions.in(PartitionState.RESTORING).isEmpty()
+        if (application.hasRecentGap()) {
+            return application
+                    .observed()
+                    .whyIncomplete()
+                    .or(() -> Optional.of("A proxy was paused, and Topoxy is catching up."));
+        } else if (!partitions.in(PartitionState.RESTORING).isEmpty()
                 || application.restores().isStarting()) {
             return Optional.of("Restoring state.");
         }

@@ -25,8 +25,9 @@ final class WaitingDiagnosis {
     /** Returns the symptom, unless a problem that was found already tells the operator that records wait. */
     static Optional<Problem> of(Application application, List<Problem> found) {
         GroupOffsets late = application.offsets().only(each -> each.timeliness() == Timeliness.LATE_FOR_LONG);
-        if (found.stream().anyMatch(problem -> explains(problem.kind(), application.norm()))
-                || !ApplicationState.of(application).expectsReader()) {
+        if (late.partitions().isEmpty()
+                || found.stream().anyMatch(problem -> explains(problem.kind(), application.norm()))
+                || !new ApplicationAssessment(application).expectsReader()) {
             return Optional.empty();
         }
         return late.partitions().stream()

@@ -99,6 +99,11 @@ public record Application(
         return reported.orElse(NO_METRICS);
     }
 
+    /** Returns whether traffic may have been missed lately: a proxy was paused or overloaded, or is not heard. */
+    public boolean hasRecentGap() {
+        return !observed.isComplete() || !Patience.AFTER_PAUSE.hasPassed(observed.from(), time);
+    }
+
     /** Returns whether a member runs or joins. */
     public boolean hasLiveMembers() {
         return membership.members().stream().anyMatch(member -> stateOf(member).isAlive());

@@ -189,7 +189,7 @@ final class GroupProgress {
         }
         if (move == Move.ADVANCED) {
             long patience = rhythm.blockedAfter(fetchedSince != Uptime.NEVER).toMillis();
-            if (position.isCommit()) {
+            if (position.isCommit() && group.application().observed().isComplete()) {
                 long unprocessed = untilMove(progress, unprocessedSince);
                 long fetched = untilMove(progress, fetchedSince);
                 if (!isSeenInPart || unprocessed > rhythm.usualWait().toMillis()) {

@@ -9,6 +9,7 @@ import dev.topoxy.filters.monitor.observe.offset.GroupFacts;
 import dev.topoxy.filters.monitor.observe.offset.PartitionFacts;
 import dev.topoxy.filters.monitor.observe.offset.PartitionFacts.Request;
 import dev.topoxy.filters.monitor.observe.offset.Uptime;
+import dev.topoxy.filters.monitor.share.fleet.ObservedPeriod;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -71,9 +72,10 @@ final class GroupSituation {
         return now;
     }
 
-    /** Returns the time up to which the facts of all proxies are known. */
+    /** Returns the time up to which the facts of all proxies are known, or the present if the brokers must supply them. */
     long observedUntil() {
-        return now.toMillis(application.observed().to());
+        ObservedPeriod observed = application.observed();
+        return observed.isComplete() ? now.toMillis(observed.to()) : now.millis();
     }
 
     /** Returns for how long something has been observed, or zero if it has not begun. */
@@ -83,9 +85,7 @@ final class GroupSituation {
 
     /** Returns whether an offset that was confirmed at a time still counts as known. */
     boolean isCurrent(long confirmedAt) {
-        // Newer summaries are on their way, unless this proxy does not hear them.
-        long present = application.observed().whyIncomplete().isPresent() ? now.millis() : observedUntil();
-        return !Patience.OFFSETS.isOverAfter(Duration.ofMillis(present - confirmedAt));
+        return !Patience.OFFSETS.isOverAfter(Duration.ofMillis(observedUntil() - confirmedAt));
     }
 
     /** Returns why missing offsets cannot be learned. */

@@ -17,7 +17,10 @@ record LateTime(long millis, long countedTo) {
     private static final long LIMIT = Patience.WAITING.duration().toMillis();
 
     LateTime after(Timeliness timeliness, GroupSituation group) {
-        long passed = group.observedSince(countedTo).toMillis();
+        // A pause of this proxy does not count. Missed traffic does, because the brokers have confirmed the offsets.
+        long passed = group.isCurrent(countedTo)
+                ? Math.max(0, group.observedUntil() - countedTo)
+                : group.observedSince(countedTo).toMillis();
         long next = switch (timeliness) {
             case ON_TIME -> 0;
             case CATCHING_UP -> Math.max(0, millis - passed);

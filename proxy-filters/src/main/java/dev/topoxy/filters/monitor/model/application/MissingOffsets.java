@@ -28,8 +28,12 @@ record MissingOffsets(GroupSituation group, CommitRhythm rhythm, OffsetSources s
     OffsetQuestions questions(List<PartitionFigures> all, boolean mayWait) {
         // A starting group gets time for its first fetches. Asking earlier would cost each sidecar an admin client.
         boolean isStarting = group.hasMembers() && mayWait;
+        // The answers that other proxies get are of no use while their summaries do not arrive.
+        boolean isCutOff = !group.isCurrent(
+                group.now().toMillis(group.application().observed().to()));
         List<PartitionFigures> own = all.stream()
-                .filter(each -> sources.asksFor(each.partition().name()) && !(isStarting && !each.isKnown()))
+                .filter(each ->
+                        (isCutOff || sources.asksFor(each.partition().name())) && !(isStarting && !each.isKnown()))
                 .toList();
         Map<TopicPartition, Long> transactions = new HashMap<>();
         own.forEach(each -> unnamedTransaction(each)

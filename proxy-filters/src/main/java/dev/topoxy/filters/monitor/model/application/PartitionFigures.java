@@ -162,9 +162,11 @@ final class PartitionFigures {
             return Uptime.NEVER;
         }
         long confirmedAt = group.now().toMillis(facts.commit().map(PartitionFacts.Commit::confirmedAt));
-        return areCommitsSeen()
-                ? group.now().millis()
-                : Math.max(confirmedAt, group.now().toMillis(facts.fetch().map(PartitionFacts.Fetch::at)));
+        long fetchedAt = group.now().toMillis(facts.fetch().map(PartitionFacts.Fetch::at));
+        if (group.application().hasRecentGap()) {
+            return group.commits() ? confirmedAt : fetchedAt;
+        }
+        return areCommitsSeen() ? group.now().millis() : Math.max(confirmedAt, fetchedAt);
     }
 
     /** Returns whether a live member has the partition, and its commits are seen. An older proxy may not share them. */

@@ -91,7 +91,7 @@ public enum Patience {
 
     STATE_LOSS_SHOWN(Duration.ofDays(1), "State that a new version has left behind is reported."),
 
-    AFTER_PAUSE(Duration.ofMinutes(1), "No new problem is reported after a proxy was paused."),
+    AFTER_PAUSE(Duration.ofMinutes(1), "After a proxy was paused, only events and waiting records are new problems."),
     LOSS_SHOWN(
             Duration.ofSeconds(330),
             "Lost records are reported, unless the application catches up. Brokers delete records every five minutes."),

@@ -24,7 +24,7 @@ final class TimelinessAssessment {
     TimelinessAssessment(GroupSituation group, CommitRhythm rhythm, Optional<Duration> usualPause) {
         this.group = group;
         this.rhythm = rhythm;
-        pause = group.hasLiveMembers()
+        pause = group.hasLiveMembers() && !group.application().hasRecentGap()
                 ? Duration.ZERO
                 : group.application()
                         .norm()
@@ -76,19 +76,21 @@ final class TimelinessAssessment {
             Duration margin = rhythm.isRare() ? rhythm.interval().dividedBy(2) : Duration.ZERO;
             return figures.overdue(allowed.plus(margin)) == 0 ? Timeliness.ON_TIME : Timeliness.UNKNOWN;
         } else if (behind <= Position.LIKELY_MARKERS
-                && figures.partition().isFetched(group)
-                && figures.hasFetchedAll()) {
+                && (figures.partition().isFetched(group)
+                        ? figures.hasFetchedAll()
+                        : group.application().hasRecentGap())) {
             // Clients do not commit past a marker, and some commit one too low.
             return figures.memberCommits() ? Timeliness.ON_TIME : Timeliness.UNKNOWN;
         }
         return figures.mayBeNoRecords() || mayCommitLater(figures) ? Timeliness.UNKNOWN : Timeliness.LATE;
     }
 
-    /** The fetches of a reader without a member are only recognized once it has committed. */
+    /** Fetches go unseen in a gap, and those of a reader without a member are only recognized once it has committed. */
     private boolean mayCommitLater(PartitionFigures figures) {
-        return !group.hasHadMembers()
-                && figures.partition().facts().fetch().isEmpty()
-                && figures.stalled().compareTo(rhythm.blockedAfter(true)) < 0;
+        boolean mayFetchUnseen = (group.application().hasRecentGap() && !figures.memberCommits())
+                || (!group.hasHadMembers()
+                        && figures.partition().facts().fetch().isEmpty());
+        return mayFetchUnseen && figures.stalled().compareTo(rhythm.blockedAfter(true)) < 0;
     }
 
     /** A restore that nears its end is the first step of catching up. */

@@ -3,6 +3,7 @@ package dev.topoxy.filters.monitor.share.fleet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /** Carries summaries between proxies without a topic, for the tests of other packages. */
 public final class FleetLink {
@@ -18,5 +19,12 @@ public final class FleetLink {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Tells a proxy that the summaries of the others no longer arrive. */
+    public static void cutOff(Fleet fleet, LongSupplier nanoTime) {
+        Coverage coverage = new Coverage(Mode.GATEWAY, fleet.interval(), nanoTime);
+        coverage.cutOff("This proxy is cut off from the others.");
+        fleet.readWith(coverage);
     }
 }
