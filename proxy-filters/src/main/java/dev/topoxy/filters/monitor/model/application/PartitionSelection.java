@@ -77,14 +77,23 @@ final class PartitionSelection {
             return known.values().stream();
         }
         if (!group.hasHadMembers() || (mode == Mode.SIDECAR && !seesAllInstances)) {
-            return known.values().stream().filter(each -> isStillRead(List.of(each)));
+            return known.values().stream().filter(each -> isStillRead(List.of(each), false));
         }
         return known.values().stream()
                 .collect(Collectors.groupingBy(each -> each.facts().topic()))
                 .values()
                 .stream()
-                .filter(this::isStillRead)
+                .filter(ofTopic ->
+                        isStillRead(ofTopic, isSubscribed(ofTopic.get(0).facts().topic())))
                 .flatMap(this::withUnseen);
+    }
+
+    /** Returns whether a present member has asked for a topic, and no later join can have been missed. */
+    private boolean isSubscribed(String topic) {
+        return application.topicUse().subscription().stream()
+                .anyMatch(last -> last.topics().contains(topic)
+                        && last.at().isAfter(application.observed().from())
+                        && application.stateOf(last.member()).isAlive());
     }
 
     private Stream<ReadPartition> withUnseen(List<ReadPartition> ofTopic) {
@@ -103,13 +112,14 @@ final class PartitionSelection {
     }
 
     /** Returns whether the group reads any of these partitions, or will when it runs again. */
-    private boolean isStillRead(List<ReadPartition> partitions) {
+    private boolean isStillRead(List<ReadPartition> partitions, boolean isSubscribed) {
         if (partitions.stream().anyMatch(each -> each.member().isPresent() && !each.isGuessed())) {
             return true;
         }
         long readAt = partitions.stream().mapToLong(ReadPartition::readAt).max().orElseThrow();
-        boolean runsWithoutThem =
-                group.hasHadMembers() && Patience.RESTART.isOverAfter(Duration.ofMillis(lastReadAt - readAt));
+        boolean runsWithoutThem = !isSubscribed
+                && group.hasHadMembers()
+                && Patience.RESTART.isOverAfter(Duration.ofMillis(lastReadAt - readAt));
         return !runsWithoutThem
                 && (partitions.stream().anyMatch(each -> each.facts().committed() >= 0)
                         || awaitFirstCommit(partitions, readAt));

@@ -5,6 +5,7 @@ import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.MemberEvent.Profile;
 import dev.topoxy.filters.group.MemberEvent.Status;
+import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.monitor.observe.traffic.TopicUse.Kind;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,6 +42,7 @@ final class GroupTraffic {
     private @Nullable Instant lastAssigned;
     private @Nullable Instant unassignedSince;
     private volatile long lastActive;
+    private volatile Optional<TopicUse.Subscription> subscription = Optional.empty();
 
     GroupTraffic(int maxTopics, int maxFailures, Runnable grown) {
         this.topics = new UsedTopics(maxTopics);
@@ -53,6 +55,19 @@ final class GroupTraffic {
             synchronized (this) {
                 topics.add(topic, kind, now);
             }
+            grown.run();
+        }
+    }
+
+    /** Records the topics that a member has named in its join. */
+    void joined(MemberEvent.Origin member, List<String> inputs, Instant now) {
+        inputs.forEach(topic -> used(topic, Kind.SUBSCRIBED, now.toEpochMilli()));
+        // With the other protocols, any heartbeat can change the topics, and the broker assigns them all.
+        if (member.protocol() == Protocol.CLASSIC || member.protocol() == Protocol.STREAMS) {
+            subscription = Optional.of(new TopicUse.Subscription(
+                    member.memberId(),
+                    inputs.stream().filter(topics::isSubscribed).toList(),
+                    now));
             grown.run();
         }
     }
@@ -245,7 +260,7 @@ final class GroupTraffic {
     }
 
     synchronized TopicUse topicUse(TopicNames names, long now) {
-        return topics.snapshot(names, now);
+        return topics.snapshot(names, subscription, now);
     }
 
     synchronized GroupErrors errors() {

@@ -19,13 +19,15 @@ import java.util.stream.Stream;
  * @param uses each kind of use of each topic, sorted by topic
  * @param sizes the topics whose number of partitions is known
  * @param adminSeen when the application's admin client last got a response about topics or offsets
+ * @param subscription that of the member that has joined last
  */
-public record TopicUse(List<Use> uses, List<Size> sizes, Optional<Instant> adminSeen) {
+public record TopicUse(
+        List<Use> uses, List<Size> sizes, Optional<Instant> adminSeen, Optional<Subscription> subscription) {
 
     /** The number of topics that a proxy keeps for one application. */
     static final int MAX_TOPICS = 500;
 
-    public static final TopicUse NONE = new TopicUse(List.of(), List.of(), Optional.empty());
+    public static final TopicUse NONE = new TopicUse(List.of(), List.of(), Optional.empty(), Optional.empty());
 
     public TopicUse {
         uses = List.copyOf(uses);
@@ -50,6 +52,9 @@ public record TopicUse(List<Use> uses, List<Size> sizes, Optional<Instant> admin
 
     /** One kind of use. A fetch session does not name a topic without new records, so {@code last} may be old for it. */
     public record Use(String topic, Kind kind, Instant last) {}
+
+    /** The topics that a member has named in a join, and cannot change without another. */
+    public record Subscription(String member, List<String> topics, Instant at) {}
 
     /**
      * The number of partitions of a topic.
@@ -83,7 +88,10 @@ public record TopicUse(List<Use> uses, List<Size> sizes, Optional<Instant> admin
                         all.stream().flatMap(each -> each.sizes.stream()).sorted(Size.OLDEST_FIRST),
                         Size::topic,
                         Size::replacedBy),
-                all.stream().flatMap(each -> each.adminSeen.stream()).max(Comparator.naturalOrder()));
+                all.stream().flatMap(each -> each.adminSeen.stream()).max(Comparator.naturalOrder()),
+                all.stream()
+                        .flatMap(each -> each.subscription.stream())
+                        .max(Comparator.comparing(Subscription::at).thenComparing(Subscription::toString)));
     }
 
     private static <T> List<T> merged(Stream<T> facts, Function<T, String> key, BinaryOperator<T> merge) {

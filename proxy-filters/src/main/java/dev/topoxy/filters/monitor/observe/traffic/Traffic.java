@@ -100,11 +100,13 @@ public final class Traffic implements ObservingFeature {
         String groupId = event.origin().groupId();
         Failure.Source member = name.source(client);
         GroupTraffic group = store.group(groupId);
-        event.join().stream()
-                .flatMap(join -> join.profile().topics().stream())
-                .filter(topic -> topic.length() <= MAX_TOPIC_LENGTH)
-                .forEach(topic -> group.used(topic, TopicUse.Kind.SUBSCRIBED, now.toEpochMilli()));
         Optional<MemberEvent.Profile> joining = event.join().map(MemberEvent.Join::profile);
+        joining.ifPresent(profile -> group.joined(
+                event.origin(),
+                profile.topics().stream()
+                        .filter(topic -> topic.length() <= MAX_TOPIC_LENGTH)
+                        .toList(),
+                now));
         Optional<Instant> before = group.alive(member, client, joining, now);
         if (event.join().isPresent()
                 || before.filter(time -> period(time) == period(now)).isEmpty()) {

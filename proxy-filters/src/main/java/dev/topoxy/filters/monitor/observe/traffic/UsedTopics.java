@@ -95,7 +95,7 @@ final class UsedTopics {
         });
     }
 
-    TopicUse snapshot(TopicNames names, long now) {
+    TopicUse snapshot(TopicNames names, Optional<TopicUse.Subscription> subscription, long now) {
         if (topics.size() >= maxTopics) {
             topics.values().removeIf(topic -> now - topic.lastUse() > IDLE_MILLIS);
         }
@@ -114,7 +114,7 @@ final class UsedTopics {
                         name, id, topic.partitions, whenAssigned, Instant.ofEpochMilli(topic.partitionsLearned)));
             }
         });
-        return new TopicUse(uses, sizes, time(adminSeen));
+        return new TopicUse(uses, sizes, time(adminSeen), subscription);
     }
 
     private static Optional<Instant> time(long millis) {

@@ -47,7 +47,7 @@ class LedgerTest {
 
     private void step() {
         Application application = Application.builder("shop", now)
-                .topicUse(new TopicUse(List.of(), List.copyOf(topics.values()), Optional.empty()))
+                .topicUse(new TopicUse(List.of(), List.copyOf(topics.values()), Optional.empty(), Optional.empty()))
                 .build();
         GroupFacts facts = new GroupFacts(
                 0,

@@ -382,11 +382,11 @@ final class SimulatedConsumer {
     }
 
     /** Tells the coordinator what it is, and that its session lasts for some time. */
-    void join(GroupKind kind, Duration session) {
+    void join(GroupKind kind, Duration session, String... topics) {
         var join = new MemberEvent.Join(
                 kind,
                 Trigger.STARTED,
-                MemberEvent.Profile.UNKNOWN,
+                MemberEvent.Profile.ofConsumer(Optional.empty(), List.of(topics)),
                 Optional.empty(),
                 Optional.of(session),
                 Optional.of(session),

@@ -3,12 +3,14 @@ package dev.topoxy.filters.monitor.observe.offset;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.group.GroupKind;
+import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.monitor.Applications.Status;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Kind;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -156,5 +158,24 @@ class WaitingRecordsTest {
         world.run(270);
 
         assertThat(world.shop().offsets().age().orElseThrow().toSeconds()).isBetween(260L, 270L);
+    }
+
+    @Test
+    void a_topic_that_nobody_reads_is_reported_until_the_subscription_drops_it() {
+        world.protocol = Protocol.CLASSIC;
+        SimulatedConsumer leaving = running(0, 1);
+        TopicPartition refunds = new TopicPartition("refunds", 0);
+        SimulatedConsumer staying = world.start(List.of(refunds));
+        world.input = world.input.andThen(second -> world.log(refunds).append(1));
+        world.run(120);
+
+        leaving.stop();
+        staying.join(GroupKind.CONSUMER, Duration.ofMinutes(1), "payments", "refunds");
+        assertThat(expectAlarm().title()).isEqualTo("Records wait in payments");
+
+        staying.join(GroupKind.CONSUMER, Duration.ofMinutes(1), "refunds");
+        world.run(30);
+        assertThat(world.problems()).isEmpty();
+        assertThat(status()).isEqualTo(Status.HEALTHY);
     }
 }
