@@ -53,7 +53,16 @@ final class Laws {
         checkSilence(shown);
         shown.alarms().forEach(alarm -> checkAlarm(alarm, shown));
         checkRuledOut(shown);
+        checkDuplicates(shown);
         checkDeclaredStop(shown);
+    }
+
+    private void checkDuplicates(Shown shown) {
+        for (Problem problem : shown.problems()) {
+            if (shown.problems().stream().filter(problem::isSameAs).count() > 1) {
+                violations.accept(shown.violates(Violation.Type.NAMED_TWICE, "each problem once", problem));
+            }
+        }
     }
 
     private void checkHealthy(Shown shown) {
@@ -132,6 +141,7 @@ final class Laws {
     private boolean onlySaysNoMember(Problem alarm, Shown shown) {
         return alarm.kind() == Kind.STOPPED
                 && sight.hasOnlyFoundEmptyGroup(shown)
+                && alarm.title().equals("No instance is reading")
                 && alarm.text().contains(" hang");
     }
 

@@ -61,8 +61,12 @@ final class ApplicationAssessment {
             return ApplicationState.BETWEEN_RUNS;
         } else if (wasReplaced()) {
             return ApplicationState.FINISHED;
+        } else if (!hasEnded() || !isRestartOver()) {
+            return ApplicationState.UNKNOWN;
         }
-        return hasEnded() && isRestartOver() ? ApplicationState.STOPPED : ApplicationState.UNKNOWN;
+        return !hasLeft() && Advice.isConnected(application, member -> true)
+                ? ApplicationState.SILENT
+                : ApplicationState.STOPPED;
     }
 
     /** Returns whether no instance has run for longer than a restart takes, whether or not that is intended. */
@@ -74,14 +78,15 @@ final class ApplicationAssessment {
     }
 
     /** Returns false if records may wait, because nobody is meant to read them now. */
-boolean expectsReader() {
-// A gap may hide the end of a group that was never meant to last.
-boolean mayHaveFinished = application.hasRecentGap() && (hasOnlyCommits() || GroupRegistry.isSingleUse(application.name()) || wasReplaced());
-ApplicationState state = state();
-return !mayHaveFinished && state.needsRecords() && state != ApplicationState.BETWEEN_RUNS;
-}
+    boolean expectsReader() {
+        // A gap may hide the end of a group that was never meant to last.
+        boolean mayHaveFinished = application.hasRecentGap()
+                && (hasOnlyCommits() || GroupRegistry.isSingleUse(application.name()) || wasReplaced());
+        ApplicationState state = state();
+        return !mayHaveFinished && state.needsRecords() && state != ApplicationState.BETWEEN_RUNS;
+    }
 
-private boolean runs() {
+    private boolean runs() {
         return application.hasLiveReaders()
                 || application.restores().isStarting()
                 || waitsToJoin()
@@ -222,6 +227,12 @@ private boolean runs() {
         return offsets.isEmptyAtBrokers()
                 || application.discovered().isPresent()
                 || (sawAll && !hasOutlivedMembers() && (hasLeft() || hasDisconnected()));
+    }
+
+    /** Returns when it has stopped, unless Topoxy only knows that it has no members. Those that hang are removed, too. */
+    Optional<Instant> stoppedAt() {
+        boolean sawEnd = lastInstance().isPresent() && (hasLeft() || !hasOutlivedMembers());
+        return sawEnd ? lastSignOfLife() : Optional.empty();
     }
 
     /** Returns whether its connections were seen to end together with its heartbeats. */

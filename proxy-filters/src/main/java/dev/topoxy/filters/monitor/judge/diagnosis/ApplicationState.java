@@ -13,6 +13,9 @@ public enum ApplicationState {
     CUT_OFF,
     /** A process has outlived its members: it is still connected, reports metrics, or has left at its poll timeout. */
     HANGING,
+    /** Its sessions have ended, but its connections have not. Its process is frozen, or its host or network is down. */
+    SILENT,
+
     /** It is a job in its declared or usual pause. It is stopped once it is late. */
     BETWEEN_RUNS,
     /** Its members were seen to leave or disconnect, or the brokers list none, and a restart would be over. */
@@ -27,8 +30,6 @@ public enum ApplicationState {
     public static ApplicationState of(Application application) {
         return new ApplicationAssessment(application).state();
     }
-
-    
 
     /** Returns false if nobody is meant to read the records, so that their deletion is no loss. */
     public boolean needsRecords() {

@@ -5,6 +5,7 @@ import dev.topoxy.filters.monitor.model.application.GroupOffsets;
 import dev.topoxy.filters.monitor.model.application.OffsetBreak;
 import dev.topoxy.filters.monitor.model.application.Patience;
 import dev.topoxy.filters.monitor.observe.group.Membership;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -73,17 +74,17 @@ public final class Diagnosis {
             // All other rules conclude something from what has not happened.
             return BrokerDiagnosis.withCauses(application, ErrorDiagnosis.of(application));
         }
-        Stream<Rule> rules = Stream.concat(RULES.stream(), membersKnown ? MEMBER_RULES.stream() : Stream.empty());
+        Stream<Rule> rules = Stream.concat(membersKnown ? MEMBER_RULES.stream() : Stream.empty(), RULES.stream());
         return BrokerDiagnosis.withCauses(application, apply(rules, application));
     }
 
-    /** Returns what some rules find, and the records that wait without their explanation. */
-    private static List<Problem> apply(Stream<Rule> rules, Application application) {
-        List<Problem> found =
-                rules.flatMap(rule -> rule.find(application).stream()).toList();
-        return Stream.concat(found.stream(), WaitingDiagnosis.of(application, found).stream())
-                .toList();
-    }
+    /** Returns each problem as the first rule finds it, and the records that wait without an explanation. */
+private static List<Problem> apply(Stream<Rule> rules, Application application) {
+List<Problem> found = new ArrayList<>();
+rules.forEach(rule -> found.addAll(rule.find(application).stream().filter(problem -> found.stream().noneMatch(problem::isSameAs)).toList()));
+WaitingDiagnosis.of(application, found).ifPresent(found::add);
+return found;
+}
 
     /**
      * Returns the stores whose changelog starts later or ends earlier than it did.

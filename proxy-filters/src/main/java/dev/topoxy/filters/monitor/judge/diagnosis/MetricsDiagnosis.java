@@ -5,7 +5,6 @@ import dev.topoxy.filters.group.Tasks;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.model.application.HumanReadable;
-import dev.topoxy.filters.monitor.model.application.PartitionState;
 import dev.topoxy.filters.monitor.model.application.Patience;
 import dev.topoxy.filters.monitor.model.application.TaskTime;
 import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics;
@@ -79,9 +78,7 @@ final class MetricsDiagnosis {
                 .filter(thread -> thread.secondsSincePoll().orElse(0)
                         >= Patience.POLL.duration().toSeconds())
                 .toList();
-        // The offsets say more about the same problem.
-        if (blocked.isEmpty()
-                || !application.offsets().in(PartitionState.BLOCKED).isEmpty()) {
+        if (blocked.isEmpty()) {
             return;
         }
         Duration waited = Duration.ofSeconds(

@@ -308,10 +308,14 @@ public record Problem(
         return new Problem(kind, subject, title, text + " " + sentence, since, location, command, affects, mentions);
     }
 
-    /** Returns this problem with a note on how old its texts are. The title of a stop loses its age, which would stand still. */
+    /** Returns the title without the age of a stop, which would be wrong later. */
+    public String timelessTitle() {
+        return kind == Kind.STOPPED && title.startsWith("Stopped") ? "Stopped" : title;
+    }
+
+    /** Returns this problem with a note on how old its texts are. */
     Problem unconfirmedFor(Duration time) {
-        String timeless = kind == Kind.STOPPED ? "Stopped" : title;
-        return new Problem(kind, subject, timeless, text, since, location, command, affects, mentions)
+        return new Problem(kind, subject, timelessTitle(), text, since, location, command, affects, mentions)
                 .adding("Topoxy last confirmed this " + HumanReadable.duration(time) + " ago.");
     }
 

@@ -25,6 +25,7 @@ record StopDiagnosis(Application application, GroupOffsets offsets, ApplicationA
         return switch (evidence.state()) {
             case CUT_OFF -> evidence.isRestartOver() ? evidence.brokerWait().map(this::cutOff) : Optional.empty();
             case HANGING -> Optional.of(hang());
+            case SILENT -> waiting().map(this::silence);
             case STOPPED -> wouldHideOlderRecords() ? Optional.empty() : stop();
             // A declared pause is listed with the ignored problems.
             case BETWEEN_RUNS ->
@@ -64,6 +65,11 @@ record StopDiagnosis(Application application, GroupOffsets offsets, ApplicationA
         return stall.get().locate(blocked("Blocked at " + stall.get().position(), wait + text, since), application);
     }
 
+    private Problem silence(String waiting) {
+        String text = waiting + " " + evidence.lastInstance().orElse("One instance") + howItEnded();
+        return Problem.of(Kind.NO_PROGRESS, "silent", "No instance sends heartbeats", text, evidence.goneSince());
+    }
+
     private static Problem blocked(String title, String text, Instant since) {
         return Problem.of(Kind.NO_PROGRESS, LagDiagnosis.BLOCKED, title, text, since);
     }
@@ -79,7 +85,7 @@ record StopDiagnosis(Application application, GroupOffsets offsets, ApplicationA
     }
 
     private Optional<Problem> stop() {
-        String title = evidence.lastSignOfLife()
+        String title = evidence.stoppedAt()
                 .map(time -> "Stopped " + timeSince(time) + " ago")
                 .orElse("No instance is reading");
         return waiting().map(text -> withAdvice(Problem.of(Kind.STOPPED, "", title, text, evidence.goneSince())));

@@ -180,8 +180,7 @@ final class TimelineEvents {
                 new Account(
                         kind.severity(),
                         effect,
-                        // "Stopped 9 min ago" would be wrong later.
-                        kind == Kind.STOPPED ? "Stopped" : problem.title(),
+                        problem.timelessTitle(),
                         problem.text(),
                         problem.command(),
                         problem.mentions()));

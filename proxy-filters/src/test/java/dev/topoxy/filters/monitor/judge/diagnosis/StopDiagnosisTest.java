@@ -171,7 +171,7 @@ class StopDiagnosisTest {
     }
 
     @Test
-    void a_connection_alone_does_not_prove_that_a_silent_instance_runs() {
+    void a_frozen_process_is_neither_called_stopped_nor_blocked_by_a_record() {
         Origin member = shop.start(1, 1);
         shop.keepConnected(member);
         shop.kill(member);
@@ -179,9 +179,18 @@ class StopDiagnosisTest {
         shop.pass(120);
 
         assertThat(shop.problems()).singleElement().satisfies(problem -> {
-            assertThat(problem.kind()).isEqualTo(Kind.STOPPED);
+            assertThat(problem.kind()).isEqualTo(Kind.NO_PROGRESS);
+            assertThat(problem.title()).isEqualTo("No instance sends heartbeats");
             assertThat(problem.text()).contains("still connected", "its host or network may be down");
+            assertThat(problem.offset()).isEmpty();
         });
+        assertThat(Diagnosis.isStopped(shop.application())).isFalse();
+
+        shop.disconnectAll();
+        assertThat(shop.problems())
+                .as("brokers close idle connections")
+                .extracting(Problem::title)
+                .containsExactly("No instance is reading");
     }
 
     @Test
