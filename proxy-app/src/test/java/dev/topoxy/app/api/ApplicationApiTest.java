@@ -142,7 +142,7 @@ class ApplicationApiTest {
         assertThat(shop.at("/deployment/consequences/0/severity").asText()).isEqualTo("critical");
         assertThat(shop.at("/members/2/member").asText()).isEqualTo("n1");
         assertThat(shop.at("/members/2/waitingSince").asText()).isEqualTo("2026-12-17T03:12:40Z");
-        assertThat(shop.path("status").asText()).isEqualTo("healthy");
+        assertThat(shop.path("status").asText()).as("no alarm, and no offsets").isEqualTo("unknown");
     }
 
     @Test
@@ -233,7 +233,7 @@ class ApplicationApiTest {
                 Events shop = new Events(listen, "?application=shop")) {
             assertThat(list.status()).contains("200");
             assertThat(list.next("applications").at("/applications/0/status").asText())
-                    .isEqualTo("healthy");
+                    .isEqualTo("unknown");
             assertThat(shop.next("application").path("lag").asLong()).isEqualTo(600);
             metrics.lag(minutesAgo -> 1_200);
             model.diagnose();

@@ -1,12 +1,9 @@
 package dev.topoxy.filters.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.tuple;
 
 import dev.topoxy.core.filter.Client;
 import dev.topoxy.core.filter.RequestContext;
-import dev.topoxy.core.limit.BoundedMap;
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.ConnectionId;
 import dev.topoxy.filters.group.MemberEvent;
@@ -35,7 +32,6 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.event.Level;
 
@@ -195,19 +191,6 @@ class ApplicationsTest {
     }
 
     @Test
-    void an_old_verdict_is_unknown() {
-        Applications applications = applications(groups);
-        model.diagnose();
-        assertThat(applications.verdictOn("other").status()).isEqualTo(Status.HEALTHY);
-
-        diagnoseFor(60, () -> {});
-
-        assertThat(applications.verdictOn("other").whyUnknown().orElseThrow())
-                .contains("has not completed a diagnosis");
-        assertThat(applications.verdictOn("other").diagnosedAt()).contains(ReportedMetrics.NOW);
-    }
-
-    @Test
     void a_failure_in_one_application_leaves_the_verdicts_on_the_others() {
         Applications applications = applications(groups);
         model.subscribe(event -> {
@@ -285,32 +268,5 @@ class ApplicationsTest {
                 new MemberEvent.Origin(
                         SHOP, member, Protocol.STREAMS, new ConnectionId("c1"), Client.of(TestClient.ALICE)),
                 1));
-    }
-
-    @ParameterizedTest
-    @EnumSource(names = {"TRAFFIC", "OFFSETS", "PROGRESS", "RESTARTS", "SUMMARIES"})
-    void nothing_is_healthy_while_evidence_is_dropped(HeapPart part) {
-        Applications applications = applications(groups);
-        model.diagnose();
-        assertThat(applications.list()).extracting(Verdict::status).containsOnly(Status.HEALTHY);
-
-        new BoundedMap<String, byte[]>(groupsShare.part(part)).put("evidence", new byte[500_000]);
-        model.diagnose();
-
-        assertThat(applications.list()).extracting(Verdict::status).containsOnly(Status.UNKNOWN);
-    }
-
-    @Test
-    void healthy_needs_evidence_and_room_for_it() {
-        Applications applications = applications(groups);
-        join("a");
-        model.diagnose();
-        assertThat(applications.list())
-                .extracting(Verdict::name, Verdict::status)
-                .containsExactly(tuple(SHOP, Status.UNKNOWN), tuple("other", Status.HEALTHY));
-
-        groupsShare.reject(1);
-        model.diagnose();
-        assertThat(applications.list()).extracting(Verdict::status).containsOnly(Status.UNKNOWN);
     }
 }

@@ -1,9 +1,7 @@
 package dev.topoxy.filters.monitor.judge.diagnosis;
 
 import dev.topoxy.filters.monitor.model.application.Application;
-import dev.topoxy.filters.monitor.model.application.GroupOffsets;
 import dev.topoxy.filters.monitor.model.application.OffsetBreak;
-import dev.topoxy.filters.monitor.model.application.Patience;
 import dev.topoxy.filters.monitor.observe.group.Membership;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,12 +77,14 @@ public final class Diagnosis {
     }
 
     /** Returns each problem as the first rule finds it, and the records that wait without an explanation. */
-private static List<Problem> apply(Stream<Rule> rules, Application application) {
-List<Problem> found = new ArrayList<>();
-rules.forEach(rule -> found.addAll(rule.find(application).stream().filter(problem -> found.stream().noneMatch(problem::isSameAs)).toList()));
-WaitingDiagnosis.of(application, found).ifPresent(found::add);
-return found;
-}
+    private static List<Problem> apply(Stream<Rule> rules, Application application) {
+        List<Problem> found = new ArrayList<>();
+        rules.forEach(rule -> found.addAll(rule.find(application).stream()
+                .filter(problem -> found.stream().noneMatch(problem::isSameAs))
+                .toList()));
+        WaitingDiagnosis.of(application, found).ifPresent(found::add);
+        return found;
+    }
 
     /**
      * Returns the stores whose changelog starts later or ends earlier than it did.
@@ -99,21 +99,13 @@ return found;
     public static boolean isWorking(Application application) {
         return !application.hasRecentGap()
                 && (ApplicationState.of(application) == ApplicationState.BETWEEN_RUNS
-                        || (runs(application) && isKeepingUp(application)));
+                        || (runs(application) && application.offsets().isKeepingUp()));
     }
 
     private static boolean runs(Application application) {
         return application.hasLiveMembers()
                 || (application.membership().equals(Membership.NONE)
                         && ApplicationState.of(application) == ApplicationState.RUNNING);
-    }
-
-    
-
-    /** The rate that clients report is the last resort: one busy partition produces it, and so does a retry. */
-    private static boolean isKeepingUp(Application application) {
-        GroupOffsets offsets = application.offsets();
-        return offsets.partitions().isEmpty() ? application.consumedPerSecond().orElse(0) > 0 : offsets.isKeepingUp();
     }
 
     /** Returns whether there is evidence that no instance has run for about a minute. */

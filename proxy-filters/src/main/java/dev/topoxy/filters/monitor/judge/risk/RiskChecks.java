@@ -136,12 +136,9 @@ public final class RiskChecks implements AutoCloseable {
         return settings.acks().filter(ClientSettings.Acks::isWeak).isEmpty();
     }
 
-    /** Returns whether a changelog is known to expire its records, which Kafka Streams only asks for with windows. */
+    /** Returns whether a changelog is known to be that of a window store. */
     public boolean hasWindows(Application application) {
-        return new Inspection(application, ClientSettings.NONE, facts)
-                .roles().changelogs().stream()
-                        .flatMap(topic -> facts.settings(topic).value().stream())
-                        .anyMatch(settings -> settings.cleanup().retention().isPresent());
+        return CleanupRules.hasWindows(new Inspection(application, clients.apply(application.name()), facts));
     }
 
     /** Returns the shortest known time for which an input of an application keeps its records. */

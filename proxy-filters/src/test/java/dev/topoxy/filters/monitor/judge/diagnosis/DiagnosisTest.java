@@ -82,8 +82,9 @@ class DiagnosisTest {
     }
 
     @Test
-    void a_rate_is_no_evidence_of_health_if_the_offsets_stand_still() {
-        assertThat(Diagnosis.isWorking(shop())).isTrue();
+    void a_reported_rate_is_no_evidence_of_health() {
+        assertThat(shop().consumedPerSecond().orElseThrow()).isPositive();
+        assertThat(Diagnosis.isWorking(shop())).isFalse();
         offsets = Offsets.group(Offsets.partition("payments", 0, 939, 2_000, NOW.minusSeconds(120), NOW));
         assertThat(Diagnosis.isWorking(shop())).isFalse();
     }

@@ -140,4 +140,18 @@ class ChangelogRisksTest extends RiskFixture {
         assertThat(checks.provesLoss(classic("shop", COUNTS).build(), gap(OffsetBreak.Cause.TRUNCATED)))
                 .isEqualTo(isLoss);
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        cleanup.policy=delete retention.ms=604800000                                          | false
+        cleanup.policy=compact,delete retention.ms=604800000                                  | false
+        cleanup.policy=compact,delete retention.ms=86520000 message.timestamp.type=CreateTime | true
+        """)
+    void a_retention_only_shows_windows_if_kafka_streams_has_chosen_it(String actual, boolean hasWindows) {
+        brokers.configs.put(COUNTS, config(actual));
+        Application shop = classic("shop", COUNTS).build();
+        diagnose(shop, 2);
+
+        assertThat(checks.hasWindows(shop)).isEqualTo(hasWindows);
+    }
 }
