@@ -3,17 +3,14 @@ package dev.topoxy.filters.monitor;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
+import dev.topoxy.filters.monitor.observe.group.Retention;
 import dev.topoxy.filters.monitor.observe.offset.OffsetTracker;
 import dev.topoxy.filters.monitor.share.checkpoint.Checkpoints;
 import dev.topoxy.filters.support.ModelClock;
-import java.time.Duration;
 import java.util.Optional;
 
 /** Knows the applications whose clients use this proxy, or did so before its restart. Thread-safe. */
 final class OwnApplications {
-
-    /** The default of {@code offsets.retention.minutes}. */
-    private static final Duration EXPIRY = Duration.ofDays(7);
 
     /** The section in the checkpoint of such an application. */
     private record Own() {}
@@ -25,7 +22,7 @@ final class OwnApplications {
     OwnApplications(GroupRegistry groups, OffsetTracker offsets, HeapShare share, ModelClock clock) {
         this.groups = groups;
         this.offsets = offsets;
-        earlier = new BoundedMap<>(share, EXPIRY, clock::nanoTime);
+        earlier = new BoundedMap<>(share, Retention.GROUP, clock::nanoTime);
     }
 
     /** Remembers them across a restart, unless other proxies write to the same store. */

@@ -8,6 +8,7 @@ import dev.topoxy.filters.monitor.judge.diagnosis.ProblemHistory.Origin;
 import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.model.application.GroupOffsets;
 import dev.topoxy.filters.monitor.model.application.Patience;
+import dev.topoxy.filters.monitor.observe.group.Retention;
 import dev.topoxy.filters.monitor.share.checkpoint.Checkpoints;
 import dev.topoxy.filters.monitor.share.fleet.ObservedPeriod;
 import java.time.Duration;
@@ -28,8 +29,6 @@ import java.util.stream.Stream;
 /** The results of the diagnoses of one cluster. One thread updates them, while others read. */
 public final class ProblemTracker {
 
-    private static final Duration EXPIRY = Duration.ofHours(1);
-
     private final BoundedMap<String, ProblemHistory> histories;
 
     /** When each application was last shown as healthy or with problems, and not as unknown. */
@@ -43,9 +42,9 @@ public final class ProblemTracker {
     private final List<Consumer<ProblemEvent>> listeners = new CopyOnWriteArrayList<>();
 
     public ProblemTracker(String cluster, HeapShare share, LongSupplier nanoTime) {
-        histories = new BoundedMap<>(share, EXPIRY, nanoTime);
-        lastVerdicts = new BoundedMap<>(share, EXPIRY, nanoTime);
-        workingSince = new BoundedMap<>(share, EXPIRY, nanoTime);
+        histories = new BoundedMap<>(share, Retention.RECENT, nanoTime);
+        lastVerdicts = new BoundedMap<>(share, Retention.RECENT, nanoTime);
+        workingSince = new BoundedMap<>(share, Retention.RECENT, nanoTime);
         this.nanoTime = nanoTime;
         startNanos = nanoTime.getAsLong();
         subscribe(new ProblemLog(cluster));
@@ -90,7 +89,8 @@ public final class ProblemTracker {
                     name, since -> recovers ? Objects.requireNonNullElse(since, application.time()) : null);
         }
         ProblemHistory after = before.after(
-                credible(found, before, application).stream().map(problem -> backdated(problem, application))
+                credible(found, before, application).stream()
+                        .map(problem -> backdated(problem, application))
                         .map(problem -> problem.kind().delaysOthers()
                                 ? problem.affecting(before.find(problem)
                                         .map(entry -> entry.problem().affects())
@@ -113,20 +113,27 @@ public final class ProblemTracker {
     }
 
     /** Leaves out what may be an illusion of a gap. Events are none, and neither are records that wait by the brokers' offsets. */
-private static List<Problem> credible(List<Problem> found, ProblemHistory before, Application application) {
-boolean looksStopped = before.entries().stream().anyMatch(ProblemTracker::mayLookStopped);
-boolean hasCaughtUp = Patience.AFTER_PAUSE.hasPassed(application.observed().from(), application.time());
-List<Problem> credible = found.stream()
-.filter(problem -> !looksStopped || problem.kind() != Kind.STOPPED)
-.filter(problem -> hasCaughtUp || problem.kind().isEvent() || before.find(problem).isPresent())
-.collect(Collectors.toCollection(ArrayList::new));
-if (application.hasRecentGap()) {
-WaitingDiagnosis.of(application, Stream.concat(credible.stream(), before.explanations()).toList()).ifPresent(credible::add);
-}
-return credible;
-}
+    private static List<Problem> credible(List<Problem> found, ProblemHistory before, Application application) {
+        boolean looksStopped = before.entries().stream().anyMatch(ProblemTracker::mayLookStopped);
+        boolean hasCaughtUp =
+                Patience.AFTER_PAUSE.hasPassed(application.observed().from(), application.time());
+        List<Problem> credible = found.stream()
+                .filter(problem -> !looksStopped || problem.kind() != Kind.STOPPED)
+                .filter(problem -> hasCaughtUp
+                        || problem.kind().isEvent()
+                        || before.find(problem).isPresent())
+                .collect(Collectors.toCollection(ArrayList::new));
+        if (application.hasRecentGap()) {
+            WaitingDiagnosis.of(
+                            application,
+                            Stream.concat(credible.stream(), before.explanations())
+                                    .toList())
+                    .ifPresent(credible::add);
+        }
+        return credible;
+    }
 
-/** Returns whether the rules may only miss a problem because of a restart, a pause, or summaries that do not arrive. */
+    /** Returns whether the rules may only miss a problem because of a restart, a pause, or summaries that do not arrive. */
     private static boolean lacksFacts(Entry entry, Application application) {
         ObservedPeriod observed = application.observed();
         if (!observed.isComplete()) {
@@ -149,9 +156,11 @@ return credible;
         boolean endsAtOnce = kind.showsInOffsets() && !application.instances().isPartial();
         if (found.stream().anyMatch(other -> other.kind() == kind) || (isDeleted && !kind.isCause())) {
             return true;
-        } else if (endsAtOnce && entry.problem().isDelay() && application.offsets().isKeepingUp()) {
-return true;
-} else if (!application.observed().isComplete()) {
+        } else if (endsAtOnce
+                && entry.problem().isDelay()
+                && application.offsets().isKeepingUp()) {
+            return true;
+        } else if (!application.observed().isComplete()) {
             return false;
         } else if (works != null && (endsAtOnce || Patience.TAKEOVER.hasPassed(works, application.time()))) {
             return true;

@@ -6,6 +6,7 @@ import dev.topoxy.core.filter.ObservingFeature;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.monitor.observe.group.Retention;
 import dev.topoxy.filters.monitor.observe.offset.CleanupPolicy;
 import dev.topoxy.filters.monitor.observe.traffic.Attribution;
 import dev.topoxy.filters.monitor.observe.traffic.Traffic;
@@ -23,8 +24,6 @@ import java.util.stream.Stream;
 
 /** Learns the {@link ClientSettings} of applications from their traffic, and shares them with other proxies. Thread-safe. */
 public final class ClientSettingsTracker implements ObservingFeature {
-
-    private static final Duration EXPIRY = Duration.ofDays(14);
 
     /** Restores that are further apart are separate ones. */
     private static final Duration RESTORE_PAUSE = Duration.ofSeconds(30);
@@ -58,7 +57,7 @@ public final class ClientSettingsTracker implements ObservingFeature {
         this.traffic = traffic;
         this.clock = clock;
         HeapShare share = groups.part(HeapPart.RISKS).part(HeapPart.CLIENT_SETTINGS);
-        here = new BoundedMap<>(share, EXPIRY, clock::nanoTime);
+        here = new BoundedMap<>(share, Retention.BEYOND_OFFSETS, clock::nanoTime);
         restores = new BoundedMap<>(share, RESTORE_PAUSE, clock::nanoTime);
         elsewhere = fleet.share(
                 "clients", ClientSettings.class, new Shared.Source<>(id -> Optional.ofNullable(here.get(id))));

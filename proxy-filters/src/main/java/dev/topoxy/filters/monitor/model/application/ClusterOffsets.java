@@ -3,6 +3,7 @@ package dev.topoxy.filters.monitor.model.application;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.monitor.observe.group.Retention;
 import dev.topoxy.filters.monitor.observe.offset.GroupFacts;
 import dev.topoxy.filters.monitor.observe.offset.OffsetFeature;
 import dev.topoxy.filters.monitor.observe.offset.OffsetQuestions;
@@ -14,7 +15,6 @@ import dev.topoxy.filters.monitor.share.fleet.Fleet;
 import dev.topoxy.filters.monitor.share.fleet.Mode;
 import dev.topoxy.filters.monitor.share.fleet.Shared;
 import dev.topoxy.filters.support.ModelClock;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,8 +30,6 @@ import org.apache.kafka.common.TopicPartition;
 
 /** The offsets of a cluster's groups, as all proxies together see them. One thread updates them, while others read. */
 public final class ClusterOffsets {
-    /** As long as the last summary of a proxy is kept. */
-    private static final Duration RETENTION = Duration.ofHours(1);
 
     private static final int SHARE_BYTES_PER_PARTITION = 1_300;
 
@@ -60,7 +58,7 @@ public final class ClusterOffsets {
         this.fleet = fleet;
         this.mode = mode;
         HeapShare share = groups.part(HeapPart.PROGRESS);
-        this.progress = new BoundedMap<>(share, RETENTION, clock::nanoTime);
+        this.progress = new BoundedMap<>(share, Retention.RECENT, clock::nanoTime);
         this.ledgers = new Ledgers(groups.part(HeapPart.LEDGERS), clock);
 
         this.recall = new GroupRecall(tracker, fleet, mode, share, clock);
@@ -214,7 +212,8 @@ public final class ClusterOffsets {
         Set<TopicPartition> read =
                 offsets.partitions().stream().map(PartitionOffsets::name).collect(Collectors.toSet());
         // They must outlast the older facts of other proxies, which would bring such a partition back.
-        Instant unusedSince = tracker.now().wall().minus(sources.hasOthers() ? RETENTION : Patience.OFFSETS.duration());
+        Instant unusedSince =
+                tracker.now().wall().minus(sources.hasOthers() ? Retention.RECENT : Patience.OFFSETS.duration());
         tracker.forget(
                 group,
                 sources.own().stream()

@@ -2,11 +2,11 @@ package dev.topoxy.filters.monitor.model.application;
 
 import dev.topoxy.filters.monitor.model.application.OffsetBreak.Cause;
 import dev.topoxy.filters.monitor.model.application.OffsetBreak.Effect;
+import dev.topoxy.filters.monitor.observe.group.Retention;
 import dev.topoxy.filters.monitor.observe.offset.OfPartition;
 import dev.topoxy.filters.monitor.observe.offset.PartitionFacts;
 import dev.topoxy.filters.monitor.observe.offset.Trail;
 import dev.topoxy.filters.monitor.observe.traffic.TopicUse;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -38,9 +38,6 @@ public record Ledger(List<Bookmark> bookmarks, List<OffsetBreak> breaks, Instant
 
     /** An application of which nothing is remembered. */
     public static final Ledger EMPTY = new Ledger(List.of(), List.of(), Instant.EPOCH, Instant.EPOCH);
-
-    /** Twice the default of {@code offsets.retention.minutes}. */
-    static final Duration RETENTION = Duration.ofDays(14);
 
     public Ledger {
         bookmarks = List.copyOf(bookmarks);
@@ -111,7 +108,7 @@ public record Ledger(List<Bookmark> bookmarks, List<OffsetBreak> breaks, Instant
             found.addAll(continuity.follow(Optional.ofNullable(topics.get(name.topic())), readHere.contains(name)));
             Bookmark bookmark = continuity.bookmark();
             boolean isUsed = facts.containsKey(name) || topics.containsKey(name.topic());
-            if (isUsed || bookmark.reached().at().plus(RETENTION).isAfter(application.time())) {
+            if (isUsed || bookmark.reached().at().plus(Retention.BEYOND_OFFSETS).isAfter(application.time())) {
                 next.add(bookmark);
             }
         });

@@ -3,6 +3,7 @@ package dev.topoxy.filters.monitor.model.application;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
+import dev.topoxy.filters.monitor.observe.group.Retention;
 import dev.topoxy.filters.monitor.share.checkpoint.Checkpoints;
 import dev.topoxy.filters.support.ModelClock;
 import java.time.Instant;
@@ -26,7 +27,7 @@ final class Ledgers {
     private volatile Consumer<String> onNews = name -> {};
 
     Ledgers(HeapShare share, ModelClock clock) {
-        entries = new BoundedMap<>(share, Ledger.RETENTION, clock::nanoTime);
+        entries = new BoundedMap<>(share, Retention.BEYOND_OFFSETS, clock::nanoTime);
         maxPartitions = (int) Math.min(Integer.MAX_VALUE, share.capacity() / SHARE_BYTES_PER_PARTITION);
     }
 

@@ -15,6 +15,7 @@ import dev.topoxy.filters.monitor.model.application.MemberHistory.Client;
 import dev.topoxy.filters.monitor.model.application.MemberHistory.Rejoin;
 import dev.topoxy.filters.monitor.model.application.MemberHistory.Run;
 import dev.topoxy.filters.monitor.observe.group.Membership;
+import dev.topoxy.filters.monitor.observe.group.Retention;
 import dev.topoxy.filters.monitor.share.fleet.Fleet;
 import dev.topoxy.filters.monitor.share.fleet.Shared;
 import dev.topoxy.filters.support.ModelClock;
@@ -37,8 +38,6 @@ import org.apache.kafka.common.protocol.Errors;
 /** Records the joins and leaves of each group, and shares them with other proxies. Thread-safe. */
 public final class MemberLog {
 
-    private static final Duration KEPT = Duration.ofHours(1);
-
     /** The threads of an instance join within this time. Two of them stand for all. */
     private static final Duration TOGETHER = Duration.ofSeconds(2);
 
@@ -58,7 +57,7 @@ public final class MemberLog {
 
     /** Creates a log that listens to the groups of a fleet. */
     public MemberLog(Fleet fleet, HeapShare groupsShare, ModelClock clock) {
-        this.groups = new BoundedMap<>(groupsShare.part(HeapPart.RESTARTS), KEPT, clock::nanoTime);
+        this.groups = new BoundedMap<>(groupsShare.part(HeapPart.RESTARTS), Retention.RECENT, clock::nanoTime);
         this.clock = clock;
         this.elsewhere = fleet.share("turnover", Section.class, new Shared.Source<>(this::section));
         fleet.groups().subscribe(this::record);
@@ -190,7 +189,8 @@ public final class MemberLog {
         Map<String, Instant> seen = membership.members().stream()
                 .collect(Collectors.toMap(Member::id, Member::lastSeen, (one, other) -> one));
         Instant now = clock.instant();
-        Predicate<Instant> isKept = time -> time.isAfter(now.minus(KEPT)) && !time.isAfter(now.plus(TOGETHER));
+        Predicate<Instant> isKept =
+                time -> time.isAfter(now.minus(Retention.RECENT)) && !time.isAfter(now.plus(TOGETHER));
         change(group, known -> {
             Map<String, Instant> lastSeen = new HashMap<>(known.lastSeen());
             lastSeen.putAll(seen);

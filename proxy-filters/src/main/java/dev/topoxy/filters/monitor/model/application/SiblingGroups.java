@@ -3,6 +3,7 @@ package dev.topoxy.filters.monitor.model.application;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.monitor.observe.group.Retention;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
@@ -20,7 +21,7 @@ public final class SiblingGroups {
     private final BoundedMap<String, Instant> lastHeartbeats;
 
     public SiblingGroups(HeapShare share, LongSupplier nanoTime) {
-        lastHeartbeats = new BoundedMap<>(share, Ledger.RETENTION, nanoTime);
+        lastHeartbeats = new BoundedMap<>(share, Retention.BEYOND_OFFSETS, nanoTime);
     }
 
     /** Returns the id with a star for each generated part, if it has any. */

@@ -2,6 +2,7 @@ package dev.topoxy.filters.monitor.model.discovery;
 
 import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.monitor.observe.group.Membership;
 import dev.topoxy.filters.monitor.observe.offset.BrokerQueries;
@@ -40,9 +41,6 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
 
     /** Brokers log each failed login. */
     private static final Backoff AFTER_FAILURE = Backoff.of(ROUND_MS, 120_000, 0.2);
-
-    /** The time for which brokers may still list members that a proxy has seen leave or crash. */
-    private static final Duration SESSION = Duration.ofMinutes(1);
 
     /** A response may take the heap share divided by this number. It is several times larger when it is decoded. */
     private static final int RESPONSE_DIVISOR = 8;
@@ -166,7 +164,7 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
         return proxied.equals(Membership.NONE)
                 || (proxied.members().isEmpty()
                         && found.lastRunning()
-                                .filter(lastChange.plus(SESSION)::isBefore)
+                                .filter(lastChange.plus(Member.ASSUMED_SESSION_TIMEOUT)::isBefore)
                                 .isPresent());
     }
 

@@ -7,6 +7,7 @@ import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.monitor.model.restore.ChangelogReader.Owner;
+import dev.topoxy.filters.monitor.observe.group.Retention;
 import dev.topoxy.filters.monitor.observe.traffic.Traffic;
 import dev.topoxy.filters.monitor.share.checkpoint.Checkpoints;
 import dev.topoxy.filters.monitor.share.fleet.Fleet;
@@ -44,7 +45,7 @@ public final class ChangelogReaders implements ObservingFeature {
         this.clock = clock;
         HeapShare part = share.part(HeapPart.TRAFFIC).part(HeapPart.RESTORES);
         groups = new BoundedMap<>(part);
-        beforeRestart = new BoundedMap<>(part, GroupReaders.RETENTION, clock::nanoTime);
+        beforeRestart = new BoundedMap<>(part, Retention.RECENT, clock::nanoTime);
         elsewhere = fleet.share(
                 "restores", GroupReaders.class, new Shared.Source<>(this::groupIds, this::isLoading, this::here));
         checkpoints.register(

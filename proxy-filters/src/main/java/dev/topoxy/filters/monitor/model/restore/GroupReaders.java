@@ -1,6 +1,6 @@
 package dev.topoxy.filters.monitor.model.restore;
 
-import java.time.Duration;
+import dev.topoxy.filters.monitor.observe.group.Retention;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,9 +18,6 @@ import java.util.stream.Stream;
 public record GroupReaders(List<ChangelogReader> readers, Optional<Instant> caughtUpAt) {
 
     public static final GroupReaders NONE = new GroupReaders(List.of(), Optional.empty());
-
-    /** As long as the last summary of a proxy is kept. */
-    static final Duration RETENTION = Duration.ofHours(1);
 
     /** The number of partitions in all closed connections that are kept. */
     private static final int MAX_CLOSED_READS = 1_000;
@@ -54,8 +51,9 @@ public record GroupReaders(List<ChangelogReader> readers, Optional<Instant> caug
     /** Returns the latest connections that were closed before they had reached their ends. */
     GroupReaders closed(Instant now) {
         List<ChangelogReader> newestFirst = readers.stream()
-                .filter(reader ->
-                        reader.closedAt().filter(now.minus(RETENTION)::isBefore).isPresent())
+                .filter(reader -> reader.closedAt()
+                        .filter(now.minus(Retention.RECENT)::isBefore)
+                        .isPresent())
                 .filter(reader -> !reader.unfinished().isEmpty())
                 .sorted(Comparator.comparing(reader -> reader.closedAt().orElseThrow(), Comparator.reverseOrder()))
                 .toList();

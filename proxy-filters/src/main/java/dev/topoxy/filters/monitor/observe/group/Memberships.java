@@ -33,8 +33,6 @@ import java.util.stream.Stream;
  */
 final class Memberships {
 
-    private static final Duration RETENTION = Duration.ofDays(7);
-
     /** A group that was active for less time is short-lived. Unless it is an application, it only stays this long. */
     private static final Duration SHORT = Duration.ofMinutes(10);
 
@@ -113,8 +111,8 @@ final class Memberships {
     private final PauseDetector pauses;
 
     Memberships(HeapShare share, LongSupplier nanoTime, InstantSource clock, PauseDetector pauses) {
-        this.applications = new BoundedMap<>(share, RETENTION, nanoTime);
-        this.others = new BoundedMap<>(share.part(HeapPart.PLAIN_CONSUMERS), RETENTION, nanoTime);
+        this.applications = new BoundedMap<>(share, Retention.GROUP, nanoTime);
+        this.others = new BoundedMap<>(share.part(HeapPart.PLAIN_CONSUMERS), Retention.GROUP, nanoTime);
         this.nanoTime = nanoTime;
         this.clock = clock;
         this.pauses = pauses;

@@ -2,6 +2,7 @@ package dev.topoxy.filters.monitor.observe.offset;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.monitor.observe.group.Retention;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -26,9 +27,6 @@ import org.jspecify.annotations.Nullable;
  * conclusions. Thread-safe; no method blocks.
  */
 public final class OffsetTracker {
-
-    /** The default of {@code offsets.retention.minutes}, for groups about which the brokers cannot be asked. */
-    private static final Duration EXPIRY = Duration.ofDays(7);
 
     /** As long as other proxies remember a group. */
     private static final Duration DELETION_KNOWN = Duration.ofHours(2);
@@ -60,7 +58,7 @@ public final class OffsetTracker {
      */
     public OffsetTracker(
             HeapShare share, Supplier<Optional<String>> whyNoQueries, LongSupplier nanoTime, InstantSource clock) {
-        this.groups = new BoundedMap<>(share, EXPIRY, nanoTime);
+        this.groups = new BoundedMap<>(share, Retention.GROUP, nanoTime);
         this.deletions = new BoundedMap<>(share, DELETION_KNOWN, nanoTime);
         this.toolDeletions = new BoundedMap<>(share, DELETION_KNOWN, nanoTime);
         this.maxPartitions = (int) Math.min(Integer.MAX_VALUE, share.capacity() / SHARE_BYTES_PER_PARTITION);

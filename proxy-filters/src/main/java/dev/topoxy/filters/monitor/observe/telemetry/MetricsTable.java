@@ -2,6 +2,7 @@ package dev.topoxy.filters.monitor.observe.telemetry;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.monitor.observe.group.Retention;
 import dev.topoxy.filters.monitor.observe.telemetry.MetricsCollector.Push;
 import dev.topoxy.filters.monitor.observe.telemetry.PushedMetrics.Sender;
 import dev.topoxy.filters.support.ModelClock;
@@ -29,9 +30,6 @@ public final class MetricsTable implements LiveMetrics {
 
     /** The number of intervals after which a report expires. */
     private static final int INTERVALS_TO_EXPIRY = 3;
-
-    /** The time for which the history of a group without reports is kept. */
-    private static final Duration HISTORY = Duration.ofHours(1);
 
     /** The rest of the share is for the growth of established groups. */
     private static final int CROWDED_PERCENT = 88;
@@ -66,7 +64,7 @@ public final class MetricsTable implements LiveMetrics {
         this.expiry = interval.multipliedBy(INTERVALS_TO_EXPIRY);
         this.share = share;
         this.clock = clock;
-        this.groups = new BoundedMap<>(share, HISTORY, clock::nanoTime);
+        this.groups = new BoundedMap<>(share, Retention.RECENT, clock::nanoTime);
         this.droppedNanos = clock.nanoTime() - expiry.toNanos() - 1;
     }
 

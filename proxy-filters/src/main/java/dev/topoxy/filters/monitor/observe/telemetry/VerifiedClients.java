@@ -5,6 +5,7 @@ import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.StreamsObserver;
 import dev.topoxy.filters.monitor.observe.group.HeartbeatSampler;
@@ -29,9 +30,6 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
  */
 public final class VerifiedClients {
 
-    /** Upper limit for the time between two heartbeats. */
-    private static final Duration MAX_SILENCE = Duration.ofMinutes(1);
-
     /** Heartbeats are sampled, shared and needed only once per interval. */
     private static final int INTERVALS_TO_EXPIRY = 3;
 
@@ -46,7 +44,7 @@ public final class VerifiedClients {
     VerifiedClients(Duration interval, HeapShare share, LongSupplier nanoTime) {
         this.interval = interval;
         this.nanoTime = nanoTime;
-        Duration expiry = MAX_SILENCE.plus(interval.multipliedBy(INTERVALS_TO_EXPIRY));
+        Duration expiry = Member.ASSUMED_SESSION_TIMEOUT.plus(interval.multipliedBy(INTERVALS_TO_EXPIRY));
         here = new BoundedMap<>(share, expiry, nanoTime);
         elsewhere = new BoundedMap<>(share, expiry, nanoTime);
         adminGroups = new BoundedMap<>(share, expiry, nanoTime);

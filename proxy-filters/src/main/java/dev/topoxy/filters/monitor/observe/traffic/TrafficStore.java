@@ -3,6 +3,7 @@ package dev.topoxy.filters.monitor.observe.traffic;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.monitor.observe.group.Retention;
 import dev.topoxy.filters.monitor.observe.traffic.Attribution.Match;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,7 +31,6 @@ final class TrafficStore {
     private static final int MAX_STRANGER_FAILURES = 30;
     private static final int MAX_REJECTED_CLIENTS = 20;
 
-    private static final Duration GROUP_EXPIRY = Duration.ofDays(7);
     private static final Duration STRANGER_EXPIRY = Duration.ofHours(1);
 
     /** A join takes up to a session timeout, if the group waits for a member that has crashed. */
@@ -44,7 +44,7 @@ final class TrafficStore {
 
     TrafficStore(Attribution attribution, HeapShare share, LongSupplier nanoTime) {
         this.attribution = attribution;
-        this.groups = new BoundedMap<>(share, GROUP_EXPIRY, nanoTime);
+        this.groups = new BoundedMap<>(share, Retention.GROUP, nanoTime);
         // Clients that have not logged in fill this map, so it must not evict any other.
         this.strangers = new BoundedMap<>(share.part(HeapPart.UNKNOWN_CLIENTS), STRANGER_EXPIRY, nanoTime);
     }

@@ -4,6 +4,7 @@ import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.description.store.GroupRecords;
+import dev.topoxy.filters.monitor.observe.group.Retention;
 import dev.topoxy.filters.monitor.share.checkpoint.CheckpointSections.Checkpoint;
 import dev.topoxy.filters.support.FeatureLoggers;
 import dev.topoxy.filters.support.ModelClock;
@@ -28,13 +29,10 @@ final class CheckpointWriter {
     /** The first interval is shorter, or a proxy that crashes every minute would never save what it sees. */
     private static final Duration FIRST_INTERVAL = Duration.ofSeconds(40);
 
-    /** Twice the default of {@code offsets.retention.minutes}, so that a checkpoint outlives the offsets of its group. */
-    private static final Duration RETENTION = Duration.ofDays(14);
-
     /** An unchanged checkpoint is written again after this time, so that it does not expire. */
     private static final Duration RENEWAL = Duration.ofDays(1);
 
-    private static final Duration RETRY = Duration.ofSeconds(30);
+    static final Duration RETRY = Duration.ofSeconds(30);
     private static final Duration SWEEP_INTERVAL = Duration.ofHours(6);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
 
@@ -150,7 +148,7 @@ final class CheckpointWriter {
             queue.execute(() -> writeBatch(store, batch));
         } else if (hasPassed(SWEEP_INTERVAL, sweptAt, now)) {
             sweptAt = now;
-            queue.execute(() -> attempt(() -> store.removeBefore(now.minus(RETENTION))));
+            queue.execute(() -> attempt(() -> store.removeBefore(now.minus(Retention.BEYOND_OFFSETS))));
         }
     }
 

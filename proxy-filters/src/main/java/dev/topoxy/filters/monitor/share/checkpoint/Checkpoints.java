@@ -34,8 +34,6 @@ public final class Checkpoints {
     /** A diagnosis waits this long for a read that it has started, and the following ones do not wait for it at all. */
     private static final Duration WAIT_FOR_READ = Duration.ofMillis(500);
 
-    private static final Duration RETRY = Duration.ofSeconds(30);
-
     private static final RateLimitedLog log =
             new RateLimitedLog(FeatureLoggers.of(Checkpoints.class), Duration.ofHours(1));
 
@@ -171,7 +169,7 @@ public final class Checkpoints {
             hasReadFailed = false;
         } catch (IOException | RuntimeException e) {
             hasReadFailed = true;
-            retryNanos = clock.nanoTime() + RETRY.toNanos();
+            retryNanos = clock.nanoTime() + CheckpointWriter.RETRY.toNanos();
             log.warn(
                     e.getClass().getName(),
                     "Cannot read from the description store what was known about applications before the restart, so problems may be missing. Retrying: {}",

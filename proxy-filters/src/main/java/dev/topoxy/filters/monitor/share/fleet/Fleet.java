@@ -6,6 +6,7 @@ import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
 import dev.topoxy.filters.monitor.observe.group.Membership;
+import dev.topoxy.filters.monitor.observe.group.Retention;
 import dev.topoxy.filters.monitor.share.fleet.SavedSummaries.Saved;
 import dev.topoxy.filters.monitor.share.fleet.Sections.Section;
 import dev.topoxy.filters.monitor.share.fleet.Summaries.Source;
@@ -312,7 +313,7 @@ public final class Fleet {
     public void restore(String groupId, SavedSummaries saved) {
         for (Saved each : saved.summaries()) {
             Duration age = Duration.between(each.time(), groups.now()).abs();
-            if (age.compareTo(SavedSummaries.MAX_AGE) < 0) {
+            if (age.compareTo(Retention.GROUP) < 0) {
                 Summary summary = each.summary(sections, nanoTime.getAsLong() - age.toNanos());
                 summaries.addIfAbsent(new Source(groupId, summary.proxy()), summary);
             }
@@ -322,7 +323,7 @@ public final class Fleet {
     /** Keeps the restored summaries of a group beyond the hour after which old summaries expire. */
     public void renewRestored(String groupId) {
         summaries.of(groupId).stream()
-                .filter(summary -> summary.isRestored() && age(summary).compareTo(SavedSummaries.MAX_AGE) < 0)
+                .filter(summary -> summary.isRestored() && age(summary).compareTo(Retention.GROUP) < 0)
                 .forEach(summary -> summaries.renew(new Source(groupId, summary.proxy())));
     }
 
@@ -363,7 +364,7 @@ public final class Fleet {
     }
 
     private long longAgo() {
-        return nanoTime.getAsLong() - Summaries.RETENTION.toNanos() * INTERVALS_TO_EXPIRY - 1;
+        return nanoTime.getAsLong() - Retention.RECENT.toNanos() * INTERVALS_TO_EXPIRY - 1;
     }
 
     /** Records the removal of members that have disappeared together with their proxy, such as a sidecar. */

@@ -4,7 +4,6 @@ import dev.topoxy.filters.monitor.observe.group.Membership;
 import dev.topoxy.filters.monitor.share.fleet.Summaries.Summary;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -17,8 +16,6 @@ import org.apache.kafka.common.Uuid;
  * gone. A proxy that still runs replaces its own, so nothing counts twice. The names of the components are the format.
  */
 public record SavedSummaries(List<Saved> summaries) {
-    /** As long as a running proxy keeps the errors of a group. */
-    static final Duration MAX_AGE = Duration.ofDays(7);
 
     private static final int MAX_SUMMARIES = 20;
 

@@ -3,7 +3,7 @@ package dev.topoxy.filters.monitor.share.fleet;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.monitor.observe.group.Membership;
-import java.time.Duration;
+import dev.topoxy.filters.monitor.observe.group.Retention;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,9 +18,6 @@ import org.apache.kafka.common.Uuid;
 
 /** The last summary of each other proxy for each group, within a heap share. Thread-safe. */
 final class Summaries {
-
-    /** Time for which the last summary of a proxy is kept. A proxy keeps its own groups for as long. */
-    static final Duration RETENTION = Duration.ofHours(1);
 
     record Source(String groupId, Uuid proxy) {}
 
@@ -41,8 +38,8 @@ final class Summaries {
     private final BoundedMap<String, List<Uuid>> proxiesByGroup;
 
     Summaries(HeapShare share, LongSupplier nanoTime) {
-        summaries = new BoundedMap<>(share, RETENTION, nanoTime);
-        proxiesByGroup = new BoundedMap<>(share, RETENTION, nanoTime);
+        summaries = new BoundedMap<>(share, Retention.RECENT, nanoTime);
+        proxiesByGroup = new BoundedMap<>(share, Retention.RECENT, nanoTime);
     }
 
     Set<String> groupIds() {
@@ -58,7 +55,7 @@ final class Summaries {
         return all;
     }
 
-    /** Keeps a summary for another {@link #RETENTION}. */
+    /** Keeps a summary for another {@link Retention#RECENT}. */
     void renew(Source source) {
         summaries.use(source);
         proxiesByGroup.use(source.groupId());
