@@ -130,6 +130,12 @@ class DiagnosisTest {
                 .blockage(Optional.of(new PartitionOffsets.Blockage(939, 10, Duration.ofMinutes(3))))
                 .build());
         assertThat(only(Kind.NO_PROGRESS).title()).startsWith("Blocked at offset 939");
+
+        offsets = GroupOffsets.NONE;
+        members.clear();
+        rebalances.add(
+                new Rebalance(3, NOW.minusSeconds(60), Cause.LEFT, List.of("m1", "m2"), List.of("shop-0"), List.of()));
+        assertThat(only(Kind.NO_PROGRESS).title()).isEqualTo("All threads have left the group");
     }
 
     @Test
