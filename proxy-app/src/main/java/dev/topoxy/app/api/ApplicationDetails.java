@@ -78,7 +78,7 @@ public record ApplicationDetails(
                 names.map(UsedNames::stores).orElse(List.of()),
                 TaskState.all(application),
                 times.stream().map(TaskStreamTime::of).toList(),
-                verdict.findings().hasWindows()
+                verdict.risks().hasWindows()
                         ? TaskTime.whyNoResults(application, times).orElse(null)
                         : null,
                 MemberDetails.all(application, deployment),

@@ -75,7 +75,8 @@ class AuditCommandTest {
         var omitted = new NotChecked(cause, List.of(kind), List.of(), "No answer.", Optional.empty());
         List<ClusterAudit.Audited> applications = Stream.of("orders", "invoices")
                 .map(name -> new ClusterAudit.Audited(
-                        Application.builder(name, Instant.EPOCH).build(), new RiskReport(List.of(), List.of(omitted))))
+                        Application.builder(name, Instant.EPOCH).build(),
+                        new RiskReport(List.of(), List.of(omitted), false)))
                 .toList();
         return AuditReport.of(new ClusterAudit(applications, List.of()), ignored, Instant.EPOCH, command -> command);
     }

@@ -238,8 +238,7 @@ final class Diagnostician {
                         .toList(),
                 problems.exported(name),
                 risks(application),
-                risks.flatMap(checks -> checks.inputRetention(application)),
-                risks.map(checks -> checks.hasWindows(application)).orElse(false));
+                risks.flatMap(checks -> checks.inputRetention(application)));
     }
 
     private RiskReport risks(Application application) {

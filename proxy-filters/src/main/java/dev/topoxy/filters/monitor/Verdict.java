@@ -50,11 +50,10 @@ public record Verdict(
             List<Problem> inherited,
             List<Kind> exported,
             RiskReport risks,
-            Optional<Duration> inputRetention,
-            boolean hasWindows) {
+            Optional<Duration> inputRetention) {
 
-        static final Findings NONE = new Findings(
-                List.of(), List.of(), List.of(), List.of(), List.of(), RiskReport.NONE, Optional.empty(), false);
+        static final Findings NONE =
+                new Findings(List.of(), List.of(), List.of(), List.of(), List.of(), RiskReport.NONE, Optional.empty());
 
         private Findings restrictedTo(Predicate<String> names) {
             UnaryOperator<List<Problem>> hide =
@@ -66,12 +65,11 @@ public record Verdict(
                     hide.apply(inherited),
                     exported,
                     risks,
-                    inputRetention,
-                    hasWindows);
+                    inputRetention);
         }
 
         private Findings withRisks(RiskReport other) {
-            return new Findings(reported, ignored, steady, inherited, exported, other, inputRetention, hasWindows);
+            return new Findings(reported, ignored, steady, inherited, exported, other, inputRetention);
         }
     }
 

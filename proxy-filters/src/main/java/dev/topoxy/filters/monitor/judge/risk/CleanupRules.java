@@ -42,7 +42,6 @@ final class CleanupRules {
 
     private final Inspection inspection;
     private final Set<String> losingWhenTrimmed = new HashSet<>();
-    private boolean hasWindows;
 
     private CleanupRules(Inspection inspection) {
         this.inspection = inspection;
@@ -51,10 +50,6 @@ final class CleanupRules {
     /** Returns whether a store needs the records that the broker has removed from the start of its changelog. */
     static boolean losesWhenTrimmed(Inspection inspection, String changelog) {
         return apply(inspection).losingWhenTrimmed.contains(changelog);
-    }
-
-    static boolean hasWindows(Inspection inspection) {
-        return apply(inspection).hasWindows;
     }
 
     static CleanupRules apply(Inspection inspection) {
@@ -105,7 +100,9 @@ final class CleanupRules {
         // The settings only show the kind of store if Kafka Streams has chosen them.
         boolean isOfWindows =
                 hasRetentionOfWindows && (isJoin || (actual.compacts() && settings.hasOwnTimestampType()));
-        hasWindows |= requested.map(policy -> policy.retention().isPresent()).orElse(isOfWindows);
+        if (requested.map(policy -> policy.retention().isPresent()).orElse(isOfWindows)) {
+            inspection.foundWindows();
+        }
         if (!actual.compacts() && !mayRetainDuplicates && !expiresAnyway) {
             inspection.found(Risk.of(
                             Kind.CHANGELOG_NOT_COMPACTED,

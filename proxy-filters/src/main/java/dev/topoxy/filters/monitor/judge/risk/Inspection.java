@@ -25,6 +25,7 @@ final class Inspection {
     private final TopicRoles roles;
     private final List<Risk> risks = new ArrayList<>();
     private final Map<Fact.Why, Omitted> omitted = new LinkedHashMap<>();
+    private boolean hasWindows;
 
     private record Omitted(Set<Kind> kinds, Set<String> topics) {}
 
@@ -108,10 +109,14 @@ final class Inspection {
         all.topics.addAll(topics);
     }
 
+    void foundWindows() {
+        hasWindows = true;
+    }
+
     RiskReport report() {
         List<NotChecked> notChecked = new ArrayList<>();
         omitted.forEach((why, what) -> notChecked.add(new NotChecked(
                 why.cause(), List.copyOf(what.kinds), List.copyOf(what.topics), why.reason(), why.right())));
-        return new RiskReport(risks, notChecked);
+        return new RiskReport(risks, notChecked, hasWindows);
     }
 }

@@ -86,7 +86,8 @@ public final class RiskChecks implements AutoCloseable {
                                 ? new NotChecked(
                                         Cause.UNANSWERED, each.kinds(), each.topics(), UNANSWERED, each.right())
                                 : each)
-                        .toList());
+                        .toList(),
+                report.hasWindows());
     }
 
     /** Notes what an application needs for the next {@link #askBrokers}. Only one thread may call these two. */
@@ -134,11 +135,6 @@ public final class RiskChecks implements AutoCloseable {
         }
         // With acks=1, the end that clients see stays behind acknowledged writes while a follower is slow.
         return settings.acks().filter(ClientSettings.Acks::isWeak).isEmpty();
-    }
-
-    /** Returns whether a changelog is known to be that of a window store. */
-    public boolean hasWindows(Application application) {
-        return CleanupRules.hasWindows(new Inspection(application, clients.apply(application.name()), facts));
     }
 
     /** Returns the shortest known time for which an input of an application keeps its records. */

@@ -11,10 +11,11 @@ import java.util.function.Predicate;
  * The risks of one application, and what could not be checked.
  *
  * @param risks worst first
+ * @param hasWindows whether a changelog is known to be that of a window store
  */
-public record RiskReport(List<Risk> risks, List<NotChecked> notChecked) {
+public record RiskReport(List<Risk> risks, List<NotChecked> notChecked, boolean hasWindows) {
 
-    public static final RiskReport NONE = new RiskReport(List.of(), List.of());
+    public static final RiskReport NONE = new RiskReport(List.of(), List.of(), false);
 
     /** The report on an application for which a rule has thrown an exception. */
     public static final RiskReport FAILED =
@@ -39,7 +40,9 @@ public record RiskReport(List<Risk> risks, List<NotChecked> notChecked) {
 
     private static RiskReport unchecked(Cause cause, String reason) {
         return new RiskReport(
-                List.of(), List.of(new NotChecked(cause, List.of(Kind.values()), List.of(), reason, Optional.empty())));
+                List.of(),
+                List.of(new NotChecked(cause, List.of(Kind.values()), List.of(), reason, Optional.empty())),
+                false);
     }
 
     /** Returns this report without some kinds of risks. */
@@ -48,6 +51,7 @@ public record RiskReport(List<Risk> risks, List<NotChecked> notChecked) {
                 risks.stream().filter(risk -> !ignored.test(risk.kind())).toList(),
                 notChecked.stream()
                         .flatMap(each -> each.without(ignored).stream())
-                        .toList());
+                        .toList(),
+                hasWindows);
     }
 }

@@ -152,6 +152,6 @@ class ChangelogRisksTest extends RiskFixture {
         Application shop = classic("shop", COUNTS).build();
         diagnose(shop, 2);
 
-        assertThat(checks.hasWindows(shop)).isEqualTo(hasWindows);
+        assertThat(checks.report(shop).hasWindows()).isEqualTo(hasWindows);
     }
 }
