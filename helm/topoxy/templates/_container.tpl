@@ -38,6 +38,7 @@ runAsGroup: 65532
 {{- if eq .Values.mode "sidecar" }}
 {{- /* As in lib/options/sidecar, which older images lack. */}}
 - -XX:NewSize=2m
+- -XX:MinHeapFreeRatio=20
 - -XX:ActiveProcessorCount=2
 - -XX:+UnlockDiagnosticVMOptions
 - -XX:ArchiveRelocationMode=0
