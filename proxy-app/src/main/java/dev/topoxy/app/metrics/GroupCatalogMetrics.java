@@ -3,7 +3,6 @@ package dev.topoxy.app.metrics;
 import dev.topoxy.filters.coordinator.version.DescriptionSizes;
 import dev.topoxy.filters.coordinator.version.DescriptionState;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
-import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
 import java.time.Duration;
 import java.util.Map;
@@ -18,7 +17,7 @@ public final class GroupCatalogMetrics implements MetricSource {
 
     private final GroupCatalog catalog;
     private final DescriptionSizes sizes;
-    private final TaskQueue queue = TaskRunner.SYSTEM.newQueue("group-counts");
+    private final TaskRunner.Backend threads = TaskRunner.SYSTEM.backend();
     private CompletableFuture<Map<DescriptionState, Integer>> counting = CompletableFuture.completedFuture(Map.of());
 
     public GroupCatalogMetrics(GroupCatalog catalog, DescriptionSizes sizes) {
@@ -29,8 +28,8 @@ public final class GroupCatalogMetrics implements MetricSource {
     /** Counting reads the monitor's state. If that hangs, a scrape must still deliver the metrics that show it. */
     private synchronized Optional<Map<DescriptionState, Integer>> countGroups() {
         if (counting.isDone()) {
-            counting = CompletableFuture.supplyAsync(catalog::counts, queue::execute);
-            TaskRunner.SYSTEM.backend().await(counting, TIMEOUT);
+            counting = CompletableFuture.supplyAsync(catalog::counts, work -> threads.execute("group-counts", work));
+            threads.await(counting, TIMEOUT);
         }
         return counting.isDone() ? Optional.of(counting.join()) : Optional.empty();
     }
