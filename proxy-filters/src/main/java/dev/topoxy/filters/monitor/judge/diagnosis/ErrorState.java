@@ -4,6 +4,7 @@ import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.model.application.Patience;
 import dev.topoxy.filters.monitor.observe.broker.Obstacles;
+import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics;
 import dev.topoxy.filters.monitor.observe.traffic.ClientRole;
 import dev.topoxy.filters.monitor.observe.traffic.Failure;
 import dev.topoxy.filters.monitor.observe.traffic.InstanceHeartbeats;
@@ -110,7 +111,7 @@ public enum ErrorState {
     /** Returns whether an instance has been a member, and has no living member now. */
     private static boolean hasEnded(Application application, String instance) {
         List<Member> alive = application.membership().members().stream()
-                .filter(member -> application.stateOf(member).isAlive())
+                .filter(member -> application.stateOf(member).isAlive() && !hasFailed(application, member))
                 .toList();
         List<InstanceHeartbeats> known = application.errors().instances().stream()
                 .filter(each -> each.instance().equals(instance))
@@ -118,6 +119,14 @@ public enum ErrorState {
         return application.observed().isComplete()
                 && !known.isEmpty()
                 && known.stream().noneMatch(each -> alive.stream().anyMatch(each::includes));
+    }
+
+    /** A classic member does not leave when its process fails, so the metrics show that sooner than its silence. */
+    private static boolean hasFailed(Application application, Member member) {
+        return application.metrics().processes().stream()
+                .filter(process -> process.state() == ApplicationMetrics.State.FAILED)
+                .anyMatch(process ->
+                        member.processId().filter(process.processId()::equals).isPresent());
     }
 
     private static boolean isExpected(Application application, Failure failure, ErrorCatalog.Entry entry) {

@@ -7,12 +7,20 @@ import static org.apache.kafka.common.protocol.Errors.NOT_LEADER_OR_FOLLOWER;
 import static org.apache.kafka.common.protocol.Errors.UNRELEASED_INSTANCE_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.filters.monitor.model.application.Application;
+import dev.topoxy.filters.monitor.observe.group.Membership;
+import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics;
+import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics.State;
+import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics.StreamProcess;
 import dev.topoxy.filters.monitor.observe.traffic.GroupErrors;
 import dev.topoxy.filters.testkit.TrafficScene;
 import dev.topoxy.filters.testkit.TrafficScene.Instance;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.EndTxnRequestData;
@@ -47,6 +55,34 @@ class OvercomeErrorsTest {
                 .isNotEmpty()
                 .allSatisfy(failure ->
                         assertThat(ErrorState.of(application(), failure)).isEqualTo(ErrorState.HARMLESS));
+    }
+
+    @Test
+    void a_fatal_error_is_named_as_soon_as_its_process_reports_that_it_has_failed() {
+        shop.write("totals", Errors.TOPIC_AUTHORIZATION_FAILED);
+
+        assertThat(problemsIfProcessIs(State.RUNNING)).isEmpty();
+        assertThat(problemsIfProcessIs(State.FAILED))
+                .extracting(Problem::kind)
+                .containsExactly(Problem.Kind.ACCESS_DENIED);
+    }
+
+    private List<Problem> problemsIfProcessIs(State state) {
+        GroupErrors errors = scene.errors("shop");
+        var instance = errors.instances().get(0);
+        Member member = Member.builder(
+                        "member", instance.clientId(), instance.source().address(), instance.seen())
+                .processId(Optional.of("process"))
+                .build();
+        var process = new StreamProcess(
+                "process", scene.instant(), state, OptionalLong.empty(), OptionalLong.empty(), Optional.empty());
+        var metrics = new ApplicationMetrics(
+                List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(process));
+        return ErrorDiagnosis.of(Application.builder("shop", scene.instant())
+                .membership(new Membership(List.of(member), List.of(), OptionalInt.empty()))
+                .reported(Optional.of(metrics))
+                .errors(errors)
+                .build());
     }
 
     static Stream<Errors> retriable() {
