@@ -11,8 +11,8 @@ import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaBroker;
 import dev.topoxy.testkit.KafkaCluster;
-import dev.topoxy.testkit.KafkaTools;
 import dev.topoxy.testkit.NativeTopology;
+import dev.topoxy.testkit.OperatorShell;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.SharedBrokers;
 import dev.topoxy.testkit.StreamsApp;
@@ -90,18 +90,12 @@ class SidecarStoresIT {
                         .toList());
     }
 
-    /** Runs the commands of {@code topoxy acls} with Kafka's tool, at the listener that needs no login. */
-    private static void grantPrintedAcls(KafkaCluster cluster, Map<String, String> environment)
-            throws CommandException {
+    /** Runs the script of {@code topoxy acls}, at the listener that needs no login. */
+    private void grantPrintedAcls(KafkaCluster cluster, Map<String, String> environment)
+            throws CommandException, IOException {
         String script = Command.named("acls").orElseThrow().run(List.of(), environment);
-        script.replace(cluster.bootstrap() + " \"$@\"", cluster.bootstrap(KafkaBroker.INTERNAL))
-                .replace("'", "")
-                .lines()
-                .filter(line -> line.startsWith("kafka-acls.sh "))
-                .map(line -> line.substring(line.indexOf("--")).split(" "))
-                .forEach(arguments -> new KafkaTools(KafkaArtifacts.V4_4)
-                        .run(KafkaTools.ACLS, arguments)
-                        .outOrThrow());
+        new OperatorShell(directory, Map.of())
+                .paste(script.replace(cluster.bootstrap(), cluster.bootstrap(KafkaBroker.INTERNAL)));
     }
 
     @Test

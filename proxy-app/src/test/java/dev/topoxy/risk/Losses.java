@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.filters.monitor.judge.risk.Risk.Kind;
 import dev.topoxy.testkit.BrokerSasl;
+import dev.topoxy.testkit.OperatorShell;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;

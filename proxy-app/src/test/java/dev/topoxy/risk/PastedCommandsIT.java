@@ -15,6 +15,7 @@ import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaBroker;
 import dev.topoxy.testkit.KafkaCluster;
+import dev.topoxy.testkit.OperatorShell;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.SelfSigned;
 import dev.topoxy.testkit.Workspace;

@@ -1,5 +1,7 @@
 package dev.topoxy.app.cli;
 
+import dev.topoxy.app.cli.AclScript.Grantee;
+import dev.topoxy.app.cli.AclScript.Resource;
 import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.InvalidConfigException;
@@ -7,10 +9,8 @@ import dev.topoxy.app.config.ProxyConfig;
 import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
 import dev.topoxy.filters.monitor.share.fleet.Mode;
 import dev.topoxy.filters.support.KafkaAccess;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Options;
 
@@ -19,15 +19,6 @@ final class AclsCommand extends Command {
 
     private static final String PRINCIPAL = "principal";
     private static final String STORE_PRINCIPAL = "store-principal";
-    private static final String ALL_TOPICS = "--topic '*'";
-
-    /** A user of a cluster. */
-    private record Grantee(String servers, String principal) {
-        String command(String resources, String... operations) {
-            return "kafka-acls.sh --bootstrap-server %s \"$@\" --add --allow-principal %s %s --operation %s"
-                    .formatted(quoted(servers), quoted(principal), resources, String.join(" --operation ", operations));
-        }
-    }
 
     AclsCommand() {
         super("acls", "Print a script that grants the ACLs that Topoxy needs. Changes nothing.");
@@ -50,6 +41,8 @@ final class AclsCommand extends Command {
     String notes() {
         return """
             Example: topoxy acls --config topoxy.yaml > acls.sh; sh acls.sh --command-config admin.properties
+            The script takes no right from anybody. If the brokers set allow.everyone.if.no.acl.found, it skips the
+            resources that have no ACL. Brokers hide that value, so if yours is false, run ALLOW_EVERYONE=false sh acls.sh
             Exit codes: 0 printed, 2 invalid options or configuration.
             """;
     }
@@ -64,18 +57,16 @@ final class AclsCommand extends Command {
         }
         String principal = principal(options, PRINCIPAL, "User:topoxy");
         String storePrincipal = principal(options, STORE_PRINCIPAL, principal);
-        List<String> script = new ArrayList<>(
-                List.of("# Arguments are passed to kafka-acls.sh. Applications keep their own ACLs.", "set -e"));
+        AclScript script = new AclScript();
         for (ClusterConfig cluster : config.clusters()) {
-            List<String> lines = new ArrayList<>();
-            cluster.kafkaStore().ifPresent(store -> lines.addAll(forStore(store, cluster.access(), storePrincipal)));
+            boolean needsAcls = cluster.kafkaStore().isPresent() || cluster.queries();
+            script.heading("Cluster " + cluster.name() + (needsAcls ? "" : " needs no ACLs."));
+            cluster.kafkaStore().ifPresent(store -> grantStore(script, store, cluster.access(), storePrincipal));
             if (cluster.queries()) {
-                lines.addAll(forQueries(new Grantee(cluster.access().bootstrapServers(), principal), config.mode()));
+                grantQueries(script, new Grantee(cluster.access().bootstrapServers(), principal), config.mode());
             }
-            script.add("\n# Cluster " + cluster.name() + (lines.isEmpty() ? " needs no ACLs." : ""));
-            script.addAll(lines);
         }
-        return String.join("\n", script) + "\n";
+        return script.text();
     }
 
     private static String principal(CommandLine options, String option, String defaultValue) throws CommandException {
@@ -86,33 +77,32 @@ final class AclsCommand extends Command {
         return principal;
     }
 
-    private static List<String> forStore(Map<String, String> store, KafkaAccess cluster, String principal) {
+    private static void grantStore(AclScript script, Map<String, String> store, KafkaAccess cluster, String principal) {
         KafkaTopologyStore.Topics topics = KafkaTopologyStore.topics(store, cluster);
-        String resources =
-                topics.names().stream().map(name -> "--topic " + quoted(name)).collect(Collectors.joining(" "));
-        return List.of(
-                "# The kafka store. It needs Create only for topics that do not exist.",
-                new Grantee(topics.bootstrapServers(), principal)
-                        .command(resources, "Create", "Describe", "DescribeConfigs", "Read", "Write"));
+        Grantee user = new Grantee(topics.bootstrapServers(), principal);
+        script.comment("The kafka store. It needs Create only for topics that do not exist.");
+        script.grant(
+                user,
+                topics.names().stream().map(Resource::topic).toList(),
+                "Create",
+                "Describe",
+                "DescribeConfigs",
+                "Read",
+                "Write");
     }
 
-    private static List<String> forQueries(Grantee user, Mode mode) {
-        List<String> lines = new ArrayList<>(List.of(
-                "# Lag and offsets of applications that have stopped, are blocked or use no proxy.",
-                user.command("--group '*' " + ALL_TOPICS, "Describe"),
-                "# Risks in the settings of topics and brokers.",
-                user.command("--cluster " + ALL_TOPICS, "DescribeConfigs")));
+    private static void grantQueries(AclScript script, Grantee user, Mode mode) {
+        script.comment("Lag and offsets of applications that have stopped, are blocked or use no proxy.");
+        script.grant(user, List.of(Resource.ALL_GROUPS, Resource.ALL_TOPICS), "Describe");
+        script.comment("Risks in the settings of topics and brokers.");
+        script.grant(user, List.of(Resource.CLUSTER, Resource.ALL_TOPICS), "DescribeConfigs");
         if (mode != Mode.SIDECAR) {
-            lines.addAll(List.of("# Sizes of topics.", user.command("--cluster", "Describe")));
+            script.comment("Sizes of topics.");
+            script.grant(user, List.of(Resource.CLUSTER), "Describe");
         }
-        lines.addAll(List.of(
-                "# Optional: the name of an open transaction that blocks an application. Read also gives access to records.",
-                "# " + user.command(ALL_TOPICS, "Read"),
-                "# " + user.command("--transactional-id '*'", "Describe")));
-        return lines;
-    }
-
-    private static String quoted(String word) {
-        return word.matches("[\\w.,:-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+        script.comment(
+                "Optional: the name of an open transaction that blocks an application. Read also gives access to records.");
+        script.suggest(user, Resource.ALL_TOPICS, "Read");
+        script.suggest(user, Resource.ALL_TRANSACTIONS, "Describe");
     }
 }

@@ -26,9 +26,10 @@ class AclsCommandTest {
 
         assertThat(script.lines())
                 .filteredOn(line -> !line.startsWith("#") && line.contains("Read"))
-                .singleElement()
-                .asString()
-                .contains("--bootstrap-server other:9092", "'User:CN=it'\\''s me' --topic t --topic f --operation");
+                .allMatch(line -> line.contains("--bootstrap-server other:9092"))
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("'User:CN=it'\\''s me' --topic t --operation"),
+                        second -> assertThat(second).contains("'User:CN=it'\\''s me' --topic f --operation"));
     }
 
     @Test

@@ -1,10 +1,7 @@
-package dev.topoxy.risk;
+package dev.topoxy.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.testkit.ChildJvm;
-import dev.topoxy.testkit.KafkaArtifacts;
-import dev.topoxy.testkit.KafkaTools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /** A shell with Kafka's tools on its path, and with the variables that the manual asks for. */
-final class OperatorShell {
+public final class OperatorShell {
 
     private static final Map<String, String> TOOLS = Map.of(
             "kafka-acls.sh", KafkaTools.ACLS,
@@ -30,7 +27,7 @@ final class OperatorShell {
     private final Path directory;
     private final Map<String, String> environment;
 
-    OperatorShell(Path parent, Map<String, String> variables) throws IOException {
+    public OperatorShell(Path parent, Map<String, String> variables) throws IOException {
         directory = Files.createTempDirectory(parent, "shell");
         environment = new HashMap<>(variables);
         environment.put("PATH", directory + ":" + Path.of(System.getProperty("java.home"), "bin"));
@@ -42,7 +39,7 @@ final class OperatorShell {
     }
 
     /** Runs a line, and returns its output. Each of its commands must succeed without a deprecated option. */
-    String paste(String line) throws IOException {
+    public String paste(String line) throws IOException {
         Path out = Files.createTempFile(directory, "out", "");
         try (ChildJvm shell = ChildJvm.startScript("shell", List.of("/bin/sh", "-ec", line), environment, out)) {
             int exitCode = shell.exitCode(240);
