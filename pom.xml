@@ -21,6 +21,7 @@
     <modules>
         <module>proxy-core</module>
         <module>proxy-filters</module>
+        <module>proxy-monitor</module>
         <module>proxy-app</module>
         <module>helm</module>
     </modules>
@@ -111,6 +112,11 @@
             <dependency>
                 <groupId>dev.topoxy</groupId>
                 <artifactId>proxy-filters</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.topoxy</groupId>
+                <artifactId>proxy-monitor</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

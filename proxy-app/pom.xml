@@ -27,6 +27,10 @@
             <artifactId>proxy-filters</artifactId>
         </dependency>
         <dependency>
+            <groupId>dev.topoxy</groupId>
+            <artifactId>proxy-monitor</artifactId>
+        </dependency>
+        <dependency>
             <groupId>commons-cli</groupId>
             <artifactId>commons-cli</artifactId>
         </dependency>
@@ -52,6 +56,13 @@
         <dependency>
             <groupId>dev.topoxy</groupId>
             <artifactId>proxy-filters</artifactId>
+            <version>${project.version}</version>
+            <type>test-jar</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>dev.topoxy</groupId>
+            <artifactId>proxy-monitor</artifactId>
             <version>${project.version}</version>
             <type>test-jar</type>
             <scope>test</scope>

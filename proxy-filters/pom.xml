@@ -11,11 +11,6 @@
     <artifactId>proxy-filters</artifactId>
     <name>Topoxy :: filters</name>
 
-    <properties>
-        <!-- The replays and simulations compute for minutes, so the optimizing compiler pays off. -->
-        <test.long.jit.args>-XX:FreqInlineSize=50 -XX:InlineSmallCode=500</test.long.jit.args>
-    </properties>
-
     <dependencies>
         <dependency>
             <groupId>dev.topoxy</groupId>
@@ -58,15 +53,13 @@
                 <artifactId>maven-jar-plugin</artifactId>
                 <executions>
                     <execution>
-                        <!-- The tests of proxy-app use these fixtures too. -->
+                        <!-- The tests of other modules use these fixtures too. -->
                         <id>testkit</id>
                         <goals>
                             <goal>test-jar</goal>
                         </goals>
                         <configuration>
                             <includes>
-                                <include>dev/topoxy/filters/monitor/StubbedModel*</include>
-                                <include>dev/topoxy/filters/recording/**</include>
                                 <include>dev/topoxy/filters/testkit/**</include>
                             </includes>
                         </configuration>

@@ -4,7 +4,6 @@
             <pattern>%d{HH:mm:ss.SSS} %-5level %logger{20} %msg%n</pattern>
         </encoder>
     </appender>
-    <logger name="dev.topoxy.filters.monitor.observe.offset.SimulatedWeekTest" level="INFO"/>
     <root level="WARN">
         <appender-ref ref="console"/>
     </root>

@@ -17,7 +17,6 @@ import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
-import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
@@ -25,24 +24,24 @@ import com.tngtech.archunit.library.GeneralCodingRules;
 import dev.topoxy.app.config.Heap;
 import dev.topoxy.app.metrics.HeapMetrics;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.ClusterModel;
 import dev.topoxy.filters.coordinator.Coordinator;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.filters.coordinator.version.TopologyVersions;
 import dev.topoxy.filters.deploy.RollingDeployments;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.group.StreamsGroups;
-import dev.topoxy.filters.monitor.Applications;
-import dev.topoxy.filters.monitor.Monitor;
-import dev.topoxy.filters.monitor.judge.diagnosis.ProblemTracker;
-import dev.topoxy.filters.monitor.model.application.ClusterOffsets;
-import dev.topoxy.filters.monitor.model.discovery.DiscoveredGroups;
-import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
-import dev.topoxy.filters.monitor.observe.offset.OffsetTracker;
-import dev.topoxy.filters.monitor.observe.telemetry.LiveMetrics;
-import dev.topoxy.filters.monitor.observe.traffic.Traffic;
-import dev.topoxy.filters.monitor.report.timeline.TimelineRecorder;
-import dev.topoxy.filters.monitor.share.fleet.Fleet;
+import dev.topoxy.monitor.Applications;
+import dev.topoxy.monitor.ClusterModel;
+import dev.topoxy.monitor.Monitor;
+import dev.topoxy.monitor.judge.diagnosis.ProblemTracker;
+import dev.topoxy.monitor.model.discovery.DiscoveredGroups;
+import dev.topoxy.monitor.model.progress.ClusterOffsets;
+import dev.topoxy.monitor.observe.group.GroupRegistry;
+import dev.topoxy.monitor.observe.offset.OffsetTracker;
+import dev.topoxy.monitor.observe.telemetry.LiveMetrics;
+import dev.topoxy.monitor.observe.traffic.Traffic;
+import dev.topoxy.monitor.report.timeline.TimelineRecorder;
+import dev.topoxy.monitor.share.fleet.Fleet;
 import dev.topoxy.plugin.TopologyDescriptionStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,11 +55,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
-/** Checks the allowed dependencies between modules and packages. */
+/** Checks the allowed dependencies between packages. The compiler checks those between modules. */
 @AnalyzeClasses(
         packages = "dev.topoxy",
         importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.WithoutTestJars.class})
-@ArchTag("long")
 class ArchitectureTest {
     /** Leaves out the fixtures of other modules. */
     static final class WithoutTestJars implements ImportOption {
@@ -70,7 +68,7 @@ class ArchitectureTest {
         }
     }
 
-    private static final String MONITOR = "dev.topoxy.filters.monitor..";
+    private static final String MONITOR = "dev.topoxy.monitor..";
 
     private static final String TIME_OR_THREADS = String.join(
             "|",
@@ -82,35 +80,7 @@ class ArchitectureTest {
             ".*\\.(ModelClock|TaskRunner).SYSTEM");
 
     private static final DescribedPredicate<JavaClass> INTERNAL =
-            resideInAnyPackage("dev.topoxy.core..", "dev.topoxy.filters..", "io.netty..");
-
-    @ArchTest
-    static final ArchRule the_core_does_not_depend_on_other_modules = noClasses()
-            .that()
-            .resideInAPackage("dev.topoxy.core..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage("dev.topoxy.filters..", "dev.topoxy.plugin..", "dev.topoxy.app..");
-
-    @ArchTest
-    static final ArchRule the_filters_do_not_depend_on_the_app = noClasses()
-            .that()
-            .resideInAnyPackage("dev.topoxy.filters..", "dev.topoxy.plugin..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("dev.topoxy.app..");
-
-    @ArchTest
-    static final ArchRule only_the_model_of_a_cluster_joins_the_monitor_to_other_features = noClasses()
-            .that()
-            .resideInAnyPackage("dev.topoxy.filters..", "dev.topoxy.plugin..")
-            .and()
-            .resideOutsideOfPackage(MONITOR)
-            .and()
-            .doNotBelongToAnyOf(ClusterModel.class)
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(MONITOR, "dev.topoxy.filters");
+            resideInAnyPackage("dev.topoxy.core..", "dev.topoxy.filters..", MONITOR, "io.netty..");
 
     @ArchTest
     static final ArchRule loggers_of_the_monitor_are_named_after_their_feature = noClasses()
@@ -163,9 +133,13 @@ class ArchitectureTest {
                         "monitor.report.timeline",
                         "monitor.judge.risk",
                         "monitor.judge.diagnosis",
+                        "monitor.model.progress",
                         "monitor.model.application",
+                        "monitor.model.offset",
+                        "monitor.model.member",
                         "monitor.model.discovery",
                         "monitor.model.restore",
+                        "monitor.model.expectation",
                         "monitor.share.checkpoint",
                         "monitor.share.fleet",
                         "monitor.share.transport",
@@ -175,13 +149,13 @@ class ArchitectureTest {
                         "monitor.observe.broker",
                         "monitor.observe.traffic",
                         "monitor.observe.group..",
-                        "coordinator..",
-                        "deploy",
-                        "description..",
-                        "group..",
-                        "topology..",
-                        "support")
-                .map(name -> "dev.topoxy.filters." + name)
+                        "filters.coordinator..",
+                        "filters.deploy",
+                        "filters.description..",
+                        "filters.group..",
+                        "filters.topology..",
+                        "filters.support")
+                .map(name -> "dev.topoxy." + name)
                 .toList();
         for (int i = 1; i < topDown.size(); i++) {
             noClasses()
@@ -198,11 +172,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule the_model_takes_all_time_and_threads_from_its_runner = noClasses()
             .that()
-            .resideInAnyPackage(
-                    "dev.topoxy.filters",
-                    MONITOR,
-                    "dev.topoxy.filters.coordinator.version",
-                    "dev.topoxy.filters.group..")
+            .resideInAnyPackage(MONITOR, "dev.topoxy.filters.coordinator.version", "dev.topoxy.filters.group..")
             .and()
             .resideOutsideOfPackage("..monitor.share.transport")
             .should()
@@ -257,7 +227,7 @@ class ArchitectureTest {
             .resideInAPackage("dev.topoxy.app.http..")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("org.apache.kafka..", "dev.topoxy.filters..");
+            .resideInAnyPackage("org.apache.kafka..", "dev.topoxy.filters..", MONITOR);
 
     @ArchTest
     static final ArchRule only_the_program_divides_the_heap = noClasses()
@@ -275,8 +245,7 @@ class ArchitectureTest {
     static void the_documentation_describes_the_packages_and_classes_that_exist(JavaClasses classes)
             throws IOException {
         String page = Files.readString(Path.of("..", "docs", "architecture.md"));
-        for (String module :
-                List.of("dev.topoxy.core", "dev.topoxy.filters", "dev.topoxy.filters.monitor", "dev.topoxy.app")) {
+        for (String module : List.of("dev.topoxy.core", "dev.topoxy.filters", "dev.topoxy.monitor", "dev.topoxy.app")) {
             Set<String> documented = new TreeSet<>();
             page.lines()
                     .dropWhile(line -> !line.startsWith("| package of `" + module + "`"))

@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.app.cli.Command;
 import dev.topoxy.app.cli.CommandException;
-import dev.topoxy.filters.monitor.Monitor;
-import dev.topoxy.filters.monitor.observe.offset.OffsetFeature;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.testkit.Topologies;
+import dev.topoxy.monitor.Monitor;
+import dev.topoxy.monitor.observe.offset.OffsetFeature;
 import dev.topoxy.testkit.Browser;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;

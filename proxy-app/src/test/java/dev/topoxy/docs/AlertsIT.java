@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.topoxy.filters.testkit.WebhookReceiver;
-import dev.topoxy.filters.testkit.WebhookReceiver.Received;
+import dev.topoxy.monitor.testkit.WebhookReceiver;
+import dev.topoxy.monitor.testkit.WebhookReceiver.Received;
 import dev.topoxy.testkit.ChildJvm;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;

@@ -3,11 +3,11 @@ package dev.topoxy.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.app.json.Records;
-import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
-import dev.topoxy.filters.monitor.judge.risk.Risk;
-import dev.topoxy.filters.monitor.model.application.MemberState;
-import dev.topoxy.filters.monitor.model.application.PartitionState;
-import dev.topoxy.filters.monitor.model.application.Patience;
+import dev.topoxy.monitor.judge.diagnosis.Problem;
+import dev.topoxy.monitor.judge.risk.Risk;
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.member.MemberState;
+import dev.topoxy.monitor.model.offset.PartitionState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

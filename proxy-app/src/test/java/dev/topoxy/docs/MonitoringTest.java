@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Kind;
-import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Severity;
+import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.monitor.judge.diagnosis.Problem.Severity;
 import dev.topoxy.testkit.Workspace;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package dev.topoxy.incident;
 
-import dev.topoxy.filters.recording.Truth;
-import dev.topoxy.filters.recording.Truth.Log;
-import dev.topoxy.filters.recording.Truth.Topic;
+import dev.topoxy.monitor.recording.Truth;
+import dev.topoxy.monitor.recording.Truth.Log;
+import dev.topoxy.monitor.recording.Truth.Topic;
 import dev.topoxy.testkit.RawClient;
 import java.io.IOException;
 import java.util.ArrayList;

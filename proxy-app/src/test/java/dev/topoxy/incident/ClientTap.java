@@ -1,10 +1,10 @@
 package dev.topoxy.incident;
 
-import dev.topoxy.filters.recording.WireEvent;
-import dev.topoxy.filters.recording.WireEvent.Closed;
-import dev.topoxy.filters.recording.WireEvent.Opened;
-import dev.topoxy.filters.recording.WireEvent.Request;
-import dev.topoxy.filters.recording.WireEvent.Response;
+import dev.topoxy.monitor.recording.WireEvent;
+import dev.topoxy.monitor.recording.WireEvent.Closed;
+import dev.topoxy.monitor.recording.WireEvent.Opened;
+import dev.topoxy.monitor.recording.WireEvent.Request;
+import dev.topoxy.monitor.recording.WireEvent.Response;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package dev.topoxy.incident;
 import static dev.topoxy.incident.Setup.CLASSIC;
 import static dev.topoxy.incident.Setup.CONSUMER;
 
-import dev.topoxy.filters.recording.Mark.Quantity;
 import dev.topoxy.incident.Instance.OnFailure;
+import dev.topoxy.monitor.recording.Mark.Quantity;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaTools;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import dev.topoxy.filters.recording.Mark.Quantity;
+import dev.topoxy.monitor.recording.Mark.Quantity;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

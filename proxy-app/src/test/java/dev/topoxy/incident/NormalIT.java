@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.topoxy.filters.testkit.WebhookReceiver;
+import dev.topoxy.monitor.testkit.WebhookReceiver;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;

@@ -4,7 +4,7 @@ import static dev.topoxy.incident.Setup.CLASSIC;
 import static dev.topoxy.incident.Setup.STREAMS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.filters.recording.Mark.Quantity;
+import dev.topoxy.monitor.recording.Mark.Quantity;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.topoxy.incident;
 
-import dev.topoxy.filters.monitor.share.fleet.Mode;
+import dev.topoxy.monitor.share.fleet.Mode;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.ProxyProcess;
 import java.io.IOException;

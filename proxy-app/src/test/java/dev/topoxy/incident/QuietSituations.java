@@ -3,7 +3,7 @@ package dev.topoxy.incident;
 import static dev.topoxy.incident.Setup.CLASSIC;
 import static dev.topoxy.incident.Setup.STREAMS;
 
-import dev.topoxy.filters.recording.Mark.Quantity;
+import dev.topoxy.monitor.recording.Mark.Quantity;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

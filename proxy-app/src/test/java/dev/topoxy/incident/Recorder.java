@@ -1,10 +1,10 @@
 package dev.topoxy.incident;
 
-import dev.topoxy.filters.recording.Mark;
-import dev.topoxy.filters.recording.Recording;
-import dev.topoxy.filters.recording.Redaction;
-import dev.topoxy.filters.recording.Truth;
-import dev.topoxy.filters.recording.WireEvent;
+import dev.topoxy.monitor.recording.Mark;
+import dev.topoxy.monitor.recording.Recording;
+import dev.topoxy.monitor.recording.Redaction;
+import dev.topoxy.monitor.recording.Truth;
+import dev.topoxy.monitor.recording.WireEvent;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,9 +1,9 @@
 package dev.topoxy.incident;
 
-import dev.topoxy.filters.recording.Mark;
-import dev.topoxy.filters.recording.Mark.Fault;
-import dev.topoxy.filters.recording.Mark.Quantity;
-import dev.topoxy.filters.recording.RecordingFiles;
+import dev.topoxy.monitor.recording.Mark;
+import dev.topoxy.monitor.recording.Mark.Fault;
+import dev.topoxy.monitor.recording.Mark.Quantity;
+import dev.topoxy.monitor.recording.RecordingFiles;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

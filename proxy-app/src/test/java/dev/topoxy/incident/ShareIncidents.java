@@ -2,7 +2,7 @@ package dev.topoxy.incident;
 
 import static dev.topoxy.incident.Setup.SHARE;
 
-import dev.topoxy.filters.recording.Mark.Quantity;
+import dev.topoxy.monitor.recording.Mark.Quantity;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.app.cli.Command;
-import dev.topoxy.filters.monitor.model.application.Application;
-import dev.topoxy.filters.monitor.model.application.HumanReadable;
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;

@@ -2,8 +2,8 @@ package dev.topoxy.incident;
 
 import static dev.topoxy.incident.Setup.CLASSIC;
 
-import dev.topoxy.filters.recording.Mark.Habit;
-import dev.topoxy.filters.recording.Mark.Quantity;
+import dev.topoxy.monitor.recording.Mark.Habit;
+import dev.topoxy.monitor.recording.Mark.Quantity;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

@@ -2,8 +2,8 @@ package dev.topoxy.incident;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import dev.topoxy.filters.monitor.share.fleet.Mode;
 import dev.topoxy.incident.Setup.Route;
+import dev.topoxy.monitor.share.fleet.Mode;
 import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.Coordinators;
 import dev.topoxy.testkit.FaultyLink;

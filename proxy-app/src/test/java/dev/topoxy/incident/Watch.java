@@ -2,8 +2,8 @@ package dev.topoxy.incident;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import dev.topoxy.filters.recording.Mark.Habit;
-import dev.topoxy.filters.recording.Mark.Quantity;
+import dev.topoxy.monitor.recording.Mark.Habit;
+import dev.topoxy.monitor.recording.Mark.Quantity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

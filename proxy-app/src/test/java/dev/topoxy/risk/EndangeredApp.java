@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.topoxy.app.json.Records;
-import dev.topoxy.filters.monitor.judge.risk.Risk;
+import dev.topoxy.monitor.judge.risk.Risk;
 import dev.topoxy.testkit.BrokerSasl;
 import dev.topoxy.testkit.NewTopics;
 import java.io.IOException;

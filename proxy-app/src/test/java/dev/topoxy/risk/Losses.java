@@ -4,7 +4,7 @@ import static dev.topoxy.risk.EndangeredApp.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.topoxy.filters.monitor.judge.risk.Risk.Kind;
+import dev.topoxy.monitor.judge.risk.Risk.Kind;
 import dev.topoxy.testkit.BrokerSasl;
 import dev.topoxy.testkit.OperatorShell;
 import java.time.Duration;

@@ -4,10 +4,10 @@ import static dev.topoxy.risk.EndangeredApp.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.topoxy.filters.monitor.judge.diagnosis.LongerRetention;
-import dev.topoxy.filters.monitor.judge.diagnosis.ShellCommand;
-import dev.topoxy.filters.monitor.model.application.Application;
-import dev.topoxy.filters.monitor.observe.offset.CleanupPolicy;
+import dev.topoxy.monitor.judge.diagnosis.LongerRetention;
+import dev.topoxy.monitor.judge.diagnosis.ShellCommand;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.observe.offset.CleanupPolicy;
 import dev.topoxy.testkit.AuditRun;
 import dev.topoxy.testkit.BrokerSasl;
 import dev.topoxy.testkit.ClusterSpec;
@@ -420,7 +420,7 @@ class PastedCommandsIT {
     /** The script of {@code topoxy acls} is no advice, and has a test of its own. */
     @Test
     void no_other_text_names_a_tool_of_kafka() throws IOException {
-        for (String module : List.of("proxy-core", "proxy-filters", "proxy-app")) {
+        for (String module : List.of("proxy-core", "proxy-filters", "proxy-monitor", "proxy-app")) {
             try (Stream<Path> files = Files.walk(Workspace.module().resolveSibling(module + "/src/main/java"))) {
                 assertThat(files.filter(file -> Files.isRegularFile(file)
                                 && !file.endsWith("ShellCommand.java")

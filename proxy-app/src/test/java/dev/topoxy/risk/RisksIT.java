@@ -3,7 +3,7 @@ package dev.topoxy.risk;
 import static dev.topoxy.risk.EndangeredApp.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.filters.monitor.judge.risk.Risk.Kind;
+import dev.topoxy.monitor.judge.risk.Risk.Kind;
 import dev.topoxy.testkit.BrokerSasl;
 import dev.topoxy.testkit.Cleanup;
 import dev.topoxy.testkit.ClusterSpec;

@@ -114,7 +114,9 @@ class AclScriptIT {
         return user.describeTopics(List.of(topic), new DescribeTopicsOptions().includeAuthorizedOperations(true))
                 .allTopicNames()
                 .get()
-                .get(topic)
+                .values()
+                .iterator()
+                .next()
                 .authorizedOperations();
     }
 }

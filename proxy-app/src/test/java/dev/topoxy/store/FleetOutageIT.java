@@ -3,10 +3,10 @@ package dev.topoxy.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.description.store.kafka.ProxiedCluster;
-import dev.topoxy.filters.monitor.share.transport.FleetTopic;
-import dev.topoxy.filters.monitor.share.transport.FleetTransport;
-import dev.topoxy.filters.monitor.share.transport.Interest;
 import dev.topoxy.filters.support.KafkaAccess;
+import dev.topoxy.monitor.share.transport.FleetTopic;
+import dev.topoxy.monitor.share.transport.FleetTransport;
+import dev.topoxy.monitor.share.transport.Interest;
 import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;

@@ -17,17 +17,19 @@ import dev.topoxy.core.server.TcpTimeouts;
 import dev.topoxy.core.server.UpstreamSettings;
 import dev.topoxy.core.tls.TlsReloader;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
-import dev.topoxy.filters.monitor.observe.telemetry.DropReason;
-import dev.topoxy.filters.monitor.observe.telemetry.LiveMetrics;
-import dev.topoxy.filters.monitor.observe.telemetry.TelemetryFilters;
-import dev.topoxy.filters.monitor.observe.telemetry.TelemetryListener;
-import dev.topoxy.filters.monitor.observe.telemetry.TelemetrySettings;
 import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.filters.testkit.TestFilters;
+import dev.topoxy.monitor.observe.group.GroupRegistry;
+import dev.topoxy.monitor.observe.telemetry.DropReason;
+import dev.topoxy.monitor.observe.telemetry.LiveMetrics;
+import dev.topoxy.monitor.observe.telemetry.TelemetryFilters;
+import dev.topoxy.monitor.observe.telemetry.TelemetryListener;
+import dev.topoxy.monitor.observe.telemetry.TelemetrySettings;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.ProxyUnderTest;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,6 +67,7 @@ final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
                 HeapShare.unlimited(),
                 this,
                 TaskRunner.SYSTEM);
+        GroupRegistry members = new GroupRegistry(HeapShare.unlimited(), System::nanoTime, InstantSource.system());
         server = ProxyServer.start(
                 new RelaySettings(Duration.ofSeconds(10), Duration.ofSeconds(10), 2, TCP, LIMITS),
                 new RelayHeap(HeapShare.unlimited(), new DecodeBudget(HeapShare.unlimited()), HeapShare.unlimited()),
@@ -77,7 +80,7 @@ final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
                                 .map(HostPort::parse)
                                 .toList()),
                         0,
-                        Feature.inOrder(List.of(topologies, telemetry.feature(topologies.registry::mayHaveMember))),
+                        Feature.inOrder(List.of(members, topologies, telemetry.feature(members::mayHaveMember))),
                         RelayListener.NONE)),
                 tls);
     }

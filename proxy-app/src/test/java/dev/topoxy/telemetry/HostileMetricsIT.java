@@ -5,8 +5,8 @@ import static dev.topoxy.testkit.RawReporter.encode;
 import static dev.topoxy.testkit.RawReporter.metric;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics;
-import dev.topoxy.filters.monitor.observe.telemetry.DropReason;
+import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics;
+import dev.topoxy.monitor.observe.telemetry.DropReason;
 import dev.topoxy.testkit.KafkaBroker;
 import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.RawClient;

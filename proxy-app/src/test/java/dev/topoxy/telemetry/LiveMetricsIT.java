@@ -3,10 +3,10 @@ package dev.topoxy.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics;
-import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics.Direction;
-import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics.State;
 import dev.topoxy.filters.testkit.Topologies;
+import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics;
+import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Direction;
+import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.State;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaBroker;
 import dev.topoxy.testkit.KafkaCluster;

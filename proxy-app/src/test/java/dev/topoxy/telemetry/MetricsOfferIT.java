@@ -3,8 +3,8 @@ package dev.topoxy.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics;
-import dev.topoxy.filters.monitor.observe.telemetry.DropReason;
+import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics;
+import dev.topoxy.monitor.observe.telemetry.DropReason;
 import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaBroker;

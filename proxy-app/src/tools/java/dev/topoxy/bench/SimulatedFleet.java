@@ -3,11 +3,11 @@ package dev.topoxy.bench;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.topoxy.filters.description.store.kafka.ProxiedCluster;
-import dev.topoxy.filters.monitor.observe.telemetry.TelemetrySettings;
-import dev.topoxy.filters.monitor.share.transport.FleetTopic;
-import dev.topoxy.filters.monitor.share.transport.FleetTransport;
-import dev.topoxy.filters.monitor.share.transport.Interest;
 import dev.topoxy.filters.support.KafkaAccess;
+import dev.topoxy.monitor.observe.telemetry.TelemetrySettings;
+import dev.topoxy.monitor.share.transport.FleetTopic;
+import dev.topoxy.monitor.share.transport.FleetTransport;
+import dev.topoxy.monitor.share.transport.Interest;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

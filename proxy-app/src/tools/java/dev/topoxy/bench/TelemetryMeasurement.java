@@ -4,7 +4,7 @@ import static dev.topoxy.testkit.RawReporter.attribute;
 import static dev.topoxy.testkit.RawReporter.encode;
 import static dev.topoxy.testkit.RawReporter.metric;
 
-import dev.topoxy.filters.monitor.observe.telemetry.TelemetrySettings;
+import dev.topoxy.monitor.observe.telemetry.TelemetrySettings;
 import dev.topoxy.testkit.Coordinators;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.ProxyProcess;

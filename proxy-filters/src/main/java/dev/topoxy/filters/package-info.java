@@ -1,7 +1,7 @@
 /**
- * The features of the proxy, built on the filters and observers of {@code dev.topoxy.core.filter}. Start at the package
- * {@code coordinator} for KIP-1331 and deployments, or at {@code monitor} for the state of applications. {@link
- * ClusterModel} joins the two.
+ * The work of a group coordinator that brokers lack: topology descriptions (KIP-1331) with their stores and plugins, and
+ * the review of deployments. It is built on the filters of {@code dev.topoxy.core.filter}. Start at the package {@code
+ * coordinator}.
  */
 @NullMarked
 package dev.topoxy.filters;

@@ -1,6 +1,6 @@
 package dev.topoxy.app.api;
 
-import dev.topoxy.filters.monitor.observe.activity.BrokerTime;
+import dev.topoxy.monitor.observe.activity.BrokerTime;
 import org.jspecify.annotations.Nullable;
 
 /**

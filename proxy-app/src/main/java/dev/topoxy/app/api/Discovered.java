@@ -1,7 +1,7 @@
 package dev.topoxy.app.api;
 
 import dev.topoxy.filters.group.Protocol;
-import dev.topoxy.filters.monitor.model.discovery.DiscoveredGroup;
+import dev.topoxy.monitor.model.discovery.DiscoveredGroup;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

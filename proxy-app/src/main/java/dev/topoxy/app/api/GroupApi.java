@@ -17,7 +17,7 @@ import dev.topoxy.filters.coordinator.version.Group;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.GroupDocument;
-import dev.topoxy.filters.monitor.Applications;
+import dev.topoxy.monitor.Applications;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

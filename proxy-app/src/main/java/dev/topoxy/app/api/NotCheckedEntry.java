@@ -1,7 +1,7 @@
 package dev.topoxy.app.api;
 
 import dev.topoxy.app.json.Records;
-import dev.topoxy.filters.monitor.judge.risk.NotChecked;
+import dev.topoxy.monitor.judge.risk.NotChecked;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package dev.topoxy.app.api;
 
 import dev.topoxy.app.json.Records;
-import dev.topoxy.filters.monitor.model.application.Restore;
+import dev.topoxy.monitor.model.restore.Restore;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.topoxy.app.api;
 
 import dev.topoxy.app.json.Records;
-import dev.topoxy.filters.monitor.judge.risk.Risk;
+import dev.topoxy.monitor.judge.risk.Risk;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

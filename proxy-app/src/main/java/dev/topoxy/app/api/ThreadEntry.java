@@ -1,7 +1,7 @@
 package dev.topoxy.app.api;
 
 import dev.topoxy.app.json.Records;
-import dev.topoxy.filters.monitor.observe.activity.ThreadActivity;
+import dev.topoxy.monitor.observe.activity.ThreadActivity;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ import static dev.topoxy.app.cli.PlainText.INDENT;
 
 import dev.topoxy.app.api.NotCheckedEntry;
 import dev.topoxy.app.cli.AuditReport.Entry;
-import dev.topoxy.filters.monitor.model.application.HumanReadable;
+import dev.topoxy.filters.support.HumanReadable;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -4,7 +4,7 @@ import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.InvalidConfigException;
 import dev.topoxy.app.config.ProxyConfig;
-import dev.topoxy.filters.monitor.share.fleet.Mode;
+import dev.topoxy.monitor.share.fleet.Mode;
 import java.util.List;
 import java.util.Map;
 import org.apache.commons.cli.CommandLine;

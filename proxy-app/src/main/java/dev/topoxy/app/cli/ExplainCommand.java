@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.topoxy.app.api.ApplicationDetails;
 import dev.topoxy.app.api.TimelineReport;
 import dev.topoxy.core.log.LogText;
-import dev.topoxy.filters.monitor.report.timeline.Timeline;
+import dev.topoxy.monitor.report.timeline.Timeline;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

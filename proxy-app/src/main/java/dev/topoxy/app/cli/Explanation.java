@@ -14,7 +14,7 @@ import dev.topoxy.app.api.TimelineReport.Event;
 import dev.topoxy.app.api.TopicState;
 import dev.topoxy.app.api.TopicState.Condition;
 import dev.topoxy.app.api.TopicState.PartitionLag;
-import dev.topoxy.filters.monitor.model.application.HumanReadable;
+import dev.topoxy.filters.support.HumanReadable;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;

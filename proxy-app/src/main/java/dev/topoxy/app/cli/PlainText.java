@@ -1,7 +1,7 @@
 package dev.topoxy.app.cli;
 
 import dev.topoxy.app.api.RiskEntry;
-import dev.topoxy.filters.monitor.model.application.HumanReadable;
+import dev.topoxy.filters.support.HumanReadable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -6,9 +6,9 @@ import dev.topoxy.filters.deploy.TopologyChangeSettings;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.lineage.OpenLineageSettings;
 import dev.topoxy.filters.description.plugin.ServiceSetup;
-import dev.topoxy.filters.monitor.model.application.Norms;
-import dev.topoxy.filters.monitor.observe.telemetry.TelemetrySettings;
 import dev.topoxy.filters.support.KafkaAccess;
+import dev.topoxy.monitor.model.expectation.Norms;
+import dev.topoxy.monitor.observe.telemetry.TelemetrySettings;
 import java.util.Map;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package dev.topoxy.app.config;
 
-import dev.topoxy.filters.monitor.report.alert.AlertSettings;
+import dev.topoxy.monitor.report.alert.AlertSettings;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;

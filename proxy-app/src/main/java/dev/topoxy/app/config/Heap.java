@@ -1,7 +1,7 @@
 package dev.topoxy.app.config;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.monitor.share.fleet.Mode;
+import dev.topoxy.monitor.share.fleet.Mode;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package dev.topoxy.app.config;
 
-import dev.topoxy.filters.monitor.model.application.Norms;
-import dev.topoxy.filters.monitor.report.alert.AlertSettings;
+import dev.topoxy.monitor.model.expectation.Norms;
+import dev.topoxy.monitor.report.alert.AlertSettings;
 import java.util.stream.Stream;
 
 /** Warns of settings that need the monitor. They are no errors, so that one change is enough to turn it off. */

@@ -1,9 +1,9 @@
 package dev.topoxy.app.config;
 
-import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
-import dev.topoxy.filters.monitor.judge.risk.Risk;
-import dev.topoxy.filters.monitor.model.application.Application;
-import dev.topoxy.filters.monitor.model.application.SiblingGroups;
+import dev.topoxy.monitor.judge.diagnosis.Problem;
+import dev.topoxy.monitor.judge.risk.Risk;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.application.SiblingGroups;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumSet;

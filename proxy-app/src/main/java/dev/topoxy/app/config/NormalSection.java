@@ -2,10 +2,10 @@ package dev.topoxy.app.config;
 
 import dev.topoxy.app.config.ValueType.ListOf;
 import dev.topoxy.app.config.ValueType.Single;
-import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
-import dev.topoxy.filters.monitor.judge.risk.Risk;
-import dev.topoxy.filters.monitor.model.application.Norm;
-import dev.topoxy.filters.monitor.model.application.Norms;
+import dev.topoxy.monitor.judge.diagnosis.Problem;
+import dev.topoxy.monitor.judge.risk.Risk;
+import dev.topoxy.monitor.model.expectation.Norm;
+import dev.topoxy.monitor.model.expectation.Norms;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package dev.topoxy.app.config;
 
 import dev.topoxy.app.config.ValueType.ListOf;
-import dev.topoxy.filters.monitor.observe.telemetry.TelemetrySettings;
+import dev.topoxy.monitor.observe.telemetry.TelemetrySettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package dev.topoxy.app.config;
 
-import dev.topoxy.filters.monitor.report.alert.AlertSettings;
-import dev.topoxy.filters.monitor.report.alert.AlertSettings.Route;
+import dev.topoxy.monitor.report.alert.AlertSettings;
+import dev.topoxy.monitor.report.alert.AlertSettings.Route;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;

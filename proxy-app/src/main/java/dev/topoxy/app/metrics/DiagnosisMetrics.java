@@ -1,7 +1,7 @@
 package dev.topoxy.app.metrics;
 
-import dev.topoxy.filters.monitor.Applications;
-import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
+import dev.topoxy.monitor.Applications;
+import dev.topoxy.monitor.judge.diagnosis.Problem;
 import java.util.Map;
 
 /** Reports the problems of a cluster by kind, and the health of its diagnosis. Reports nothing while monitoring is off. */

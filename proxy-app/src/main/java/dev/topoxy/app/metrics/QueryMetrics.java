@@ -1,6 +1,6 @@
 package dev.topoxy.app.metrics;
 
-import dev.topoxy.filters.monitor.observe.offset.QueryBudget;
+import dev.topoxy.monitor.observe.offset.QueryBudget;
 
 /** Reports how much Topoxy asks the brokers of one cluster. */
 public record QueryMetrics(String cluster, QueryBudget budget) implements MetricSource {

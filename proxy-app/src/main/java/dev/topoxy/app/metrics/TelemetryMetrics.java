@@ -1,7 +1,7 @@
 package dev.topoxy.app.metrics;
 
-import dev.topoxy.filters.monitor.observe.telemetry.DropReason;
-import dev.topoxy.filters.monitor.observe.telemetry.TelemetryListener;
+import dev.topoxy.monitor.observe.telemetry.DropReason;
+import dev.topoxy.monitor.observe.telemetry.TelemetryListener;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;

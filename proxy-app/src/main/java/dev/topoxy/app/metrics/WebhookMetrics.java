@@ -1,7 +1,7 @@
 package dev.topoxy.app.metrics;
 
-import dev.topoxy.filters.monitor.report.alert.Delivery;
-import dev.topoxy.filters.monitor.report.alert.Webhooks;
+import dev.topoxy.monitor.report.alert.Delivery;
+import dev.topoxy.monitor.report.alert.Webhooks;
 
 /** Reports what has become of the messages about one cluster. */
 public record WebhookMetrics(String cluster, Webhooks webhooks) implements MetricSource {

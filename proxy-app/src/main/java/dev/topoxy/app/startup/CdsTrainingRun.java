@@ -5,7 +5,7 @@ import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.InvalidConfigException;
 import dev.topoxy.app.logging.LogbackProvider;
 import dev.topoxy.core.wire.Messages;
-import dev.topoxy.filters.monitor.model.application.Application;
+import dev.topoxy.monitor.model.application.Application;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.BufferedReader;
 import java.io.EOFException;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.topoxy.app.api.RiskEntry;
 import dev.topoxy.app.json.Records;
-import dev.topoxy.filters.monitor.ClusterAudit;
-import dev.topoxy.filters.monitor.judge.risk.NotChecked;
-import dev.topoxy.filters.monitor.judge.risk.Risk;
-import dev.topoxy.filters.monitor.judge.risk.RiskReport;
-import dev.topoxy.filters.monitor.model.application.Application;
+import dev.topoxy.monitor.ClusterAudit;
+import dev.topoxy.monitor.judge.risk.NotChecked;
+import dev.topoxy.monitor.judge.risk.Risk;
+import dev.topoxy.monitor.judge.risk.RiskReport;
+import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.testkit.FreePorts;
 import java.time.Instant;
 import java.util.List;

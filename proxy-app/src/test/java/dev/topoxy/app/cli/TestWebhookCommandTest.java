@@ -3,7 +3,7 @@ package dev.topoxy.app.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.topoxy.filters.testkit.WebhookReceiver;
+import dev.topoxy.monitor.testkit.WebhookReceiver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

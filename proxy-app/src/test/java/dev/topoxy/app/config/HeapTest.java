@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.topoxy.core.limit.ConnectionMemory;
 import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.monitor.share.fleet.Mode;
+import dev.topoxy.monitor.share.fleet.Mode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;

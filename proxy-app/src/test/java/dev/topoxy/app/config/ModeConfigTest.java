@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.plugin.StartPolicy;
-import dev.topoxy.filters.monitor.share.fleet.Mode;
+import dev.topoxy.monitor.share.fleet.Mode;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

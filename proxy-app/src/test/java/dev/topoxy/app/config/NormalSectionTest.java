@@ -3,12 +3,12 @@ package dev.topoxy.app.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
-import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Kind;
-import dev.topoxy.filters.monitor.judge.risk.Risk;
-import dev.topoxy.filters.monitor.model.application.Application;
-import dev.topoxy.filters.monitor.model.application.Norm;
-import dev.topoxy.filters.monitor.model.application.Norms;
+import dev.topoxy.monitor.judge.diagnosis.Problem;
+import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.monitor.judge.risk.Risk;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.expectation.Norm;
+import dev.topoxy.monitor.model.expectation.Norms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

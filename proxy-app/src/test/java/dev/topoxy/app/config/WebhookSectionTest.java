@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.topoxy.app.startup.Summary;
-import dev.topoxy.filters.monitor.report.alert.AlertSettings;
+import dev.topoxy.monitor.report.alert.AlertSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package dev.topoxy.app.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
+import dev.topoxy.monitor.judge.diagnosis.Problem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

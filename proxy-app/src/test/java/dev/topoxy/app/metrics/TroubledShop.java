@@ -1,15 +1,15 @@
 package dev.topoxy.app.metrics;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.monitor.Applications;
-import dev.topoxy.filters.monitor.StubbedModel;
-import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
-import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics.State;
-import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics.StreamProcess;
-import dev.topoxy.filters.monitor.report.alert.PageLinks;
-import dev.topoxy.filters.testkit.Clocks;
-import dev.topoxy.filters.testkit.GlobalTables;
-import dev.topoxy.filters.testkit.ReportedMetrics;
+import dev.topoxy.monitor.Applications;
+import dev.topoxy.monitor.StubbedModel;
+import dev.topoxy.monitor.observe.group.GroupRegistry;
+import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.State;
+import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.StreamProcess;
+import dev.topoxy.monitor.report.alert.PageLinks;
+import dev.topoxy.monitor.testkit.Clocks;
+import dev.topoxy.monitor.testkit.GlobalTables;
+import dev.topoxy.monitor.testkit.ReportedMetrics;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;

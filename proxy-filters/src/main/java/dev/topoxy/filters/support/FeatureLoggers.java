@@ -12,19 +12,23 @@ import org.slf4j.LoggerFactory;
 public final class FeatureLoggers {
 
     private static final String ROOT = "dev.topoxy.filters.";
+    private static final String MONITOR = "dev.topoxy.monitor.";
+
+    /** The package of the monitor in Topoxy 0.2, whose class names the API for log levels accepts. */
+    private static final String MONITOR_OF_0_2 = ROOT + "monitor.";
 
     private record Prefix(String ofClass, String ofLogger) {}
 
     /** The first match counts. */
     private static final List<Prefix> PREFIXES = List.of(
-            new Prefix(ROOT + "monitor.observe.group.RosterQuery", ROOT + "group.RosterFilter"),
-            new Prefix(ROOT + "monitor.share.transport.", ROOT + "description.store.kafka."),
-            new Prefix(ROOT + "monitor.observe.", ROOT),
-            new Prefix(ROOT + "monitor.share.", ROOT),
-            new Prefix(ROOT + "monitor.model.", ROOT),
-            new Prefix(ROOT + "monitor.judge.", ROOT),
-            new Prefix(ROOT + "monitor.report.", ROOT),
-            new Prefix(ROOT + "monitor.", ROOT + "cluster."),
+            new Prefix(MONITOR + "observe.group.RosterQuery", ROOT + "group.RosterFilter"),
+            new Prefix(MONITOR + "share.transport.", ROOT + "description.store.kafka."),
+            new Prefix(MONITOR + "observe.", ROOT),
+            new Prefix(MONITOR + "share.", ROOT),
+            new Prefix(MONITOR + "model.", ROOT),
+            new Prefix(MONITOR + "judge.", ROOT),
+            new Prefix(MONITOR + "report.", ROOT),
+            new Prefix(MONITOR, ROOT + "cluster."),
             new Prefix(ROOT + "coordinator.version.", ROOT + "version."));
 
     private FeatureLoggers() {}
@@ -35,9 +39,10 @@ public final class FeatureLoggers {
 
     /** Returns the name of the logger of a class. */
     public static String nameOf(String className) {
+        String current = className.replace(MONITOR_OF_0_2, MONITOR);
         return PREFIXES.stream()
-                .filter(prefix -> className.startsWith(prefix.ofClass))
-                .map(prefix -> prefix.ofLogger + className.substring(prefix.ofClass.length()))
+                .filter(prefix -> current.startsWith(prefix.ofClass))
+                .map(prefix -> prefix.ofLogger + current.substring(prefix.ofClass.length()))
                 .findFirst()
                 .orElse(className);
     }

@@ -19,8 +19,6 @@ import dev.topoxy.filters.description.plugin.ServiceSetup;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.group.StreamsGroups;
-import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
-import dev.topoxy.filters.monitor.observe.group.StreamsRosters;
 import dev.topoxy.filters.support.KafkaAccess;
 import java.time.InstantSource;
 import java.util.List;
@@ -32,7 +30,6 @@ import java.util.function.LongSupplier;
 public final class TestFilters implements Feature, AutoCloseable {
     public final TopologyDescriptionFilters descriptions;
     public final RollingDeployments deployments;
-    public final GroupRegistry registry;
     private final Feature all;
 
     public TestFilters(TopologyDescriptionService service, TopologyDescriptionSettings settings) {
@@ -60,16 +57,12 @@ public final class TestFilters implements Feature, AutoCloseable {
             LongSupplier nanoTime,
             InstantSource clock) {
         StreamsGroups groups = new StreamsGroups(share, nanoTime);
-        registry = new GroupRegistry(share, nanoTime, clock);
-        groups.onRemoval(registry::forget);
         descriptions = new TopologyDescriptionFilters(service, settings, groups, listener, share, nanoTime);
         deployments = new RollingDeployments(changes, share, nanoTime, clock);
         all = Feature.inOrder(List.of(
                 groups,
                 descriptions.restarts(),
                 new DeploymentFilters(deployments, descriptions, groupId -> Set.of()),
-                registry,
-                new StreamsRosters(registry),
                 descriptions));
     }
 

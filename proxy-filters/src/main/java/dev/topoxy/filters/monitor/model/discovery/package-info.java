@@ -1,5 +1,0 @@
-/** Finds the Streams applications of a cluster that do not connect through a proxy, by asking the brokers. */
-@NullMarked
-package dev.topoxy.filters.monitor.model.discovery;
-
-import org.jspecify.annotations.NullMarked;

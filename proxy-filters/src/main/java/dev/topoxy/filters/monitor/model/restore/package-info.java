@@ -1,8 +1,0 @@
-/**
- * What the restore consumers and global consumers of Kafka Streams fetch. Start with {@link
- * dev.topoxy.filters.monitor.model.restore.ChangelogReaders}. {@code RestoreAssessment} decides what it means.
- */
-@NullMarked
-package dev.topoxy.filters.monitor.model.restore;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * What can fail between an application and its records: brokers that are down or unreachable, and stalls of the proxy. Start
- * with {@link dev.topoxy.filters.monitor.observe.broker.BrokerTracker}.
- */
-@NullMarked
-package dev.topoxy.filters.monitor.observe.broker;
-
-import org.jspecify.annotations.NullMarked;

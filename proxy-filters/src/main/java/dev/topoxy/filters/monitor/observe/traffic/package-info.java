@@ -1,9 +1,0 @@
-/**
- * What applications do outside of their group, and what brokers tell them. {@code Attribution} finds the application of
- * a connection. Observers record the topics that it uses in {@code TopicUse}, and its errors and transactions in {@code
- * GroupErrors}. {@code TopicNames} resolves topic ids, and {@code Traffic} connects these parts.
- */
-@NullMarked
-package dev.topoxy.filters.monitor.observe.traffic;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * The monitor of applications. {@link Monitor} assembles it, and all that is shown comes from {@link Applications}.
- * Data passes the subpackages in this order: {@code observe} collects facts, {@code share} exchanges and keeps them,
- * {@code model} turns them into states, {@code judge} finds problems and risks, and {@code report} tells people.
- */
-@NullMarked
-package dev.topoxy.filters.monitor;
-
-import org.jspecify.annotations.NullMarked;

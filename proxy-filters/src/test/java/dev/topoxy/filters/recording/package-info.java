@@ -1,5 +1,0 @@
-/** Recorded traffic of real applications and brokers, and its files. {@code scripts/record} writes them. */
-@NullMarked
-package dev.topoxy.filters.recording;
-
-import org.jspecify.annotations.NullMarked;

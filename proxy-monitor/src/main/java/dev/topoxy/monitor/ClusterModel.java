@@ -1,0 +1,113 @@
+package dev.topoxy.monitor;
+
+import dev.topoxy.core.filter.Feature;
+import dev.topoxy.core.filter.ForwardingFeature;
+import dev.topoxy.core.filter.ObserverGuard;
+import dev.topoxy.filters.coordinator.Coordinator;
+import dev.topoxy.filters.coordinator.CoordinatorSettings;
+import dev.topoxy.filters.support.TaskRunner;
+import dev.topoxy.monitor.observe.offset.BrokerQueries;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Joins the {@link Coordinator} of a cluster and its optional {@link Monitor} into one feature for the relay, and one view
+ * for readers. One thread configures and closes the model, while others use it.
+ */
+public final class ClusterModel implements ForwardingFeature, AutoCloseable {
+
+    /** A monitor may be turned off because it hangs, so a reload only waits this long for its last checkpoint. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
+    private final Coordinator coordinator;
+    private final MonitorSetup setup;
+    private final BrokerQueries queries;
+    private final TaskRunner runner;
+
+    private volatile Optional<Monitor> monitor = Optional.empty();
+    private volatile Optional<Applications> applications = Optional.empty();
+    private volatile Feature features = Feature.NONE;
+
+    /** Creates a model that learns nothing until it is configured. */
+    public ClusterModel(Coordinator coordinator, MonitorSetup setup, BrokerQueries queries, TaskRunner runner) {
+        this.coordinator = coordinator;
+        this.setup = setup;
+        this.queries = queries;
+        this.runner = runner;
+        coordinator.groups().onRemoval(groupId -> withMonitor(running -> running.forget(groupId)));
+    }
+
+    /** Applies settings. An empty part is turned off. Connections that are open keep their filters and observers. */
+    public void configure(Optional<CoordinatorSettings> descriptions, Optional<MonitorSettings> monitoring) {
+        boolean isPlainRelay = !setup.hasReaders()
+                && descriptions.isEmpty()
+                && monitoring
+                        .filter(each ->
+                                each.telemetry().isPresent() || each.discovery().isPresent())
+                        .isEmpty();
+        coordinator.configure(descriptions);
+        // A plain relay starts no monitor. One that exists keeps the past of its applications.
+        if (!isPlainRelay || monitor.isPresent()) {
+            monitoring.ifPresentOrElse(this::runMonitor, this::stopMonitor);
+        }
+        if (isPlainRelay) {
+            features = coordinator.repairs();
+            applications = Optional.empty();
+            return;
+        }
+        features = Feature.inOrder(List.of(
+                coordinator.repairs(),
+                coordinator.admission(this::inputs),
+                monitor.map(Feature.class::cast).orElse(Feature.NONE),
+                coordinator.descriptions()));
+        applications = Optional.of(monitor.map(Monitor::newView).orElseGet(this::unmonitoredView));
+    }
+
+    private void runMonitor(MonitorSettings settings) {
+        Monitor running = monitor.orElseGet(() -> new Monitor(setup, coordinator, queries, runner));
+        running.configure(settings);
+        monitor = Optional.of(running);
+    }
+
+    private void stopMonitor() {
+        monitor.ifPresent(running ->
+                runner.newQueue("stop-monitor-" + setup.cluster()).executeAndWait(running::close, STOP_TIMEOUT));
+        monitor = Optional.empty();
+    }
+
+    private Applications unmonitoredView() {
+        Applications all = Applications.unmonitored(coordinator.newCatalog(), runner.clock());
+        return setup.ownApplicationsOnly() ? all.restrictedTo(coordinator.groups()::knows) : all;
+    }
+
+    private Set<String> inputs(String groupId) {
+        Set<String> inputs = new HashSet<>();
+        withMonitor(running -> inputs.addAll(running.inputs(groupId)));
+        return inputs;
+    }
+
+    /** Calls the monitor during a request of a client, which an exception must not fail. */
+    private void withMonitor(Consumer<Monitor> call) {
+        ObserverGuard.run("groups", () -> monitor.ifPresent(call));
+    }
+
+    @Override
+    public Feature delegate() {
+        return features;
+    }
+
+    /** Returns the applications that readers may see, or empty for a plain relay. */
+    public Optional<Applications> applications() {
+        return applications;
+    }
+
+    /** Closes the monitor. Blocks for a few seconds at most. */
+    @Override
+    public void close() {
+        monitor.ifPresent(Monitor::close);
+    }
+}

@@ -1,0 +1,50 @@
+package dev.topoxy.monitor;
+
+import dev.topoxy.filters.coordinator.version.CurrentVersion;
+import dev.topoxy.filters.coordinator.version.GroupCatalog;
+import dev.topoxy.filters.coordinator.version.NotAvailableException;
+import dev.topoxy.filters.support.TaskQueue;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/** Does what the diagnosis needs from the description store in the background, because a store may take seconds. */
+final class DescriptionUpdates {
+
+    private final TaskQueue queue;
+
+    /** The version of each application that was last read for the lineage. */
+    private final Map<String, CurrentVersion> read = new HashMap<>();
+
+    DescriptionUpdates(TaskQueue queue) {
+        this.queue = queue;
+    }
+
+    /** Starts to store the versions that were observed, and to read those that are new, unless the last call still does. */
+    void start(ApplicationSources sources, Set<String> applications) {
+        if (!queue.isIdle()) {
+            return;
+        }
+        if (sources.versions().needsUpdate()) {
+            queue.execute(sources.versions()::update);
+        }
+        GroupCatalog catalog = sources.catalog();
+        read.keySet().retainAll(applications);
+        // A single application delays no other, so most sidecars read nothing.
+        if (applications.size() > 1 && catalog.isLoaded() && catalog.allowsBackgroundReads()) {
+            applications.forEach(name -> catalog.current(name).ifPresent(version -> {
+                if (!version.equals(read.put(name, version))) {
+                    queue.execute(() -> read(catalog, name));
+                }
+            }));
+        }
+    }
+
+    private static void read(GroupCatalog catalog, String name) {
+        try {
+            var unused = catalog.names(name);
+        } catch (NotAvailableException e) {
+            // Without some of its topics, the application may be missing among those that a problem affects.
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package dev.topoxy.monitor;
+
+import dev.topoxy.core.log.LogText;
+import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.filters.support.FeatureLoggers;
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.monitor.model.expectation.Patience;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Knows whether the diagnosis of a cluster works. One thread diagnoses. Readers take no lock, so they also get an answer
+ * while that thread hangs.
+ */
+public final class DiagnosisHealth {
+
+    private static final RateLimitedLog log =
+            new RateLimitedLog(FeatureLoggers.of(DiagnosisHealth.class), Duration.ofMinutes(10));
+
+    private final String cluster;
+    private final LongSupplier nanoTime;
+    private final LongAdder failures = new LongAdder();
+    private volatile Duration duration = Duration.ZERO;
+    private volatile long completedNanos;
+
+    DiagnosisHealth(String cluster, LongSupplier nanoTime) {
+        this.cluster = cluster;
+        this.nanoTime = nanoTime;
+        completedNanos = nanoTime.getAsLong();
+    }
+
+    /** Runs one tick of the monitor, and records its duration and its failure. */
+    void measure(Runnable tick) {
+        long start = nanoTime.getAsLong();
+        try {
+            tick.run();
+        } catch (RuntimeException | LinkageError | StackOverflowError e) {
+            report("its applications", e);
+        }
+        duration = Duration.ofNanos(nanoTime.getAsLong() - start);
+    }
+
+    /** Applies rules to one application. If they throw, logs and counts that, and returns empty. */
+    <T> Optional<T> attempt(String application, Supplier<T> rules) {
+        try {
+            return Optional.of(rules.get());
+        } catch (RuntimeException | LinkageError | StackOverflowError e) {
+            report(LogText.quoted(application), e);
+            return Optional.empty();
+        }
+    }
+
+    private void report(String subject, Throwable failure) {
+        failures.increment();
+        log.warn(
+                cluster + failure.getClass().getName(),
+                "Cluster '{}': the diagnosis of {} failed. Clients are not affected. Please report this error.",
+                cluster,
+                subject,
+                failure);
+    }
+
+    /** Records that all applications have a new verdict. */
+    void completed() {
+        completedNanos = nanoTime.getAsLong();
+    }
+
+    /** Returns why the last verdicts no longer count, as sentences for the user. */
+    Optional<String> whyOverdue() {
+        if (Patience.VERDICT.isOverAfter(age())) {
+            return Optional.of("Topoxy has not completed a diagnosis for " + HumanReadable.duration(age())
+                    + ", so what it shows may be out of date. Check its log, and restart it if this lasts.");
+        }
+        return Optional.empty();
+    }
+
+    /** Returns how long the last tick took. */
+    public Duration duration() {
+        return duration;
+    }
+
+    /** Returns the time since the last complete diagnosis, or since the start if there was none. */
+    public Duration age() {
+        return Duration.ofNanos(nanoTime.getAsLong() - completedNanos);
+    }
+
+    public long failures() {
+        return failures.sum();
+    }
+}

@@ -1,0 +1,264 @@
+package dev.topoxy.monitor;
+
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.group.Rebalance.Reason;
+import dev.topoxy.filters.support.TaskRunner;
+import dev.topoxy.monitor.judge.diagnosis.Diagnosis;
+import dev.topoxy.monitor.judge.diagnosis.Lineage;
+import dev.topoxy.monitor.judge.diagnosis.Problem;
+import dev.topoxy.monitor.judge.diagnosis.ProblemTracker;
+import dev.topoxy.monitor.judge.diagnosis.UnknownStatus;
+import dev.topoxy.monitor.judge.risk.RiskChecks;
+import dev.topoxy.monitor.judge.risk.RiskReport;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.progress.ClusterOffsets;
+import dev.topoxy.monitor.report.timeline.TimelineRecorder;
+import dev.topoxy.monitor.share.checkpoint.Checkpoints;
+import dev.topoxy.monitor.share.fleet.Fleet;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Applies the rules to all applications of a cluster, and publishes a {@link Verdict} on each. One thread at a time
+ * diagnoses.
+ */
+final class Diagnostician {
+
+    private static final String FAILED =
+            "Topoxy's diagnosis of this application has failed, so what it shows may be out of date."
+                    + " Look for an exception in Topoxy's log.";
+
+    private static final String AWAITED = "Topoxy is reading what it knew about this application before it started.";
+
+    private final Snapshots snapshots;
+    private final Fleet fleet;
+    private final ClusterOffsets offsets;
+    private final ProblemTracker problems;
+    private final TimelineRecorder timelines;
+    private final Checkpoints checkpoints;
+    private final SteadyTexts texts;
+    private final DiagnosisHealth health;
+    private final Verdicts verdicts;
+    private final InstantSource clock;
+
+    /** Empty if nobody can look at the risks, so that the brokers are not asked. */
+    private final Optional<RiskChecks> risks;
+
+    private final DescriptionUpdates descriptions;
+
+    Diagnostician(
+            String cluster,
+            Snapshots snapshots,
+            Optional<RiskChecks> risks,
+            Checkpoints checkpoints,
+            HeapShare share,
+            HeapShare verdictsShare,
+            TaskRunner runner) {
+        this.snapshots = snapshots;
+        this.risks = risks;
+        this.checkpoints = checkpoints;
+        fleet = snapshots.fleet();
+        offsets = snapshots.offsets();
+
+        problems = new ProblemTracker(cluster, share, runner.clock()::nanoTime);
+        timelines = new TimelineRecorder(share, runner);
+        texts = new SteadyTexts(share, runner.clock()::nanoTime);
+        clock = runner.clock();
+        health = new DiagnosisHealth(cluster, runner.clock()::nanoTime);
+        verdicts = new Verdicts(verdictsShare, health);
+        descriptions = new DescriptionUpdates(runner.newQueue("versions-" + cluster));
+        problems.subscribe(timelines::record);
+        problems.keepIn(checkpoints, runner.clock());
+        offsets.keepIn(checkpoints);
+        offsets.sendToOlderProxies(name -> verdicts.find(name).map(Verdict::offsetsHere));
+    }
+
+    /** Returns a view of all applications. It must be replaced together with the sources of the snapshots. */
+    Applications newView() {
+        verdicts.replace(snapshots.overview());
+        return new Applications(
+                snapshots.sources().catalog(), snapshots.sources().metrics(), Optional.of(this), clock);
+    }
+
+    Verdicts verdicts() {
+        return verdicts;
+    }
+
+    Fleet fleet() {
+        return fleet;
+    }
+
+    ProblemTracker problems() {
+        return problems;
+    }
+
+    DiagnosisHealth health() {
+        return health;
+    }
+
+    Instant startedAt() {
+        return snapshots.startedAt();
+    }
+
+    TimelineRecorder timelines() {
+        return timelines;
+    }
+
+    /** Replaces the verdicts on all applications. Called once per {@link Application#INTERVAL}. */
+    void diagnoseAll() {
+        fleet.groups().sweep();
+        Set<String> known = names();
+        descriptions.start(snapshots.sources(), known);
+        checkpoints.restore(known);
+        checkpoints.betweenRestores(this::replaceVerdicts);
+    }
+
+    private void replaceVerdicts() {
+        ApplicationSources sources = snapshots.sources();
+        // Taken first and published last, so that a list is never called complete before it is.
+        Verdicts.Overview overview = snapshots.overview();
+        offsets.recall(checkpoints, snapshots::observedNames);
+        Set<String> names = names();
+        Lineage lineage = new Lineage(sources.catalog(), sources.metrics(), names);
+
+        for (String name : names) {
+            if (checkpoints.isAwaited(name)) {
+                verdicts.put(withoutDiagnosis(name, AWAITED), true);
+            } else {
+                health.attempt(name, () -> diagnose(name, lineage))
+                        .ifPresentOrElse(
+                                verdict -> verdicts.put(
+                                        verdict,
+                                        !verdict.problems().isEmpty() || snapshots.exists(verdict.application())),
+                                () -> verdicts.put(withoutDiagnosis(name, FAILED), true));
+            }
+        }
+        verdicts.retain(names, snapshots::isDeleted);
+        verdicts.replace(overview);
+        offsets.askBrokers();
+        risks.ifPresent(RiskChecks::askBrokers);
+        health.completed();
+        timelines.save();
+        checkpoints.save(names);
+    }
+
+    private Set<String> names() {
+        Set<String> names = snapshots.observedNames();
+        names.addAll(problems.applications());
+        return names;
+    }
+
+    /** Updates the problems and the timeline of an application, and returns the verdict. */
+    private Verdict diagnose(String name, Lineage lineage) {
+        Snapshots.Snapshot snapshot = snapshots.advance(name);
+        Application application = snapshot.application();
+        Optional<String> whyMembersUnknown = snapshots.whyMembersUnknown(name);
+        List<Problem> found = new ArrayList<>(Diagnosis.of(application, whyMembersUnknown.isEmpty()));
+        found.addAll(Diagnosis.ofShorterChangelogs(
+                application,
+                gap -> risks.map(checks -> checks.provesLoss(application, gap)).orElse(gap.isHarmful())));
+        if (offsets.isOnlyListed(name)) {
+            found.replaceAll(problem -> problem.adding("Topoxy has not seen this group use a proxy since it started."));
+        } else if (risks.isPresent()) {
+            risks.get().note(application);
+            found.addAll(risks.get().lossesAhead(application, found));
+        }
+        problems.update(application, found, lineage, offsets.isDeleted(name));
+        List<Problem> reported = problems.reported(name);
+        keepEvidence(name, application.hasLiveMembers() ? List.of() : reported);
+        keepLearned(application);
+        timelines.record(application, reported, snapshots.sources().catalog());
+        Map<String, Reason> restoring = new HashMap<>();
+        application.restores().tasks().forEach(task -> restoring.put(task, Reason.RESTORING));
+        application.restores().stuckTasks().forEach(task -> restoring.put(task, Reason.STUCK));
+        fleet.groups().restoring(name, restoring);
+
+        return new Verdict(
+                application,
+                Optional.of(application.time()),
+                // A full share may have lost the evidence of a problem.
+                snapshots.shortage().or(() -> whyMembersUnknown).or(() -> doubt(application)),
+                true,
+                whyMembersUnknown.isEmpty() && Diagnosis.isStopped(application),
+                findings(application, reported),
+                snapshot.sight());
+    }
+
+    /** An application that is down does not repeat what has ended it, so only the summaries can tell the cause. */
+    private void keepEvidence(String name, List<Problem> whileDown) {
+        checkpoints.includeSummaries(name, !whileDown.isEmpty());
+        if (whileDown.stream().anyMatch(problem -> problem.kind().isCause())) {
+            fleet.renewRestored(name);
+        }
+    }
+
+    /** Learning a rhythm may cost an alarm, which a crash before the next regular checkpoint would repeat. */
+    private void keepLearned(Application application) {
+        int known = verdicts.find(application.name())
+                .map(last -> last.application().offsets().learned().size())
+                .orElse(0);
+        if (application.offsets().learned().size() > known) {
+            checkpoints.saveSoon(application.name());
+        }
+    }
+
+    /** Returns the last verdict on an application, if there is one, with the reason why it does not count. */
+    private Verdict withoutDiagnosis(String name, String reason) {
+        return verdicts.find(name).map(last -> last.outdated(reason)).orElseGet(() -> {
+            Application blank = Application.blank(name, clock.instant());
+            return Verdict.unknown(blank, reason, snapshots.sight(blank, blank.offsets()));
+        });
+    }
+
+    /** Returns why an application is not known to work. */
+    private Optional<String> doubt(Application application) {
+        if (fleet.awaitsFirstSummaries()) {
+            return fleet.whyMembersAreMissing(application.name())
+                    .or(() -> Optional.of(UnknownStatus.reason(application)));
+        }
+        return Diagnosis.isWorking(application) ? Optional.empty() : Optional.of(UnknownStatus.reason(application));
+    }
+
+    private Verdict.Findings findings(Application application, List<Problem> reported) {
+        String name = application.name();
+        return new Verdict.Findings(
+                reported,
+                problems.ignored(name),
+                reported.stream()
+                        .flatMap(problem -> texts.of(name, problem).stream())
+                        .toList(),
+                reported.stream()
+                        .filter(problem -> problems.wasReportedBefore(name, problem))
+                        .toList(),
+                problems.exported(name),
+                risks(application),
+                risks.flatMap(checks -> checks.inputRetention(application)));
+    }
+
+    private RiskReport risks(Application application) {
+        if (offsets.isOnlyListed(application.name())) {
+            return RiskReport.ONLY_LISTED;
+        }
+        return risks.map(checks -> health.attempt(application.name(), () -> checks.report(application))
+                        .orElse(RiskReport.FAILED))
+                .orElse(RiskReport.NONE);
+    }
+
+    /** Stores the checkpoints, and the latest events of all timelines. Blocks for a few seconds. */
+    void close() {
+        risks.ifPresent(RiskChecks::close);
+        checkpoints.close(names());
+        timelines.close(
+                fleet.groups().groupIds(),
+                name -> timelines.recordLast(
+                        snapshots.advance(name).application(),
+                        problems.reported(name),
+                        snapshots.sources().catalog()));
+    }
+}

@@ -1,0 +1,77 @@
+package dev.topoxy.monitor;
+
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.group.Rebalance;
+import dev.topoxy.filters.group.Rebalance.Cause;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.member.MemberHistory;
+import dev.topoxy.monitor.observe.telemetry.LiveMetrics;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Explains why the clients of an application report no metrics. Their settings are the last suspect. */
+final class MissingMetrics {
+
+    /** Time until the first metrics of a new client arrive. */
+    private static final Duration FIRST_METRICS = Duration.ofSeconds(30);
+
+    /** Part of a heap share above which it may have no room for another application. */
+    private static final double NEARLY_FULL = 0.9;
+
+    private MissingMetrics() {}
+
+    /**
+     * Returns the reason, or empty if they do report metrics.
+     *
+     * @param start time when this proxy started
+     */
+    static Optional<String> reason(
+            Application application,
+            LiveMetrics metrics,
+            Instant start,
+            HeapShare groupsShare,
+            HeapShare telemetryShare) {
+        if (application.reported().isPresent()) {
+            return Optional.empty();
+        }
+        if (application.discovered().isPresent()) {
+            return Optional.of("The application does not connect through Topoxy.");
+        }
+        Optional<String> shortage = telemetryShare.shortage().or(groupsShare::shortage);
+        if (shortage.isPresent() && metrics != LiveMetrics.NONE) {
+            return shortage;
+        }
+        if (application.membership().members().isEmpty()) {
+            return groupsShare.shortage().or(() -> Optional.of("No instance sends heartbeats through this proxy."));
+        }
+        if (metrics == LiveMetrics.NONE) {
+            return Optional.of("Topoxy does not request metrics from the clients of this cluster.");
+        }
+        if (metrics.history(application.name()).isPresent()) {
+            return Optional.of("The clients have stopped reporting metrics.");
+        }
+        return Optional.of(whyNeverReported(application, start, telemetryShare));
+    }
+
+    private static String whyNeverReported(Application application, Instant start, HeapShare telemetryShare) {
+        if (!application.hasLiveMembers()) {
+            return "The instances have stopped sending heartbeats and metrics.";
+        }
+        // A share only counts as full for a minute after it has rejected something.
+        if (telemetryShare.rejections() > 0 && telemetryShare.used() > NEARLY_FULL * telemetryShare.capacity()) {
+            return "The heap share for " + telemetryShare.name() + " has no room for them. Raise -Xmx.";
+        }
+        Stream<Instant> joined = Stream.concat(
+                application.membership().rebalances().stream()
+                        .filter(rebalance -> rebalance.cause() == Cause.JOINED)
+                        .map(Rebalance::time),
+                application.memberHistory().runs().stream().map(MemberHistory.Run::start));
+        if (Stream.concat(joined, Stream.of(start)).anyMatch(application.time().minus(FIRST_METRICS)::isBefore)) {
+            return "The first metrics arrive about 20 s after the start.";
+        }
+        return "Only Java clients from 3.7 report metrics, unless they have `enable.metrics.push=false` or the brokers"
+                + " collect the metrics. Clients that started before Topoxy offered metrics need a restart.";
+    }
+}

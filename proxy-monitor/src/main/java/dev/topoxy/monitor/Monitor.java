@@ -1,0 +1,322 @@
+package dev.topoxy.monitor;
+
+import dev.topoxy.core.address.Broker;
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Feature;
+import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.coordinator.Coordinator;
+import dev.topoxy.filters.coordinator.version.TopologyVersions;
+import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.filters.support.TaskQueue;
+import dev.topoxy.filters.support.TaskRunner;
+import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.monitor.judge.risk.ClientSettingsTracker;
+import dev.topoxy.monitor.judge.risk.RiskChecks;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.application.TopologyWatcher;
+import dev.topoxy.monitor.model.application.TrafficSource;
+import dev.topoxy.monitor.model.discovery.DiscoveredGroups;
+import dev.topoxy.monitor.model.discovery.Discovery;
+import dev.topoxy.monitor.model.expectation.Norms;
+import dev.topoxy.monitor.model.progress.ClusterOffsets;
+import dev.topoxy.monitor.observe.group.ConsumerGroups;
+import dev.topoxy.monitor.observe.group.GroupRegistry;
+import dev.topoxy.monitor.observe.group.StreamsRosters;
+import dev.topoxy.monitor.observe.group.classic.ClassicGroups;
+import dev.topoxy.monitor.observe.offset.BrokerQueries;
+import dev.topoxy.monitor.observe.offset.OffsetFeature;
+import dev.topoxy.monitor.observe.telemetry.LiveMetrics;
+import dev.topoxy.monitor.observe.telemetry.TelemetryFilters;
+import dev.topoxy.monitor.observe.traffic.TopicUse;
+import dev.topoxy.monitor.observe.traffic.Traffic;
+import dev.topoxy.monitor.share.checkpoint.Checkpoints;
+import dev.topoxy.monitor.share.fleet.Fleet;
+import dev.topoxy.monitor.share.fleet.FleetExchange;
+import dev.topoxy.monitor.share.transport.FleetTransport;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Assembles the monitor of one cluster, which finds out how its applications are doing. As a {@link Feature}, it learns
+ * from the traffic of clients. It takes all time and threads from one {@link TaskRunner}, and only reaches the outside
+ * through {@link BrokerQueries}, the {@link Coordinator} and the parts of its {@link MonitorSettings}.
+ *
+ * <p>A changed setting only replaces the parts that depend on it. One thread configures and closes the monitor, while
+ * others use it.
+ */
+public final class Monitor implements Feature, AutoCloseable {
+
+    private static final MonitorSettings ALL_OFF =
+            new MonitorSettings(Optional.empty(), Optional.empty(), Optional.empty(), false, Norms.NONE);
+
+    /** Covers the last writes of checkpoints and timelines. A diagnosis that hangs prevents them. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(9);
+
+    private final MonitorSetup setup;
+    private final Coordinator coordinator;
+    private final Observations observations;
+    private final InstantSource present;
+    private final TaskRunner runner;
+    private final ModelClock clock;
+    private final BrokerQueries queries;
+    private final GroupRegistry groups;
+    private final Traffic traffic;
+    private final OffsetFeature offsets;
+    private final Fleet fleet;
+    private final Checkpoints checkpoints;
+    private final OwnApplications own;
+    private final TopologyWatcher topologies;
+    private final Feature observers;
+    private final Snapshots snapshots;
+    private final Diagnostician diagnostician;
+    private final TaskQueue signsOfLife;
+    private final TaskQueue diagnoses;
+    private final TaskQueue brokerChecks;
+
+    private MonitorSettings settings = ALL_OFF;
+    private Optional<TelemetryFilters> telemetry = Optional.empty();
+    private Optional<FleetExchange> fleetExchange = Optional.empty();
+    private Optional<Discovery> discovery = Optional.empty();
+
+    private volatile Feature features = Feature.NONE;
+
+    /** Creates a monitor that learns nothing until it is configured. */
+    public Monitor(MonitorSetup setup, Coordinator coordinator, BrokerQueries queries, TaskRunner system) {
+        this.setup = setup;
+        this.coordinator = coordinator;
+        this.queries = queries;
+        observations = new Observations(setup.cluster(), setup.backlogShare(), system);
+        present = system.clock();
+        runner = new TaskRunner(observations);
+        clock = runner.clock();
+        HeapShare share = setup.groupsShare();
+        groups = new GroupRegistry(share, clock::nanoTime, clock);
+        traffic = new Traffic(share, clock::nanoTime, clock);
+        groups.subscribe(traffic::record);
+        offsets = new OffsetFeature(setup.cluster(), traffic, queries, share, runner);
+        fleet = new Fleet(groups, settings.fleetInterval(), share, clock::nanoTime);
+        checkpoints = new Checkpoints(fleet, setup.mode(), share, runner);
+        own = new OwnApplications(groups, offsets.tracker(), share, clock);
+        if (setup.ownApplicationsOnly()) {
+            fleet.showOwnGroupsOnly();
+            own.keepIn(checkpoints);
+        }
+        TrafficSource seen = new TrafficSource(traffic, fleet);
+        ProducerCheckpoint.register(checkpoints, traffic, seen);
+        topologies = new TopologyWatcher(
+                fleet,
+                coordinator.groups(),
+                group -> traffic.topicUse(group).orElse(TopicUse.NONE),
+                offsets.tracker()::groupIds,
+                offsets.tracker()::committedTopics,
+                share,
+                clock);
+        groups.subscribe(topologies::record);
+        ClientSettingsTracker clients = new ClientSettingsTracker(traffic, fleet, checkpoints, share, clock);
+        Waits waits = new Waits(setup, traffic, fleet, checkpoints, clock);
+        observers = Feature.inOrder(List.of(
+                waits.observers(),
+                groups,
+                traffic,
+                offsets,
+                clients,
+                new ClassicGroups(groups, share),
+                new ConsumerGroups(groups, traffic.names()::nameOf)));
+        snapshots = new Snapshots(
+                newSources(),
+                fleet,
+                seen,
+                waits,
+                new ClusterOffsets(offsets, fleet, setup.mode(), share, clock),
+                share,
+                setup.telemetryShare(),
+                clock);
+        if (!setup.hasReaders() || setup.ownApplicationsOnly()) {
+            snapshots.offsets().doNotListGroups();
+        }
+        Optional<RiskChecks> risks = setup.hasReaders()
+                ? Optional.of(new RiskChecks(setup.cluster(), setup.mode(), fleet, queries, clients::of, share, runner))
+                : Optional.empty();
+        diagnostician =
+                new Diagnostician(setup.cluster(), snapshots, risks, checkpoints, share, setup.verdictsShare(), runner);
+        // A queue of its own, so that a slow diagnosis does not look like a paused process.
+        signsOfLife = runner.newQueue("alive-" + setup.cluster());
+        signsOfLife.repeat(() -> Application.INTERVAL, groups.pauses()::tick);
+        diagnoses = runner.newQueue("diagnosis-" + setup.cluster());
+        diagnoses.repeat(
+                () -> Application.INTERVAL,
+                () -> diagnostician.health().measure(() -> {
+                    observations.catchUp(waits::sample);
+                    diagnostician.diagnoseAll();
+                }));
+        brokerChecks = runner.newQueue("brokers-" + setup.cluster());
+        brokerChecks.repeat(() -> Application.INTERVAL, () -> {
+            // An application that has died of an outage no longer asks which brokers run.
+            if (diagnostician.verdicts().hasProblem(Kind.BROKER_UNAVAILABLE)) {
+                waits.lookForReturn(queries);
+            }
+        });
+    }
+
+    /** Applies its own settings and those of the coordinator. Connections that are open keep their filters and observers. */
+    public void configure(MonitorSettings next) {
+        MonitorSettings previous = settings;
+        settings = next;
+        if (!next.telemetryInterval().equals(previous.telemetryInterval())
+                || !next.fleet().equals(previous.fleet())) {
+            stopFleetExchange();
+            fleet.reset(next.fleetInterval());
+        }
+        configureTelemetry(previous);
+        fleetExchange = fleetExchange.or(() -> next.fleet().map(this::startFleetExchange));
+        configureDiscovery(previous);
+        topologies.include(discovered(), liveMetrics());
+        features = attach();
+        snapshots.use(newSources());
+        Optional<TopologyHistory> history = coordinator.builtInStore();
+        diagnostician.timelines().storeIn(history.flatMap(TopologyHistory::timelines));
+        checkpoints.storeIn(history.flatMap(TopologyHistory::checkpoints));
+    }
+
+    private void configureTelemetry(MonitorSettings previous) {
+        if (telemetry.isPresent() && settings.telemetryInterval().equals(previous.telemetryInterval())) {
+            settings.telemetry().ifPresent(telemetry.get()::configure);
+            return;
+        }
+        telemetry.ifPresent(TelemetryFilters::close);
+        telemetry = settings.telemetry()
+                .map(each -> new TelemetryFilters(
+                        setup.cluster(),
+                        each,
+                        setup.telemetryShare(),
+                        setup.groupsShare(),
+                        setup.telemetryListener(),
+                        runner));
+        telemetry.ifPresent(filters -> filters.nameTopicsWith(topologies::topicsRead));
+    }
+
+    private FleetExchange startFleetExchange(FleetTransport.Connector connector) {
+        FleetExchange exchange = new FleetExchange(
+                fleet,
+                setup.mode(),
+                telemetry.map(TelemetryFilters::exchange),
+                setup.telemetryShare(),
+                clock::nanoTime,
+                clock);
+        exchange.join(connector, runner.newQueue("fleet-" + setup.cluster()));
+        return exchange;
+    }
+
+    private void stopFleetExchange() {
+        fleetExchange.ifPresent(FleetExchange::close);
+        fleetExchange = Optional.empty();
+    }
+
+    private void configureDiscovery(MonitorSettings previous) {
+        if (settings.discovery().equals(previous.discovery())) {
+            return;
+        }
+        discovery.ifPresent(Discovery::close);
+        discovery = settings.discovery()
+                .map(connector ->
+                        new Discovery(setup.cluster(), fleet, connector, queries, setup.groupsShare(), runner));
+        discovery.ifPresent(Discovery::start);
+    }
+
+    private DiscoveredGroups discovered() {
+        return discovery.map(DiscoveredGroups.class::cast).orElse(DiscoveredGroups.NONE);
+    }
+
+    private LiveMetrics liveMetrics() {
+        return telemetry.map(TelemetryFilters::metrics).orElse(LiveMetrics.NONE);
+    }
+
+    private Feature attach() {
+        return Feature.inOrder(List.of(
+                telemetry.map(each -> each.feature(fleet::mayHaveMember)).orElse(Feature.NONE),
+                observers,
+                coordinator.hasStore() ? new StreamsRosters(groups) : Feature.NONE));
+    }
+
+    private ApplicationSources newSources() {
+        TopologyVersions versions = coordinator.newVersions(topologies, setup.groupsShare());
+        return new ApplicationSources(
+                coordinator.newCatalog(versions),
+                versions,
+                liveMetrics(),
+                discovered(),
+                settings.exportsDiscovered(),
+                settings.norms());
+    }
+
+    /** Returns the applications that readers may see, until the next change of settings. */
+    public Applications newView() {
+        Applications all = diagnostician.newView();
+        return setup.ownApplicationsOnly() ? all.restrictedTo(own::contains) : all;
+    }
+
+    @Override
+    public List<Filter<?, ?>> filters(ClientConnection connection) {
+        return features.filters(connection);
+    }
+
+    @Override
+    public List<Observer> observers(ClientConnection connection) {
+        return List.of(observations.recorder(connection, features, this::missed));
+    }
+
+    private void missed(Optional<ClientConnection> connection) {
+        Instant now = present.instant();
+        connection
+                .map(known -> traffic.attribution().of(known).possibleGroupIds())
+                .ifPresentOrElse(
+                        ids -> groups.gaps().add(ids, now), () -> groups.gaps().addForAll(now));
+    }
+
+    @Override
+    public void connectFailed(Broker broker, String reason) {
+        observations.offer(reason, () -> features.connectFailed(broker, reason));
+    }
+
+    @Override
+    public void relayStalled(Duration length) {
+        observations.offer(length, () -> {
+            groups.pauses().stalled(length);
+            features.relayStalled(length);
+        });
+    }
+
+    /** Returns the topics that a group was seen to read at the last diagnosis. Takes no lock. */
+    public Set<String> inputs(String groupId) {
+        return diagnostician
+                .verdicts()
+                .find(groupId)
+                .<Set<String>>map(verdict -> verdict.application().topicUse().inputs())
+                .orElse(Set.of());
+    }
+
+    /** Drops the members of a streams group that the broker no longer has. */
+    public void forget(String groupId) {
+        observations.offer(groupId, () -> groups.forget(groupId));
+    }
+
+    /** Stores the checkpoints and timelines, and sends last summaries. Blocks for a few seconds at most. */
+    @Override
+    public void close() {
+        brokerChecks.close();
+        signsOfLife.close();
+        observations.close();
+        diagnoses.closeAndWait(diagnostician::close, CLOSE_TIMEOUT);
+        discovery.ifPresent(Discovery::close);
+        stopFleetExchange();
+        telemetry.ifPresent(TelemetryFilters::close);
+        offsets.close();
+    }
+}

@@ -1,0 +1,33 @@
+package dev.topoxy.monitor;
+
+import dev.topoxy.monitor.model.discovery.Brokers;
+import dev.topoxy.monitor.model.expectation.Norms;
+import dev.topoxy.monitor.observe.telemetry.TelemetrySettings;
+import dev.topoxy.monitor.share.transport.FleetTransport;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * What can change while a {@link Monitor} runs. An empty part is turned off.
+ *
+ * @param fleet the way to the other proxies
+ * @param discovery the way to the brokers, to find applications that use no proxy
+ * @param exportsDiscovered whether this process answers for the partitions of those applications
+ * @param norms what the operator has declared normal
+ */
+public record MonitorSettings(
+        Optional<TelemetrySettings> telemetry,
+        Optional<FleetTransport.Connector> fleet,
+        Optional<Brokers.Connector> discovery,
+        boolean exportsDiscovered,
+        Norms norms) {
+
+    Optional<Duration> telemetryInterval() {
+        return telemetry.map(TelemetrySettings::interval);
+    }
+
+    /** Returns the time between two summaries that a proxy sends to the others. */
+    Duration fleetInterval() {
+        return telemetryInterval().orElse(TelemetrySettings.DEFAULT_INTERVAL);
+    }
+}

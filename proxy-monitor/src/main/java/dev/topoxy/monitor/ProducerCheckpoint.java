@@ -1,0 +1,24 @@
+package dev.topoxy.monitor;
+
+import dev.topoxy.monitor.model.application.TrafficSource;
+import dev.topoxy.monitor.observe.traffic.Traffic;
+import dev.topoxy.monitor.share.checkpoint.Checkpoints;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The transactional ids of an application other than Kafka Streams, in its checkpoint. Only a commit of offsets shows
+ * whose they are, and a producer that aborts all its transactions sends none.
+ */
+record ProducerCheckpoint(List<String> transactionalIds) {
+
+    static void register(Checkpoints checkpoints, Traffic here, TrafficSource everywhere) {
+        checkpoints.register(
+                "producers",
+                ProducerCheckpoint.class,
+                name -> Optional.of(everywhere.errors(name).transactions().producers())
+                        .filter(ids -> !ids.isEmpty())
+                        .map(ProducerCheckpoint::new),
+                (name, saved, savedAt) -> here.learnProducers(name, saved.transactionalIds));
+    }
+}

@@ -1,0 +1,189 @@
+package dev.topoxy.monitor;
+
+import dev.topoxy.monitor.Applications.Status;
+import dev.topoxy.monitor.judge.diagnosis.Problem;
+import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.monitor.judge.diagnosis.Problem.Severity;
+import dev.topoxy.monitor.judge.risk.Risk;
+import dev.topoxy.monitor.judge.risk.RiskReport;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.offset.GroupOffsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/**
+ * All that one diagnosis has found about one application. Immutable.
+ *
+ * @param diagnosedAt empty if no rule has looked at the application
+ * @param doubt why it is not known to work, as sentences for the user
+ * @param isCurrent false if the problems are those of an earlier time, so that they decide nothing
+ * @param isStopped false while this proxy may have missed members
+ */
+public record Verdict(
+        Application application,
+        Optional<Instant> diagnosedAt,
+        Optional<String> doubt,
+        boolean isCurrent,
+        boolean isStopped,
+        Findings findings,
+        Sight sight) {
+
+    /**
+     * The problems and risks of an application. The leading problem comes first.
+     *
+     * @param ignored the problems that the operator has declared normal
+     * @param steady the reported problems, with texts that only change every few minutes
+     * @param inherited those that were already reported before this proxy started, as far as its store tells
+     * @param exported their kinds, and those that metrics show for longer so that alerts can fire
+     * @param risks including those that the operator has declared normal
+     * @param inputRetention the shortest known time for which an input keeps its records
+     */
+    public record Findings(
+            List<Problem> reported,
+            List<Problem> ignored,
+            List<Problem> steady,
+            List<Problem> inherited,
+            List<Kind> exported,
+            RiskReport risks,
+            Optional<Duration> inputRetention) {
+
+        static final Findings NONE =
+                new Findings(List.of(), List.of(), List.of(), List.of(), List.of(), RiskReport.NONE, Optional.empty());
+
+        private Findings restrictedTo(Predicate<String> names) {
+            UnaryOperator<List<Problem>> hide =
+                    all -> all.stream().map(each -> each.restrictedTo(names)).toList();
+            return new Findings(
+                    hide.apply(reported),
+                    hide.apply(ignored),
+                    hide.apply(steady),
+                    hide.apply(inherited),
+                    exported,
+                    risks,
+                    inputRetention);
+        }
+
+        private Findings withRisks(RiskReport other) {
+            return new Findings(reported, ignored, steady, inherited, exported, other, inputRetention);
+        }
+    }
+
+    /**
+     * How much this proxy sees of an application.
+     *
+     * @param isFollowed false if a sidecar only knows it while someone looks
+     * @param isOnlyListed whether only the brokers' list names it. It may never have used a proxy, so it must page nobody.
+     * @param exported the partitions that this proxy answers for. No other proxy counts them.
+     * @param whyIncomplete why its instances at other proxies may be missing
+     * @param whyNoMetrics why its clients report no metrics
+     */
+    public record Sight(
+            boolean isFollowed,
+            boolean isOnlyListed,
+            GroupOffsets exported,
+            Optional<String> whyIncomplete,
+            Optional<String> whyNoMetrics) {
+
+        static final Sight NONE = new Sight(false, false, GroupOffsets.NONE, Optional.empty(), Optional.empty());
+
+        Sight withoutFigures(String reason) {
+            return new Sight(isFollowed, isOnlyListed, GroupOffsets.NONE, whyIncomplete, Optional.of(reason));
+        }
+    }
+
+    /** Returns the verdict on an application that has not been diagnosed. */
+    public static Verdict unknown(Application application, String reason) {
+        return unknown(application, reason, Sight.NONE);
+    }
+
+    static Verdict unknown(Application application, String reason, Sight sight) {
+        Sight blind = sight.withoutFigures(reason);
+        return new Verdict(application, Optional.empty(), Optional.of(reason), false, false, Findings.NONE, blind);
+    }
+
+    /** Returns this verdict after a diagnosis has failed, or is overdue. */
+    Verdict outdated(String reason) {
+        return new Verdict(application, diagnosedAt, Optional.of(reason), false, false, findings, sight);
+    }
+
+    /** Returns a small verdict that only has the problems of this one. */
+    Verdict withoutFigures(String reason) {
+        Application blank = Application.blank(name(), application.time());
+        return new Verdict(
+                blank,
+                diagnosedAt,
+                Optional.of(reason),
+                isCurrent,
+                isStopped,
+                findings.withRisks(RiskReport.unchecked(reason)),
+                sight.withoutFigures(reason));
+    }
+
+    /** Returns this verdict with problems that name no other applications than these. */
+    Verdict restrictedTo(Predicate<String> names) {
+        return new Verdict(application, diagnosedAt, doubt, isCurrent, isStopped, findings.restrictedTo(names), sight);
+    }
+
+    public String name() {
+        return application.name();
+    }
+
+    /** Returns the reported problems, the leading one first. */
+    public List<Problem> problems() {
+        return findings.reported;
+    }
+
+    public Status status() {
+        if (!isCurrent) {
+            return Status.UNKNOWN;
+        }
+        Severity worst = problems().stream()
+                .map(problem -> problem.kind().severity())
+                .min(Comparator.naturalOrder())
+                .orElse(Severity.INFO);
+        return switch (worst) {
+            case CRITICAL -> Status.CRITICAL;
+            case WARNING -> Status.WARNING;
+            case RESTORING -> Status.RESTORING;
+            case INFO -> doubt.isEmpty() ? Status.HEALTHY : Status.UNKNOWN;
+        };
+    }
+
+    /** Returns the reason if the status is unknown. */
+    public Optional<String> whyUnknown() {
+        return status() == Status.UNKNOWN ? doubt : Optional.empty();
+    }
+
+    /** Returns the risks, which do not change the status. */
+    public RiskReport risks() {
+        return findings.risks.without(application.norm()::ignores);
+    }
+
+    /** Returns the risks that the operator has declared normal. */
+    public List<Risk> ignoredRisks() {
+        return findings.risks.risks().stream()
+                .filter(risk -> application.norm().ignores(risk.kind()))
+                .toList();
+    }
+
+    /** Returns the partitions that this proxy answers for. Metrics have no date, so they get no outdated figures. */
+    public GroupOffsets offsetsHere() {
+        return isCurrent ? sight.exported : GroupOffsets.NONE;
+    }
+
+    /** Returns whether the records that this proxy answers for wait for a reason that is normal for the application. */
+    public boolean isLagNormal() {
+        GroupOffsets offsets = offsetsHere();
+        boolean isExpected = offsets.usualPause().isPresent()
+                || offsets.age()
+                        .flatMap(age -> application.norm().maxDelay().filter(max -> age.compareTo(max) <= 0))
+                        .isPresent();
+        return (isExpected && doubt.isEmpty())
+                || findings.ignored.stream().anyMatch(problem -> problem.kind().delaysOthers());
+    }
+}

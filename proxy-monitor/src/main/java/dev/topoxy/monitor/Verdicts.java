@@ -1,0 +1,95 @@
+package dev.topoxy.monitor;
+
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.monitor.observe.traffic.RejectedClient;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The latest verdicts on the applications of a cluster. The diagnosis replaces them, and readers take no lock. */
+final class Verdicts {
+
+    /** What a diagnosis has found about the cluster as a whole. {@link Applications} explains the components. */
+    record Overview(Optional<String> whyIncomplete, List<String> discoveryGaps, List<RejectedClient> rejectedClients) {
+
+        static final Overview NONE = new Overview(Optional.empty(), List.of(), List.of());
+    }
+
+    private final HeapShare share;
+    private final DiagnosisHealth health;
+    private final Map<String, Verdict> latest = new ConcurrentHashMap<>();
+
+    /** Charges the heap share for the verdicts with figures. The others only refer to what the model holds. */
+    private final BoundedMap<String, Verdict> charged;
+
+    /** The groups that are deleted, or of which nothing is known but their name. */
+    private final Set<String> gone = ConcurrentHashMap.newKeySet();
+
+    private volatile Overview overview = Overview.NONE;
+
+    Verdicts(HeapShare share, DiagnosisHealth health) {
+        this.share = share;
+        this.health = health;
+        charged = new BoundedMap<>(share);
+    }
+
+    /** Replaces a verdict. If it does not fit, it keeps its problems, so that a full heap share silences no alarm. */
+    void put(Verdict verdict, boolean exists) {
+        String name = verdict.name();
+        if (exists) {
+            gone.remove(name);
+        } else {
+            gone.add(name);
+        }
+        if (charged.tryPut(name, verdict)) {
+            latest.put(name, verdict);
+        } else {
+            charged.remove(name);
+            latest.put(name, verdict.withoutFigures(share.shortage().orElseThrow()));
+        }
+    }
+
+    /** Drops the verdicts on all other applications. A deleted one stays gone, although the coordinator may still know it. */
+    void retain(Set<String> names, Predicate<String> isDeleted) {
+        for (String name : List.copyOf(latest.keySet())) {
+            if (!names.contains(name)) {
+                gone.add(name);
+                latest.remove(name);
+                charged.remove(name);
+            }
+        }
+        gone.removeIf(name -> !names.contains(name) && !isDeleted.test(name));
+    }
+
+    Optional<Verdict> find(String name) {
+        return Optional.ofNullable(latest.get(name))
+                .map(verdict -> health.whyOverdue().map(verdict::outdated).orElse(verdict));
+    }
+
+    Stream<String> names() {
+        return latest.keySet().stream();
+    }
+
+    boolean hasProblem(Kind kind) {
+        return latest.values().stream()
+                .anyMatch(verdict -> verdict.findings().exported().contains(kind));
+    }
+
+    boolean isGone(String name) {
+        return gone.contains(name);
+    }
+
+    Overview overview() {
+        return overview;
+    }
+
+    void replace(Overview next) {
+        overview = next;
+    }
+}

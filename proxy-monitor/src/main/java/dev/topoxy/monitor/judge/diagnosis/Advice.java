@@ -1,0 +1,154 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.member.MemberState;
+import dev.topoxy.monitor.model.offset.PartitionOffsets;
+import dev.topoxy.monitor.observe.activity.ThreadActivity;
+import dev.topoxy.monitor.observe.traffic.TopicUse;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Advice that several rules give. The text of every problem follows these rules:
+ *
+ * <ol>
+ *   <li>It says what was seen.
+ *   <li>It names one cause only if the evidence excludes the others. Otherwise it lists those that remain, with a way to
+ *       tell them apart.
+ *   <li>If a fix cannot be undone, it says what would be lost, and refers to a procedure in the manual.
+ * </ol>
+ */
+final class Advice {
+
+    static final String HANG = "If it hangs, a thread dump shows where.";
+
+    /** Follows a sentence about an exception after a fetch. None of the examples causes an error on the wire. */
+    static final String EXCEPTIONS =
+            "It may come from a record, from a result larger than `max.request.size`, or from another system.";
+
+    static final String REBUILD = "Rebuilding the state repeats all output, and loses what the input no longer has."
+            + " If you need to, follow docs/problems.md#rebuild-the-state.";
+
+    static final String SHARED_ID = "If they are different applications, give each its own `application.id`.";
+
+    private Advice() {}
+
+    /** Returns why a member that sends heartbeats may have committed nothing since some time. */
+    static String forBlocked(Application application, PartitionOffsets partition, Instant since) {
+        Optional<String> obstacle =
+                MainActivity.ofMember(application, partition.member(), since).obstacle();
+        if (obstacle.isPresent()) {
+            return obstacle.get();
+        } else if (!application.obstacles().outages().isEmpty()) {
+            return "It may wait for a broker that is down. " + HANG;
+        } else if (!application.hasLiveMembers()) {
+            return "Its consumers still fetch. If it commits at checkpoints, find out why these fail.";
+        }
+        return (keepsPolling(application, partition.member(), since) ? "It keeps polling." : HANG) + " "
+                + besidesHang(application, partition, since);
+    }
+
+    private static String besidesHang(Application application, PartitionOffsets partition, Instant since) {
+        if (application.offsets().isShareGroup()) {
+            return "Check that it acknowledges its records.";
+        } else if (!application.membership().isPlainConsumer()) {
+            return "Its task may wait because of `KafkaStreams.pause()` or a long `max.task.idle.ms`.";
+        } else if (readsOn(application, partition, since)) {
+            return "It still fetches new records, which a restart would repeat. Check that it commits them.";
+        }
+        return "If it keeps failing to read or commit, its log may say why. Also look for a call of `pause()` or a paused connector."
+                + forUnassignedTopics(application);
+    }
+
+    /** Returns whether a plain consumer still gets further without a commit. Some libraries also do while it hangs. */
+    static boolean readsOn(Application application, PartitionOffsets partition, Instant since) {
+        return application.membership().isPlainConsumer()
+                && application.ledger().bookmarks().stream()
+                        .anyMatch(each -> each.name().equals(partition.name())
+                                && each.fetched().at().isAfter(halfway(application, since)));
+    }
+
+    /** Returns a clause that says how a slow member can get less work. */
+    static String forScaling(Application application, Optional<String> member) {
+        boolean isPlain = application.membership().isPlainConsumer();
+        List<PartitionOffsets> own =
+                application.offsets().only(each -> each.member().equals(member)).partitions();
+        int tasks = Collections.frequency(application.activeTasks().values(), member.orElse(""));
+        long idle = application.membership().members().stream()
+                .filter(each -> application.stateOf(each) == MemberState.RUNNING && each.hasNothingToRead())
+                .count();
+        if (application.offsets().isShareGroup()) {
+            return "add consumers";
+        } else if ((tasks > 0 ? tasks : own.size()) < 2) {
+            return "use a topic with more partitions, because a further instance would get none";
+        } else if (isPlain
+                && own.stream().map(PartitionOffsets::topic).distinct().count() == own.size()) {
+            return "spread its " + own.size() + " topics over several consumers, which the range assignor does not do";
+        }
+        return idle > 0
+                ? "find out why " + HumanReadable.plural(idle, isPlain ? "consumer" : "thread") + " got nothing to read"
+                : "add threads or instances";
+    }
+
+    /** The leader of a kafkajs group assigns only its own topics, even to members that have subscribed to others. */
+    private static String forUnassignedTopics(Application application) {
+        Instant since = application.membership().members().stream()
+                .map(Member::tasksChanged)
+                .min(Comparator.naturalOrder())
+                .orElse(application.time());
+        List<String> unassigned = application.topicUse().uses().stream()
+                .filter(use ->
+                        use.kind() == TopicUse.Kind.SUBSCRIBED && !Patience.SIMULTANEOUS.hasPassed(use.last(), since))
+                .map(TopicUse.Use::topic)
+                .filter(topic -> application.membership().members().stream()
+                        .allMatch(member -> member.partitions()
+                                .filter(own -> !own.byTopic().containsKey(topic))
+                                .isPresent()))
+                .toList();
+        return unassigned.isEmpty() || application.instances().isPartial()
+                ? ""
+                : " Nobody was assigned " + HumanReadable.names(unassigned) + ", although a member has subscribed."
+                        + " If different applications share this `group.id`, give each its own.";
+    }
+
+    /** A hang begins before the first commit that is missing, and a member is only blocked after two of them. */
+    private static Instant halfway(Application application, Instant since) {
+        return since.plus(Duration.between(since, application.time()).dividedBy(2));
+    }
+
+    private static boolean keepsPolling(Application application, Optional<String> member, Instant since) {
+        Instant halfway = halfway(application, since);
+        return application.metrics().threads().stream()
+                .filter(thread -> member.equals(Optional.of(thread.memberId())))
+                .anyMatch(thread -> thread.secondsSincePoll().stream()
+                        .anyMatch(seconds -> seconds >= 0
+                                && seconds
+                                        < Duration.between(halfway, thread.reportedAt())
+                                                .toSeconds()));
+    }
+
+    /** Returns why members may have stopped sending heartbeats at some time. */
+    static String forSilent(Application application, Predicate<String> members, Instant since) {
+        return BrokerWait.ofMembers(application, members, since)
+                .map(BrokerWait::advice)
+                .orElse(
+                        isConnected(application, members)
+                                ? "It is still connected, but its host or network may be down. " + HANG
+                                : "It may have been stopped, have crashed or be cut off. Read the end of its log.");
+    }
+
+    /** Returns whether a present or former member still has a connection. */
+    static boolean isConnected(Application application, Predicate<String> members) {
+        return application.activity().threads().stream()
+                .filter(ThreadActivity::connected)
+                .anyMatch(thread -> thread.member().filter(members).isPresent());
+    }
+}

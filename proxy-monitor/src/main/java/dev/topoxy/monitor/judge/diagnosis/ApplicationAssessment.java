@@ -1,0 +1,320 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.Rebalance;
+import dev.topoxy.filters.group.Rebalance.Cause;
+import dev.topoxy.filters.group.Rebalance.Interruption;
+import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.discovery.DiscoveredGroup;
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.member.MemberHistory.Run;
+import dev.topoxy.monitor.model.offset.GroupOffsets;
+import dev.topoxy.monitor.observe.activity.Activity;
+import dev.topoxy.monitor.observe.activity.GroupActivity.Connected;
+import dev.topoxy.monitor.observe.activity.ThreadActivity;
+import dev.topoxy.monitor.observe.group.GroupRegistry;
+import dev.topoxy.monitor.observe.group.Membership;
+import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.State;
+import dev.topoxy.monitor.observe.traffic.TopicUse;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Decides the {@link ApplicationState}. No other code does. */
+final class ApplicationAssessment {
+
+    private final Application application;
+    private final Membership membership;
+    private final GroupOffsets offsets;
+    private final Optional<Run> lastRun;
+
+    /** The last change, if it was that members left or fell silent. */
+    private final Optional<Rebalance> departure;
+
+    ApplicationAssessment(Application application) {
+        this.application = application;
+        membership = application.membership();
+        offsets = application.offsets();
+        lastRun = application.memberHistory().runs().stream().max(Comparator.comparing(Run::end));
+        departure = membership.rebalances().stream().findFirst().filter(Rebalance::isDeparture);
+    }
+
+    ApplicationState state() {
+        if (runs()) {
+            return ApplicationState.RUNNING;
+        } else if (!application.observed().isComplete()) {
+            return ApplicationState.UNKNOWN;
+        } else if (hasOnlyCommits()) {
+            return ApplicationState.OFFSETS_ONLY;
+        } else if (GroupRegistry.isSingleUse(application.name())) {
+            return ApplicationState.FINISHED;
+        } else if (brokerWait().isPresent()) {
+            return ApplicationState.CUT_OFF;
+        } else if (hangs()) {
+            return ApplicationState.HANGING;
+        } else if (mayHang() || mayBeCutOff()) {
+            return ApplicationState.UNKNOWN;
+        } else if (isInPause()) {
+            return ApplicationState.BETWEEN_RUNS;
+        } else if (wasReplaced()) {
+            return ApplicationState.FINISHED;
+        } else if (!hasEnded() || !isRestartOver()) {
+            return ApplicationState.UNKNOWN;
+        }
+        return !hasLeft() && Advice.isConnected(application, member -> true)
+                ? ApplicationState.SILENT
+                : ApplicationState.STOPPED;
+    }
+
+    /** Returns whether no instance has run for longer than a restart takes, whether or not that is intended. */
+    boolean isStopped() {
+        return switch (state()) {
+            case STOPPED, BETWEEN_RUNS, FINISHED -> isRestartOver();
+            default -> false;
+        };
+    }
+
+    /** Returns false if records may wait, because nobody is meant to read them now. */
+    boolean expectsReader() {
+        // A gap may hide the end of a group that was never meant to last.
+        boolean mayHaveFinished = application.hasRecentGap()
+                && (hasOnlyCommits() || GroupRegistry.isSingleUse(application.name()) || wasReplaced());
+        ApplicationState state = state();
+        return !mayHaveFinished && state.needsRecords() && state != ApplicationState.BETWEEN_RUNS;
+    }
+
+    private boolean runs() {
+        return application.hasLiveReaders()
+                || application.restores().isStarting()
+                || waitsToJoin()
+                // The brokers may list a member that hangs for longer than Topoxy does.
+                || (offsets.runsElsewhere() && !hangs())
+                || application.consumedPerSecond().orElse(0) > 0;
+    }
+
+    /** A proxy that has started during a rebalance only knows a member from its join, which is still open. */
+    private boolean waitsToJoin() {
+        return application.activity().threads().stream()
+                .flatMap(thread -> thread.now().stream())
+                .anyMatch(span -> span.activity() == Activity.REBALANCING);
+    }
+
+    private boolean hasOnlyCommits() {
+        return offsets.withoutMembers().isPresent()
+                && offsets.lastFetchWithoutMember().isEmpty()
+                && application.topicUse().topics(TopicUse.Kind.READ).isEmpty()
+                && !hasUncommittedRecords();
+    }
+
+    /** Returns whether it has fetched records after its last commit. A clean close ends with a commit. */
+    boolean hasUncommittedRecords() {
+        return application.ledger().bookmarks().stream()
+                .anyMatch(each -> each.fetched().offset() > each.reached().offset());
+    }
+
+    /** Returns the wait for a broker that explains why its members are silent. */
+    Optional<BrokerWait> brokerWait() {
+        return hasLeft() ? Optional.empty() : BrokerWait.of(application, goneSince());
+    }
+
+    /** Its process ran during an outage, and is still connected, or the proxy that would see the end has restarted. */
+    private boolean mayBeCutOff() {
+        return !hasLeft()
+                && hasOutlivedMembers()
+                && application
+                        .activity()
+                        .lastOutage()
+                        .filter(outage -> outage.to().isAfter(goneSince()))
+                        .filter(outage -> Advice.isConnected(application, member -> true)
+                                || !application.obstacles().haveEndedSince(outage.to()))
+                        .isPresent();
+    }
+
+    /** Some clients leave when they hang, and others fall silent. */
+    private boolean hangs() {
+        boolean isConnected = Advice.isConnected(application, member -> true) && !hasLeftWith(Trigger.CLOSED);
+        if (!hasLeft()) {
+            // A host that is down closes no connection either.
+            return isConnected
+                    && wasBlockedAt(goneSince())
+                    && Patience.HEARTBEAT.hasPassed(goneSince(), application.time());
+        }
+        // A job may keep its consumer between two runs.
+        boolean stillRuns = hasLeftWith(Trigger.POLL_TIMEOUT)
+                || stillReports()
+                || (isConnected && Stall.of(application).isPresent() && !isInPause());
+        return stillRuns && (isRestartOver() || wasBlockedAt(application.time()));
+    }
+
+    /** The last report of a process that was stopped says that it runs, too. So only later ones count. */
+    private boolean stillReports() {
+        return application.metrics().processes().stream()
+                .anyMatch(process -> process.state() != State.STOPPING
+                        && process.state() != State.FAILED
+                        && Patience.HEARTBEAT.hasPassed(goneSince(), process.reportedAt())
+                        && !isRestartOver(process.reportedAt()));
+    }
+
+    /** A client that hangs does not connect again when a broker closes its idle connections, or a proxy restarts. */
+    private boolean mayHang() {
+        if (lastInstance().isEmpty() || hasLeftWith(Trigger.CLOSED) || hasDisconnected()) {
+            return false;
+        }
+        return wasBlockedAt(goneSince())
+                || (hasLeft() && hasOutlivedMembers() && Stall.of(application).isPresent() && !isInPause());
+    }
+
+    /** The runs of a loop are too short for this. */
+    private boolean wasBlockedAt(Instant time) {
+        Instant latestStart = time.minus(offsets.blockedAfter());
+        // A proxy that has started after the last commit only knows the age of the records.
+        Optional<Instant> waitingSince =
+                offsets.lastCommit().isEmpty() && offsets.age().isPresent()
+                        ? offsets.age().map(application.time()::minus)
+                        : Stall.of(application).map(Stall::since);
+        // An offset also looks new when another proxy takes over its partition, and a client may repeat its commit.
+        boolean hasAdvanced =
+                offsets.lastProgress().filter(latestStart::isBefore).isPresent()
+                        && offsets.lastCommit().filter(latestStart::isBefore).isPresent();
+        return waitingSince.filter(since -> !since.isAfter(latestStart)).isPresent()
+                && !hasAdvanced
+                && lastRun.filter(run -> run.start().isAfter(latestStart)).isEmpty();
+    }
+
+    private boolean isInPause() {
+        if (wasKilled() || (lastSignOfLife().isEmpty() && offsets.lag().isEmpty())) {
+            return false;
+        }
+        Optional<Duration> declared = application.norm().maxStopped();
+        if (declared.isPresent()) {
+            // Older records were left behind by a run that has failed.
+            return goneSince().plus(declared.get()).isAfter(application.time())
+                    && offsets.age().orElse(Duration.ZERO).compareTo(declared.get()) <= 0;
+        }
+        return offsets.usualPause()
+                .filter(pause -> !isRestartOver(goneSince().plus(pause).plus(pause.dividedBy(4))))
+                .isPresent();
+    }
+
+    /** A group that a second instance has joined is meant to last, however random its id looks. */
+    private boolean wasReplaced() {
+        long instances = membership.rebalances().stream()
+                .flatMap(each -> each.instances().stream())
+                .distinct()
+                .count();
+        return instances <= 1
+                && application.norm().maxStopped().isEmpty()
+                && application
+                        .siblingSeenAt()
+                        .filter(seen -> Patience.HEARTBEAT.hasPassed(goneSince(), seen))
+                        .isPresent();
+    }
+
+    private boolean hasEnded() {
+        if (offsets.withoutMembers().isPresent()) {
+            // The brokers never list such consumers. They can only confirm that nothing is committed.
+            return offsets.lag().isPresent()
+                    && application.activity().threads().stream().noneMatch(ThreadActivity::connected);
+        }
+        // Other members may use a proxy that shares nothing, or none.
+        int seen = Math.max(
+                membership.members().size(),
+                departure.map(last -> last.instances().size()).orElse(0));
+        boolean sawAll = membership.processes().orElse(0) <= seen;
+        return offsets.isEmptyAtBrokers()
+                || application.discovered().isPresent()
+                || (sawAll && !hasOutlivedMembers() && (hasLeft() || hasDisconnected()));
+    }
+
+    /** Returns when it has stopped, unless Topoxy only knows that it has no members. Those that hang are removed, too. */
+    Optional<Instant> stoppedAt() {
+        boolean sawEnd = lastInstance().isPresent() && (hasLeft() || !hasOutlivedMembers());
+        return sawEnd ? lastSignOfLife() : Optional.empty();
+    }
+
+    /** Returns whether its connections were seen to end together with its heartbeats. */
+    private boolean hasDisconnected() {
+        return application.activity().connected().filter(Connected::sawClose).isPresent() && !hasOutlivedMembers();
+    }
+
+    private boolean hasOutlivedMembers() {
+        return application
+                .activity()
+                .connected()
+                .filter(connected -> Patience.HEARTBEAT.hasPassed(goneSince(), connected.until()))
+                .isPresent();
+    }
+
+    boolean hasLeft() {
+        return membership.members().isEmpty()
+                && departure.filter(last -> last.cause() == Cause.LEFT).isPresent();
+    }
+
+    boolean hasLeftWith(Trigger trigger) {
+        return hasLeft() && lastRun.flatMap(Run::left).equals(Optional.of(trigger));
+    }
+
+    boolean wasKilled() {
+        return lastRun.filter(run -> run.leavesOnClose() && run.left().isEmpty())
+                .isPresent();
+    }
+
+    boolean isRestartOver() {
+        return isRestartOver(lastSignOfLife().orElse(Instant.EPOCH));
+    }
+
+    private boolean isRestartOver(Instant signOfLife) {
+        // A group without members whose fetches are not seen only shows itself when it commits.
+        Duration unseen = offsets.withoutMembers()
+                .filter(group -> group.lastFetch().isEmpty())
+                .map(GroupOffsets.WithoutMembers::commitsWithin)
+                .orElse(Duration.ZERO);
+        Duration away = application
+                .discovered()
+                .map(group -> Duration.between(group.emptySince().orElse(group.time()), group.time()))
+                .orElseGet(() -> application.observed().since(signOfLife).minus(unseen));
+        return Patience.RESTART.isOverAfter(away);
+    }
+
+    Optional<String> lastInstance() {
+        return membership.members().stream()
+                .max(Comparator.comparing(Member::lastSeen))
+                .map(member -> Member.locate(member.instance(), member.address()))
+                .or(() -> departure.flatMap(last -> last.instances().stream().reduce((one, next) -> next)))
+                .or(() -> lastRun.map(run -> run.client().located()));
+    }
+
+    /** Returns the last sign of life, or else the time since which records wait. */
+    Instant goneSince() {
+        return lastSignOfLife()
+                .or(() -> Stall.of(application).map(Stall::since))
+                .orElse(application.time());
+    }
+
+    /** Returns empty if it had gone before Topoxy first looked. */
+    Optional<Instant> lastSignOfLife() {
+        return Stream.of(
+                        membership.members().stream().map(Member::lastSeen),
+                        departure.stream().map(ApplicationAssessment::lastHeartbeat),
+                        lastRun.stream().map(Run::end),
+                        application.discovered().flatMap(DiscoveredGroup::lastRunning).stream(),
+                        application.restores().caughtUpAt().stream(),
+                        application.restores().attempts().stream().flatMap(attempt -> attempt.end().stream()),
+                        offsets.lastCommit().stream(),
+                        offsets.lastFetchWithoutMember().stream(),
+                        offsets.lastProgress().stream())
+                .flatMap(times -> times)
+                .max(Comparator.naturalOrder());
+    }
+
+    private static Instant lastHeartbeat(Rebalance departure) {
+        Duration silence = departure.cause() == Cause.LEFT ? Duration.ZERO : Member.ASSUMED_SESSION_TIMEOUT;
+        return departure.interruptions().stream()
+                .map(Interruption::from)
+                .max(Comparator.naturalOrder())
+                .orElse(departure.time().minus(silence));
+    }
+}

@@ -1,0 +1,205 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.observe.activity.Activity;
+import dev.topoxy.monitor.observe.activity.BrokerTime;
+import dev.topoxy.monitor.observe.activity.ThreadActivity;
+import dev.topoxy.monitor.observe.broker.Outage;
+import dev.topoxy.monitor.observe.broker.Stalls;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the causes that are not the application's fault: brokers that are down, unreachable or slow, and a proxy that
+ * stalls. If the application would be blamed for a problem, less evidence is enough.
+ */
+final class BrokerDiagnosis {
+
+    private final Application application;
+
+    /** Whether the application has a problem that such a cause explains. */
+    private final boolean suffers;
+
+    private BrokerDiagnosis(Application application, boolean suffers) {
+        this.application = application;
+        this.suffers = suffers;
+    }
+
+    /** Returns the problems that other rules have found, with these causes. Named brokers replace the errors that they cause. */
+    static List<Problem> withCauses(Application application, List<Problem> found) {
+        BrokerDiagnosis diagnosis = new BrokerDiagnosis(
+                application, found.stream().map(Problem::kind).anyMatch(Kind::mayFollowFromOutage));
+        List<Problem> all = new ArrayList<>(ErrorDiagnosis.withOutages(application, found));
+        List<Problem> errors = all.stream()
+                .filter(problem -> problem.kind() == Kind.BROKER_UNAVAILABLE)
+                .toList();
+        diagnosis.outage(errors).ifPresent(outage -> {
+            all.removeAll(errors);
+            all.add(outage);
+        });
+        if (all.stream().noneMatch(problem -> problem.kind() == Kind.BROKER_UNAVAILABLE)) {
+            // A proxy that stalls also measures its own delay as that of the brokers.
+            diagnosis.stalls().or(diagnosis::slowBrokers).ifPresent(all::add);
+        }
+        return all;
+    }
+
+    /** A broker that is down does no harm by itself: others take over, or they return errors. */
+    private Optional<Problem> outage(List<Problem> errors) {
+        List<Outage> outages = application.obstacles().outages().stream()
+                .filter(outage -> !errors.isEmpty() || (!outage.down() && hasLasted(outage)))
+                .toList();
+        if (outages.isEmpty()) {
+            return Optional.empty();
+        }
+        boolean down = outages.stream().allMatch(Outage::down);
+        boolean one = outages.size() == 1;
+        String brokers = brokers(outages.stream()
+                .map(outage -> name(outage.broker(), outage.address()))
+                .toList());
+        String attempt = outages.stream()
+                .filter(outage -> !outage.error().isEmpty())
+                .max(Comparator.comparing(Outage::last))
+                .map(outage -> "Topoxy's last attempt to get through has failed: " + outage.error() + ". ")
+                .orElse("");
+        String effects =
+                errors.stream().map(error -> error.title() + ". ").distinct().collect(Collectors.joining());
+        String them = one ? "it" : "them";
+        Problem problem = Problem.of(
+                Kind.BROKER_UNAVAILABLE,
+                "",
+                brokers + (one ? " is " : " are ") + (down ? "down" : "unreachable"),
+                down
+                        ? "The cluster no longer lists " + them + ". " + attempt + effects + "Start " + them
+                                + ", or restore the connection to the controller."
+                        : attempt + effects + othersBeside(outages.stream().map(Outage::broker))
+                                + "Check that " + (one ? "it runs" : "they run") + ", and the network from Topoxy to "
+                                + them + ".",
+                (errors.isEmpty()
+                                ? outages.stream().map(Outage::since)
+                                : errors.stream().map(Problem::since))
+                        .min(Comparator.naturalOrder())
+                        .orElseThrow());
+        return Optional.of(errors.stream()
+                .filter(error -> error.topic().isPresent())
+                .findFirst()
+                .map(error -> problem.inTopic(error.topic().orElseThrow())
+                        .inPartition(error.partition())
+                        .withCommand(ShellCommand.DESCRIBE_TOPIC, error.topic().orElseThrow()))
+                .orElse(problem));
+    }
+
+    /** The cluster needs some seconds to notice a crash, and a restart takes longer. */
+    private boolean hasLasted(Outage outage) {
+        if (suffers) {
+            return Patience.TRANSIENT.hasPassed(outage.since(), outage.last());
+        }
+        // The attempts that fail may be those of another client.
+        boolean responds = application.activity().brokers().stream()
+                .anyMatch(each -> each.broker() == outage.broker() && each.responses() > 0);
+        return !responds && Patience.OUTAGE.hasPassed(outage.since(), outage.last());
+    }
+
+    private Optional<Problem> stalls() {
+        Stalls stalls = application.obstacles().stalls();
+        if (!Patience.TRANSIENT.isOverAfter(stalls.repeated())) {
+            return Optional.empty();
+        }
+        return Optional.of(Problem.of(
+                Kind.PROXY_SLOW,
+                "",
+                "Topoxy itself delays the requests",
+                "A proxy of this application stalled " + HumanReadable.plural(stalls.count(), "time")
+                        + " in the last minute, for " + HumanReadable.duration(stalls.total()) + " in total and up to "
+                        + HumanReadable.duration(stalls.longest())
+                        + " at once. Look for a CPU limit, a busy or swapping host, and long garbage collections.",
+                application.time()));
+    }
+
+    private Optional<Problem> slowBrokers() {
+        List<BrokerTime> slow =
+                application.activity().brokers().stream().filter(this::isSlow).toList();
+        if (slow.isEmpty()) {
+            return Optional.empty();
+        }
+        String brokers = brokers(
+                slow.stream().map(each -> name(each.broker(), each.address())).toList());
+        return Optional.of(Problem.of(
+                Kind.BROKER_SLOW,
+                "",
+                brokers + (slow.size() == 1 ? " responds" : " respond") + " slowly",
+                slow.stream().map(this::evidence).collect(Collectors.joining())
+                        + othersBeside(slow.stream().map(BrokerTime::broker))
+                        + "Check the load, the disks and the followers of "
+                        + (slow.size() == 1 ? "that broker" : "these")
+                        + ", and the network from Topoxy.",
+                application.time()));
+    }
+
+    private boolean isSlow(BrokerTime broker) {
+        return Patience.TRANSIENT.isOverAfter(longestWaitFor(broker))
+                && (Patience.RESPONSE.isOverAfter(broker.usual())
+                        || (suffers && Patience.RESPONSE.isOverAfter(broker.oldestOpen())));
+    }
+
+    /** Returns the most time that one thread has spent waiting for a broker in the last minute. */
+    private Duration longestWaitFor(BrokerTime broker) {
+        Instant start = application.time().minus(Duration.ofMinutes(1));
+        return application.activity().threads().stream()
+                .map(thread -> waitOf(thread, broker.broker(), start))
+                .max(Comparator.naturalOrder())
+                .orElse(Duration.ZERO);
+    }
+
+    private static Duration waitOf(ThreadActivity thread, int broker, Instant start) {
+        return thread.spans().stream()
+                .filter(span -> span.activity() == Activity.WAITING_FOR_BROKER
+                        && span.broker().equals(OptionalInt.of(broker))
+                        && span.to().isAfter(start))
+                .map(span -> Duration.between(Collections.max(List.of(span.from(), start)), span.to()))
+                .reduce(Duration.ZERO, Duration::plus);
+    }
+
+    private String evidence(BrokerTime broker) {
+        return "Broker " + broker.broker()
+                + (Patience.RESPONSE.isOverAfter(broker.usual())
+                        ? " usually takes " + time(broker.usual()) + " to respond to this application"
+                        : " has owed this application a response for " + time(broker.oldestOpen()))
+                + ", and a thread has waited " + HumanReadable.duration(longestWaitFor(broker))
+                + " for it in the last minute. ";
+    }
+
+    /** Returns a sentence with the response times of all other brokers, or nothing if the application uses none. */
+    private String othersBeside(Stream<Integer> named) {
+        List<Integer> ids = named.toList();
+        List<String> others = application.activity().brokers().stream()
+                .filter(each -> each.responses() > 0 && !ids.contains(each.broker()))
+                .sorted(Comparator.comparing(BrokerTime::usual).reversed())
+                .map(each -> time(each.usual()) + " (broker " + each.broker() + ")")
+                .toList();
+        return others.isEmpty() ? "" : "Other brokers take " + HumanReadable.names(others) + ". ";
+    }
+
+    private static String time(Duration time) {
+        return time.toSeconds() == 0 ? Math.max(1, time.toMillis()) + " ms" : HumanReadable.duration(time);
+    }
+
+    private static String name(int id, String address) {
+        return id + (address.isEmpty() ? "" : " (" + address + ")");
+    }
+
+    private static String brokers(List<String> names) {
+        return (names.size() == 1 ? "Broker " : "Brokers ") + HumanReadable.names(names);
+    }
+}

@@ -1,0 +1,54 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.observe.activity.Activity;
+import dev.topoxy.monitor.observe.activity.GroupActivity;
+import dev.topoxy.monitor.observe.activity.ThreadActivity.Span;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * A wait for a broker that explains why members are silent. A member that cannot reach its coordinator looks like one that
+ * has stopped, so its silence only counts from the end of such a wait.
+ *
+ * @param broker such as "broker 2"
+ */
+record BrokerWait(String broker, boolean isOver) {
+
+    /** Returns the wait of a whole application. Its threads may go on fetching while only heartbeats are held up. */
+    static Optional<BrokerWait> of(Application application, Instant silentSince) {
+        GroupActivity activity = application.activity();
+        Stream<Span> ofThreads = activity.threads().stream().flatMap(thread -> thread.spans().stream());
+        return last(application, Stream.concat(ofThreads, activity.lastOutage().stream()), silentSince);
+    }
+
+    static Optional<BrokerWait> ofMembers(Application application, Predicate<String> members, Instant silentSince) {
+        Stream<Span> spans = application.activity().threads().stream()
+                .filter(thread -> thread.member().filter(members).isPresent())
+                .flatMap(thread -> thread.spans().stream());
+        return last(application, spans, silentSince);
+    }
+
+    /** Returns the last wait, if it went on while the members were silent, and they may still be reconnecting. */
+    private static Optional<BrokerWait> last(Application application, Stream<Span> spans, Instant silentSince) {
+        return spans.filter(span -> span.activity() == Activity.WAITING_FOR_BROKER)
+                .max(Comparator.comparing(Span::to))
+                .filter(span -> Patience.HEARTBEAT.hasPassed(silentSince, span.to())
+                        && !Patience.OUTAGE.isOverAfter(application.observed().since(span.to())))
+                .map(span -> new BrokerWait(
+                        span.broker().isPresent() ? "broker " + span.broker().getAsInt() : "a broker",
+                        span.to().isBefore(application.time().minus(Patience.TRANSIENT.duration()))));
+    }
+
+    /** Returns what the silence means, as sentences for the user. */
+    String advice() {
+        return isOver
+                ? "Its threads were waiting for " + broker + ". If they still run, they reconnect within a minute."
+                : "Its threads have been waiting for " + broker
+                        + ", so they may still run. Check the brokers, and the network to them.";
+    }
+}

@@ -1,0 +1,181 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.Rebalance;
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.observe.traffic.Failure;
+import dev.topoxy.monitor.observe.traffic.GroupErrors;
+import dev.topoxy.monitor.observe.traffic.Operation;
+import dev.topoxy.monitor.observe.traffic.Throttling;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds the problems that brokers have told an application about. {@link ErrorCatalog} says what each error means. */
+final class ErrorDiagnosis {
+
+    /** One cause often hits many topics. */
+    private static final int MAX_PER_KIND = 3;
+
+    /** A quota matters if clients wait for at least one part in this many of the time. */
+    private static final int THROTTLED_PART = 4;
+
+    private final Application application;
+    private final GroupErrors errors;
+
+    private ErrorDiagnosis(Application application) {
+        this.application = application;
+        this.errors = application.errors();
+    }
+
+    static List<Problem> of(Application application) {
+        ErrorDiagnosis diagnosis = new ErrorDiagnosis(application);
+        List<Problem> found = new ArrayList<>();
+        diagnosis.problems(ErrorState.HARMFUL).forEach(problem -> addIfNew(found, problem));
+        if (found.isEmpty()
+                && diagnosis.outages().findAny().isEmpty()
+                && application.observed().isComplete()) {
+            found.addAll(PartitionCountDiagnosis.of(application));
+        }
+        diagnosis.throttling().forEach(problem -> addIfNew(found, problem));
+        return found;
+    }
+
+    /**
+     * Returns the problems that rules have found, with the outages of brokers that explain them. Alone, such an outage is
+     * no problem while it may be the restart of a broker.
+     */
+    static List<Problem> withOutages(Application application, List<Problem> found) {
+        List<Problem> all = new ArrayList<>(found);
+        if (found.stream().map(Problem::kind).anyMatch(Problem.Kind::mayFollowFromOutage)) {
+            new ErrorDiagnosis(application).outages().forEach(problem -> addIfNew(all, problem));
+        }
+        return all;
+    }
+
+    private static void addIfNew(List<Problem> found, Problem problem) {
+        if (found.stream().noneMatch(problem::isSameAs)
+                && found.stream().filter(each -> each.kind() == problem.kind()).count() < MAX_PER_KIND) {
+            found.add(problem);
+        }
+    }
+
+    private Stream<Problem> outages() {
+        return problems(ErrorState.RETRIED).filter(problem -> problem.kind() == Problem.Kind.BROKER_UNAVAILABLE);
+    }
+
+    private Stream<Problem> problems(ErrorState state) {
+        List<Failure> failures = errors.failures().stream()
+                .filter(failure -> ErrorState.of(application, failure) == state)
+                .toList();
+        return failures.stream()
+                .filter(failure -> failures.stream().noneMatch(later -> supersedes(later, failure)))
+                .sorted(Comparator.comparing(Failure::first))
+                .flatMap(failure -> problemOf(failure).map(problem -> withAcls(problem, failure)).stream());
+    }
+
+    /** An application that starts again and is denied something else has got past the earlier denial. */
+    private boolean supersedes(Failure later, Failure earlier) {
+        return isDenial(earlier)
+                && isDenial(later)
+                && !later.succeededSince()
+                && (earlier.succeededSince()
+                        || (!earlier.withholdsTopic()
+                                && errors.hasJoinedAfter(earlier.last())
+                                && Patience.ATTEMPT.hasPassed(earlier.last(), later.last())));
+    }
+
+    private static boolean isDenial(Failure failure) {
+        return StatusDiagnosis.deniesCreation(failure)
+                || ErrorCatalog.find(failure.error())
+                        .filter(entry -> entry.kind() == Problem.Kind.ACCESS_DENIED)
+                        .isPresent();
+    }
+
+    private Problem withAcls(Problem problem, Failure failure) {
+        return isDenial(failure) ? MissingAcls.of(application, failure).offeredIn(problem) : problem;
+    }
+
+    private Optional<Problem> problemOf(Failure failure) {
+        if (failure.operation() == Operation.ASSIGNMENT) {
+            return StatusDiagnosis.of(application, failure);
+        }
+        String instance = application.instances().nameOf(failure.source().instance());
+        Optional<Problem> problem = ErrorCatalog.find(failure.error())
+                .map(entry -> new ErrorText(application.name(), failure).problem(entry.kind(), instance));
+        return failure.error().equals("UNRELEASED_INSTANCE_ID") && !isHeldByLivingMember(failure)
+                ? heldByCrashedMember(failure, instance)
+                : problem;
+    }
+
+    /** The error does not name the member that has the instance id, so all must have sent a heartbeat since. */
+    private boolean isHeldByLivingMember(Failure failure) {
+        // The member that has it now may have joined after the first errors.
+        Instant rejected = errors.hasJoinedAfter(failure.first()) ? failure.last() : failure.first();
+        List<Member> members = application.membership().members();
+        return !members.isEmpty()
+                && members.stream().allMatch(member -> member.lastSeen().isAfter(rejected))
+                && !errors.hasJoinedAfter(failure.last())
+                && !hasTimedOutSince(rejected);
+    }
+
+    private boolean hasTimedOutSince(Instant time) {
+        return application.membership().rebalances().stream()
+                .anyMatch(each -> each.cause() == Rebalance.Cause.TIMED_OUT
+                        && !each.time().isBefore(time));
+    }
+
+    private Optional<Problem> heldByCrashedMember(Failure failure, String instance) {
+        boolean hasCrashed = hasTimedOutSince(failure.first())
+                || application.membership().members().stream()
+                        .anyMatch(member -> !application.stateOf(member).isAlive());
+        if (!hasCrashed || errors.hasJoinedAfter(failure.last())) {
+            return Optional.empty();
+        }
+        return Optional.of(Problem.of(
+                Problem.Kind.REQUEST_REJECTED,
+                failure.error(),
+                "A crashed instance still holds its group.instance.id",
+                "The consumer of " + instance + " got " + failure.error() + " "
+                        + HumanReadable.plural(failure.count(), "time")
+                        + ". It can join when the session of the crashed instance has ended. Find out why that one did not"
+                        + " close its consumer, or lower the group's `consumer.session.timeout.ms`.",
+                failure.first()));
+    }
+
+    private Stream<Problem> throttling() {
+        return errors.throttling().stream()
+                .filter(period -> Patience.TRANSIENT.hasPassed(period.since(), application.time())
+                        && Patience.TRANSIENT.hasPassed(period.since(), period.until())
+                        && !Patience.TRANSIENT.isOverAfter(
+                                application.observed().since(period.until()))
+                        && percentDelayed(period) * THROTTLED_PART >= 100)
+                .map(this::throttled);
+    }
+
+    private static long percentDelayed(Throttling period) {
+        return 100
+                * period.delayed().toMillis()
+                / Duration.between(period.since(), period.until()).toMillis();
+    }
+
+    private Problem throttled(Throttling period) {
+        String instance = application.instances().nameOf(period.source().instance());
+        boolean writing = period.operation() == Operation.WRITE;
+        return Problem.of(
+                Problem.Kind.THROTTLED,
+                period.operation().name(),
+                "A quota slows down " + (writing ? "writing" : "reading"),
+                "The brokers make " + instance + " wait for " + percentDelayed(period)
+                        + " % of the time. Raise the quota `" + (writing ? "producer" : "consumer")
+                        + "_byte_rate` or `request_percentage` of "
+                        + new BrokerUser(period.source().user()).object() + " or of its client id.",
+                period.since());
+    }
+}

@@ -1,0 +1,154 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.observe.broker.Obstacles;
+import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics;
+import dev.topoxy.monitor.observe.traffic.ClientRole;
+import dev.topoxy.monitor.observe.traffic.Failure;
+import dev.topoxy.monitor.observe.traffic.InstanceHeartbeats;
+import dev.topoxy.monitor.observe.traffic.Operation;
+import dev.topoxy.monitor.observe.traffic.TopicUse;
+import java.time.Instant;
+import java.util.List;
+
+/** What has become of an error that brokers have returned. The rules and the timeline both ask here. */
+public enum ErrorState {
+    /** It is part of normal life, is still too young to matter, or the client has overcome it. */
+    HARMLESS,
+    /** Clients keep retrying in vain, but not yet for longer than a broker needs to restart. */
+    RETRIED,
+    /** It keeps the application from working. */
+    HARMFUL,
+    /** The application has gone on running without it, or the brokers whose outage caused it are back. */
+    OVER;
+
+    private static final int REPETITIONS = 3;
+
+    public static ErrorState of(Application application, Failure failure) {
+        boolean isWithheld = isStillWithheld(application, failure);
+        if ((!isWithheld && hasRunSince(application, failure.last())) || hasEndedWithOutage(application, failure)) {
+            return OVER;
+        }
+        if (failure.operation() == Operation.ASSIGNMENT) {
+            return StatusDiagnosis.of(application, failure).isPresent() ? HARMFUL : HARMLESS;
+        }
+        return ErrorCatalog.find(failure.error())
+                .filter(entry -> !isExpected(application, failure, entry))
+                .map(entry -> switch (entry.pattern()) {
+                    case FATAL -> isFatal(application, failure, entry) ? HARMFUL : HARMLESS;
+                    case LASTING ->
+                        isWithheld && isUnresolved(application, failure, entry) ? HARMFUL : ofRetries(failure, entry);
+                    case REPEATED -> failure.count() >= REPETITIONS ? HARMFUL : HARMLESS;
+                })
+                .orElse(HARMLESS);
+    }
+
+    /** Returns whether a consumer runs without a topic to which it subscribed when it last joined. */
+    private static boolean isStillWithheld(Application application, Failure failure) {
+        if (!failure.withholdsTopic() || failure.succeededSince()) {
+            return false;
+        }
+        TopicUse use = application.topicUse();
+        String instance = failure.source().instance();
+        Instant subscribed =
+                use.lastUse(failure.topic(), TopicUse.Kind.SUBSCRIBED).orElse(Instant.MIN);
+        return use.size(failure.topic())
+                        .filter(size -> size.seen().isAfter(failure.since()))
+                        .isEmpty()
+                && !hasEnded(application, instance)
+                && application.errors().instances().stream()
+                        .anyMatch(each -> each.instance().equals(instance)
+                                && !each.joined().isAfter(subscribed));
+    }
+
+    private static boolean isUnresolved(Application application, Failure failure, ErrorCatalog.Entry entry) {
+        return !failure.succeededSince()
+                && entry.patience().isOverAfter(application.observed().since(failure.since()));
+    }
+
+    /** An instance that was running before may first have to take over the task that fails. */
+    private static boolean hasRunSince(Application application, Instant time) {
+        return application.errors().instances().stream()
+                .flatMap(instance -> instance.steady().stream())
+                .anyMatch(run -> run.from().isAfter(time) || Patience.TAKEOVER.hasPassed(time, run.to()));
+    }
+
+    /** A client that has given up during an outage, or hangs, never shows that its request would succeed now. */
+    private static boolean hasEndedWithOutage(Application application, Failure failure) {
+        Obstacles obstacles = application.obstacles();
+        return obstacles.lastReturn().filter(failure.first()::isBefore).isPresent()
+                && obstacles.outages().stream()
+                        .allMatch(later -> Patience.OUTAGE.hasPassed(failure.last(), later.since()))
+                && Patience.TRANSIENT.isOverAfter(application.observed().since(failure.last()))
+                && ErrorCatalog.find(failure.error())
+                        .filter(entry -> entry.kind() == Problem.Kind.BROKER_UNAVAILABLE)
+                        .isPresent();
+    }
+
+    private static ErrorState ofRetries(Failure failure, ErrorCatalog.Entry entry) {
+        if (failure.succeededSince()
+                || failure.count() < REPETITIONS
+                || !Patience.TRANSIENT.hasPassed(failure.since(), failure.last())) {
+            return HARMLESS;
+        }
+        return entry.patience().hasPassed(failure.since(), failure.last()) ? HARMFUL : RETRIED;
+    }
+
+    private static boolean isFatal(Application application, Failure failure, ErrorCatalog.Entry entry) {
+        boolean unresolved = isUnresolved(application, failure, entry);
+        if (unresolved || failure.operation().precedesMembership()) {
+            return unresolved;
+        }
+        // A success proves little: a producer sends its other batches while its application shuts down or restarts.
+        boolean restarts = failure.count() > 1
+                && application.errors().hasJoinedAfter(failure.first())
+                && !hasRunSince(application, failure.first());
+        return restarts || hasEnded(application, failure.source().instance());
+    }
+
+    /** Returns whether an instance has been a member, and has no living member now. */
+    private static boolean hasEnded(Application application, String instance) {
+        List<Member> alive = application.membership().members().stream()
+                .filter(member -> application.stateOf(member).isAlive() && !hasFailed(application, member))
+                .toList();
+        List<InstanceHeartbeats> known = application.errors().instances().stream()
+                .filter(each -> each.instance().equals(instance))
+                .toList();
+        return application.observed().isComplete()
+                && !known.isEmpty()
+                && known.stream().noneMatch(each -> alive.stream().anyMatch(each::includes));
+    }
+
+    /** A classic member does not leave when its process fails, so the metrics show that sooner than its silence. */
+    private static boolean hasFailed(Application application, Member member) {
+        return application.metrics().processes().stream()
+                .filter(process -> process.state() == ApplicationMetrics.State.FAILED)
+                .anyMatch(process ->
+                        member.processId().filter(process.processId()::equals).isPresent());
+    }
+
+    private static boolean isExpected(Application application, Failure failure, ErrorCatalog.Entry entry) {
+        ClientRole role = failure.source().role();
+        // Kafka Streams looks for its internal topics before they are created.
+        boolean looking = entry.kind() == Problem.Kind.TOPIC_MISSING
+                && (role == ClientRole.ADMIN
+                        || (role == ClientRole.CONSUMER && application.isInternal(failure.topic())));
+        // The broker rejects the join of a changed topology until Topoxy has handed over the group.
+        boolean deploying = failure.operation() == Operation.JOIN
+                && entry.kind() == Problem.Kind.REQUEST_REJECTED
+                && application.deployment().isPresent();
+        boolean groupIsGone = failure.error().equals("GROUP_ID_NOT_FOUND") && failure.operation() != Operation.JOIN;
+        // The coordinator returns this while it completes the previous transaction, which is normal if they commit.
+        boolean committing = failure.error().equals("CONCURRENT_TRANSACTIONS")
+                && application
+                        .errors()
+                        .transactions()
+                        .lastCommit()
+                        .filter(commit -> !Patience.TRANSIENT.hasPassed(commit, failure.last()))
+                        .isPresent();
+        // Without the purge, a repartition topic only grows.
+        return looking || deploying || groupIsGone || committing || failure.operation() == Operation.PURGE;
+    }
+}

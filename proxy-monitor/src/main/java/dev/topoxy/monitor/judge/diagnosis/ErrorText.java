@@ -1,0 +1,152 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.monitor.observe.traffic.ClientRole;
+import dev.topoxy.monitor.observe.traffic.Failure;
+import dev.topoxy.monitor.observe.traffic.Operation;
+import dev.topoxy.monitor.observe.traffic.RejectedClient;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Explains a failure with the names in it.
+ *
+ * @param application the application that has got the error, or a name that stands for it
+ */
+public record ErrorText(String application, Failure failure) {
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
+
+    /** Explains the failure of a client whose application is unknown. */
+    public static ErrorText of(RejectedClient client) {
+        return new ErrorText("the application", client.failure());
+    }
+
+    /** Returns one clause that names the cause. */
+    public String title() {
+        return ErrorCatalog.find(failure.error())
+                .map(entry -> filled(entry.title()))
+                .orElse("The brokers return " + failure.error());
+    }
+
+    /** Returns the fix, and what the broker has said. */
+    public String advice() {
+        String advice = ErrorCatalog.find(failure.error())
+                .map(entry -> filled(entry.advice()))
+                .orElse("");
+        return (advice + quoted(failure.message())).strip();
+    }
+
+    /** Returns a sentence with a broker's message after a space, or nothing if the message is empty. */
+    static String quoted(String message) {
+        return message.isBlank() ? "" : " The broker says: \"" + message.strip() + "\"";
+    }
+
+    /** Returns the problem, in which the instance that got the error has the given name. */
+    Problem problem(Problem.Kind kind, String instance) {
+        String evidence = "The " + client() + " of " + instance + " got " + failure.error()
+                + (failure.count() > 1 ? " " + HumanReadable.plural(failure.count(), "time") : "") + ". ";
+        boolean ofTopic = !failure.topic().isEmpty() && isAboutTopic();
+        String subject = ofTopic ? failure.topic() : failure.error();
+        Problem problem = Problem.of(kind, subject, title(), evidence + advice(), failure.first());
+        return withCheck(
+                ofTopic
+                        ? problem.inTopic(failure.topic())
+                                .inPartition(failure.target().partition())
+                        : problem);
+    }
+
+    /** A commit repeats an error of its group or transaction for each partition. */
+    private boolean isAboutTopic() {
+        return ErrorCatalog.find(failure.error())
+                .filter(entry -> entry.title().matches(".*\\{([Tt]opic|partition)}.*"))
+                .isPresent();
+    }
+
+    private Problem withCheck(Problem problem) {
+        if (problem.kind() == Problem.Kind.OPEN_TRANSACTION) {
+            return problem.withCommand(ShellCommand.FIND_HANGING_COMMITS);
+        }
+        return problem.kind() == Problem.Kind.BROKER_UNAVAILABLE
+                        && problem.topic().isPresent()
+                ? problem.withCommand(ShellCommand.DESCRIBE_TOPIC, failure.topic())
+                : problem;
+    }
+
+    private BrokerUser user() {
+        return new BrokerUser(failure.source().user());
+    }
+
+    private String filled(String template) {
+        return PLACEHOLDER.matcher(template).replaceAll(found -> Matcher.quoteReplacement(valueOf(found.group(1))));
+    }
+
+    private String valueOf(String placeholder) {
+        return switch (placeholder) {
+            case "application" -> application;
+            case "user" -> user().object();
+            case "User" -> user().subject();
+            case "login" ->
+                failure.source().user().isEmpty()
+                        ? "(unknown)"
+                        : failure.source().user();
+            case "id" ->
+                failure.target().id().isEmpty() ? application : failure.target().id();
+            case "topic" -> topic();
+            case "Topic" -> Character.toUpperCase(topic().charAt(0)) + topic().substring(1);
+            case "partition" ->
+                failure.target().partition().isPresent()
+                        ? "partition " + failure.target().partition().getAsInt() + " of " + failure.topic()
+                        : topic();
+            case "right" -> right(failure);
+            case "groupRight" -> mayOnlyDescribeGroup() ? "Describe (for a tool) or Read (for a consumer)" : "Read";
+            case "action" ->
+                right(failure).equals("Write") ? "write to" : right(failure).toLowerCase(Locale.ROOT);
+            default -> throw new IllegalArgumentException(placeholder);
+        };
+    }
+
+    private String topic() {
+        String name = failure.topic();
+        if (name.isEmpty()) {
+            return "one of the application's topics";
+        } else if (name.startsWith(application + "-")) {
+            return (name.endsWith("-changelog") ? "changelog " : "topic ") + name;
+        }
+        return switch (failure.source().role()) {
+            case PRODUCER -> "output topic " + name;
+            case CONSUMER, GLOBAL_CONSUMER -> "input topic " + name;
+            default -> "topic " + name;
+        };
+    }
+
+    /** Returns the operation of the ACL that is missing. Read and Write include Describe, which a client needs first. */
+    static String right(Failure failure) {
+        ClientRole role = failure.source().role();
+        return switch (failure.operation()) {
+            case CREATE -> "Create";
+            case PURGE -> "Delete";
+            case WRITE, EXTEND_TRANSACTION -> "Write";
+            case READ, COMMIT, JOIN -> "Read";
+            default ->
+                role == ClientRole.ADMIN || role == ClientRole.OTHER
+                        ? "Describe"
+                        : role == ClientRole.PRODUCER ? "Write" : "Read";
+        };
+    }
+
+    private boolean mayOnlyDescribeGroup() {
+        return failure.source().role() == ClientRole.OTHER
+                && (failure.operation() == Operation.FIND_GROUP || failure.operation() == Operation.FETCH_OFFSETS);
+    }
+
+    private String client() {
+        return switch (failure.source().role()) {
+            case CONSUMER, OTHER -> "consumer";
+            case RESTORE_CONSUMER -> "restore consumer";
+            case GLOBAL_CONSUMER -> "global consumer";
+            case PRODUCER -> "producer";
+            case ADMIN -> "admin client";
+        };
+    }
+}

@@ -1,0 +1,308 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.offset.GroupOffsets;
+import dev.topoxy.monitor.model.offset.PartitionOffsets;
+import dev.topoxy.monitor.model.offset.PartitionOffsets.Backlog;
+import dev.topoxy.monitor.model.offset.PartitionOffsets.Blockage;
+import dev.topoxy.monitor.model.offset.PartitionOffsets.OpenTransaction;
+import dev.topoxy.monitor.model.offset.PartitionOffsets.Timeliness;
+import dev.topoxy.monitor.model.offset.PartitionOffsets.Trend;
+import dev.topoxy.monitor.model.offset.PartitionState;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Finds, from offsets, partitions whose records wait too long in a running application. */
+final class LagDiagnosis {
+
+    /** The subject of a problem with blocked partitions. */
+    static final String BLOCKED = "blocked";
+
+    /** So few overdue records show no trend. */
+    private static final int FEW = 20;
+
+    /** Part of the lag that counts as nearly all. */
+    private static final double NEARLY_ALL = 0.8;
+
+    private final Application application;
+    private final GroupOffsets offsets;
+    private final List<Problem> problems = new ArrayList<>();
+
+    private LagDiagnosis(Application application) {
+        this.application = application;
+        this.offsets = application.offsets();
+    }
+
+    /** Returns the problems in no particular order. */
+    static List<Problem> of(Application application) {
+        LagDiagnosis diagnosis = new LagDiagnosis(application);
+        if (application.hasLiveReaders()) {
+            diagnosis.findSilentMembers();
+            diagnosis.findOpenTransactions();
+            diagnosis.findBlockedMembers();
+            diagnosis.findSlowMembers();
+        }
+        return diagnosis.problems;
+    }
+
+    private Map<String, List<PartitionOffsets>> grouped(
+            Predicate<PartitionOffsets> condition, Function<PartitionOffsets, String> key) {
+        return offsets.partitions().stream()
+                .filter(condition)
+                .collect(Collectors.groupingBy(key, TreeMap::new, Collectors.toList()));
+    }
+
+    /** Returns a clause about all but the first of some partitions, or nothing if there is only one. */
+    static String others(List<?> partitions) {
+        int more = partitions.size() - 1;
+        return more == 0
+                ? ""
+                : ", and " + HumanReadable.plural(more, "more partition") + (more == 1 ? " is" : " are") + " affected";
+    }
+
+    private void findOpenTransactions() {
+        grouped(each -> each.state() == PartitionState.HELD, PartitionOffsets::topic)
+                .forEach(this::addOpenTransaction);
+    }
+
+    private void addOpenTransaction(String topic, List<PartitionOffsets> partitions) {
+        PartitionOffsets first = partitions.get(0);
+        OpenTransaction open = first.openTransaction().orElseThrow();
+        Optional<String> id = open.transactionalId();
+        Problem problem = locate(
+                        Problem.of(
+                                Kind.OPEN_TRANSACTION,
+                                topic,
+                                "An open transaction blocks partition " + first.partition() + " of " + topic
+                                        + " at offset " + open.offset(),
+                                id.map(name -> "The transaction of " + name).orElse("It") + " has been open for "
+                                        + HumanReadable.duration(open.age()) + others(partitions) + ". "
+                                        + waiting(lag(partitions))
+                                        + " behind it. Check its producer."
+                                        + " The broker aborts it after that producer's transaction.timeout.ms.",
+                                application.time().minus(open.age())),
+                        first,
+                        open.offset())
+                .withCommand(ShellCommand.DESCRIBE_PRODUCERS, topic, first.partition());
+        problems.add(id.map(name -> problem.mentioning(name, Optional.empty())).orElse(problem));
+    }
+
+    /** Nobody takes over the partitions of a silent member until its session ends, which may take many minutes. */
+    private void findSilentMembers() {
+        Map<String, Member> missed = application.membership().members().stream()
+                .filter(member ->
+                        Patience.RESTART.isOverAfter(application.observed().since(member.lastSeen())))
+                .collect(Collectors.toMap(Member::id, member -> member, (one, other) -> one));
+        List<PartitionOffsets> unattended = offsets.in(PartitionState.UNATTENDED).stream()
+                .filter(each -> each.member().filter(missed::containsKey).isPresent())
+                .filter(each -> each.backlog().map(Backlog::holdsRecords).orElse(true))
+                .toList();
+        if (unattended.isEmpty()) {
+            return;
+        }
+        List<Member> silent = unattended.stream()
+                .flatMap(each -> each.member().stream())
+                .map(missed::get)
+                .toList();
+        Instant since = silent.stream()
+                .map(Member::lastSeen)
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
+        PartitionOffsets first = unattended.get(0);
+        problems.add(Problem.of(
+                        Kind.NO_PROGRESS,
+                        "silent",
+                        "Nobody reads " + unattended.size() + " of "
+                                + HumanReadable.plural(offsets.partitions().size(), "partition"),
+                        HumanReadable.names(silent.stream()
+                                        .map(Member::instance)
+                                        .distinct()
+                                        .toList()) + " sent no heartbeat for "
+                                + HumanReadable.duration(Duration.between(since, application.time())) + ". "
+                                + (first.backlog().isPresent()
+                                        ? waiting(lag(unattended)) + " in "
+                                                + HumanReadable.names(unattended.stream()
+                                                        .map(PartitionOffsets::topic)
+                                                        .distinct()
+                                                        .toList())
+                                                + ". "
+                                        : "")
+                                + Advice.forSilent(application, missed::containsKey, since)
+                                + " The others take over after session.timeout.ms, or when you remove its members from the group.",
+                        since)
+                .in(first)
+                .atMember(first.member()));
+    }
+
+    private void findBlockedMembers() {
+        List<PartitionOffsets> blocked = offsets.in(PartitionState.BLOCKED).stream()
+                .sorted(Comparator.comparing((PartitionOffsets each) ->
+                                each.blockage().orElseThrow().age())
+                        .reversed())
+                .toList();
+        if (blocked.isEmpty()) {
+            return;
+        }
+        PartitionOffsets first = blocked.get(0);
+        Blockage longest = first.blockage().orElseThrow();
+        Instant since = application.time().minus(longest.age());
+        long records = blocked.stream()
+                .flatMap(each -> each.blockage().stream())
+                .mapToLong(Blockage::records)
+                .sum();
+        boolean exact = blocked.stream().allMatch(each -> each.backlog().isPresent());
+        List<String> instances = blocked.stream()
+                .flatMap(each -> each.member().flatMap(application.instances()::ofMember).stream())
+                .distinct()
+                .toList();
+        problems.add(locate(
+                Problem.of(
+                        Kind.NO_PROGRESS,
+                        BLOCKED,
+                        (Advice.readsOn(application, first, since) ? "Commits stand" : "Blocked") + " at offset "
+                                + longest.offset() + " of " + first.topic() + ", partition " + first.partition(),
+                        (instances.isEmpty()
+                                        ? "Nothing was committed"
+                                        : HumanReadable.names(instances) + " committed nothing")
+                                + " for " + HumanReadable.duration(longest.age()) + others(blocked) + ". "
+                                + (exact ? "" : "At least ") + waiting(records)
+                                + ". "
+                                + Advice.forBlocked(application, first, since),
+                        since),
+                first,
+                longest.offset()));
+    }
+
+    /** A member may work off one partition after another, so its partitions only count together. */
+    private void findSlowMembers() {
+        List<PartitionOffsets> behind = grouped(
+                        each -> each.state() == PartitionState.BEHIND
+                                && each.trend().isPresent(),
+                        each -> each.member().orElse(""))
+                .values()
+                .stream()
+                .filter(this::isFallingBehind)
+                .flatMap(List::stream)
+                .toList();
+        Collection<List<PartitionOffsets>> byTopic = behind.stream()
+                .collect(Collectors.groupingBy(PartitionOffsets::topic, TreeMap::new, Collectors.toList()))
+                .values();
+        long most = byTopic.stream().mapToLong(LagDiagnosis::lag).max().orElse(0);
+        // Among topics with a similar lag, the title should not change with each commit.
+        byTopic.stream().filter(topic -> 2 * lag(topic) >= most).findFirst().ifPresent(this::addFallingBehind);
+    }
+
+    private boolean isFallingBehind(List<PartitionOffsets> partitions) {
+        Trend trend = Trend.sum(partitions).orElseThrow();
+        Set<Timeliness> timeliness =
+                partitions.stream().map(PartitionOffsets::timeliness).collect(Collectors.toSet());
+        if (timeliness.contains(Timeliness.LATE_FOR_LONG)) {
+            return trend.consumedPerSecond() > 0 || trend.grows();
+        }
+
+        return timeliness.contains(Timeliness.LATE)
+                && Patience.BEHIND.isOverAfter(trend.behind())
+                && (application.norm().maxDelay().isPresent() || (overdue(partitions) >= FEW && trend.grows()));
+    }
+
+    private void addFallingBehind(List<PartitionOffsets> behind) {
+        String topic = behind.get(0).topic();
+        GroupOffsets inTopic = offsets.only(each -> each.topic().equals(topic));
+        long records = lag(inTopic.partitions());
+        Trend trend = Trend.sum(behind).orElseThrow();
+        int total = inTopic.partitions().size();
+        String scope = behind.size() < total ? ", counting " + behind.size() + " of " + total + " partitions" : "";
+        String text = (inTopic.lag().isPresent() ? "" : "At least ") + waiting(records)
+                + inTopic.age()
+                        .map(age -> ", the oldest for " + HumanReadable.duration(age))
+                        .orElse("") + ". "
+                + rate(trend.arrivingPerSecond()) + " arrive per second, and " + rate(trend.consumedPerSecond())
+                + " are processed" + scope + ". "
+                + application
+                        .norm()
+                        .maxDelay()
+                        .map(max -> "They may wait for " + HumanReadable.duration(max) + ". ")
+                        .orElse("");
+        Instant since = application.time().minus(trend.behind());
+        problems.add(withAdvice(
+                Problem.of(Kind.FALLING_BEHIND, "", topic + " is falling behind", text.strip(), since)
+                        .inTopic(topic),
+                inTopic.partitions(),
+                behind.get(0)));
+    }
+
+    /** Explains the first slow partition, unless another stands out. The highest lag changes with each commit. */
+    private Problem withAdvice(Problem problem, List<PartitionOffsets> inTopic, PartitionOffsets first) {
+        Optional<PartitionOffsets> hot = withNearlyAll(inTopic, PartitionOffsets::partition);
+        Optional<PartitionOffsets> ofSlowMember = withNearlyAll(inTopic, PartitionOffsets::member);
+        Optional<String> member = hot.or(() -> ofSlowMember).orElse(first).member();
+        MainActivity activity = MainActivity.ofMember(application, member, problem.since());
+        if (hot.isPresent()) {
+            return locate(
+                            problem,
+                            hot.get(),
+                            hot.get().minimumBacklog().map(Backlog::offset).orElse(0L))
+                    .adding("Nearly all are in partition " + hot.get().partition() + ".")
+                    .adding(activity.whySlow("check whether a few keys have most of the records"));
+        }
+        return ofSlowMember
+                .flatMap(PartitionOffsets::member)
+                .flatMap(application.instances()::ofMember)
+                .map(instance ->
+                        problem.adding("Nearly all are at " + instance + ".").atMember(member))
+                .orElse(problem)
+                .adding(activity.whySlow(Advice.forScaling(application, member)));
+    }
+
+    /** Groups partitions by a key. If one of several groups has nearly all overdue records, returns its first partition. */
+    private static Optional<PartitionOffsets> withNearlyAll(
+            List<PartitionOffsets> all, Function<PartitionOffsets, ?> key) {
+        long total = overdue(all);
+        return all.stream().collect(Collectors.groupingBy(key)).values().stream()
+                .filter(some -> some.size() < all.size() && overdue(some) > NEARLY_ALL * total)
+                .map(some -> some.get(0))
+                .findFirst();
+    }
+
+    private static long overdue(List<PartitionOffsets> partitions) {
+        return partitions.stream()
+                .mapToLong(each -> each.backlog().map(Backlog::overdue).orElseGet(each::leastLag))
+                .sum();
+    }
+
+    private Problem locate(Problem problem, PartitionOffsets partition, long offset) {
+        return problem.in(partition)
+                .atOffset(offset)
+                .inTask(application.taskOf(partition.topic(), partition.partition()))
+                .atMember(partition.member());
+    }
+
+    private static long lag(List<PartitionOffsets> partitions) {
+        return partitions.stream().mapToLong(PartitionOffsets::leastLag).sum();
+    }
+
+    static String waiting(long records) {
+        return HumanReadable.plural(records, "record") + (records == 1 ? " waits" : " wait");
+    }
+
+    private static String rate(double perSecond) {
+        return Math.round(perSecond * 10) < 100
+                ? String.valueOf(Math.round(perSecond * 10) / 10.0)
+                : HumanReadable.count(perSecond);
+    }
+}

@@ -1,0 +1,92 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import dev.topoxy.filters.coordinator.version.GroupCatalog;
+import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Direction;
+import dev.topoxy.monitor.observe.telemetry.LiveMetrics;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.internals.Topic;
+
+/**
+ * The topics that applications read and write, from their descriptions, their traffic and their metrics.
+ * They are collected once, when they are first needed, because an outage affects many applications at the same time.
+ * Not thread-safe.
+ */
+public final class Lineage {
+
+    private static final int MAX_AFFECTED = 20;
+
+    /** Limit for the topics of all applications together. With more, some affected applications may be missing. */
+    private static final int MAX_TOPICS = 10_000;
+
+    private final GroupCatalog groups;
+    private final LiveMetrics metrics;
+    private final Collection<String> applications;
+    private final Map<String, Set<String>> topicsByWriter = new HashMap<>();
+    private final Map<String, Set<String>> readersByTopic = new HashMap<>();
+    private int topics;
+    private boolean isCollected;
+
+    /** Creates the lineage of the applications with these names. */
+    public Lineage(GroupCatalog groups, LiveMetrics metrics, Collection<String> applications) {
+        this.groups = groups;
+        this.metrics = metrics;
+        this.applications = applications;
+    }
+
+    /**
+     * Returns the applications that read the output of an application, directly or through others. Returns the nearest
+     * ones first, up to a limit. Descriptions only count if the catalog has read them.
+     */
+    List<String> affectedBy(String application) {
+        if (!isCollected) {
+            isCollected = true;
+            applications.forEach(this::collect);
+        }
+        Set<String> affected = new LinkedHashSet<>();
+        Deque<String> writers = new ArrayDeque<>(List.of(application));
+        while (!writers.isEmpty()) {
+            for (String topic : topicsByWriter.getOrDefault(writers.remove(), Set.of())) {
+                for (String reader : readersByTopic.getOrDefault(topic, Set.of())) {
+                    if (affected.size() == MAX_AFFECTED) {
+                        return List.copyOf(affected);
+                    }
+                    if (!reader.equals(application) && affected.add(reader)) {
+                        writers.add(reader);
+                    }
+                }
+            }
+        }
+        return List.copyOf(affected);
+    }
+
+    private void collect(String application) {
+        metrics.current(application)
+                .ifPresent(
+                        reported -> reported.flows().forEach(flow -> add(application, flow.direction(), flow.topic())));
+        groups.cachedNames(application).ifPresent(names -> {
+            names.reads().forEach(topic -> add(application, Direction.CONSUMED, topic));
+            names.writes().forEach(topic -> add(application, Direction.PRODUCED, topic));
+        });
+    }
+
+    private void add(String application, Direction direction, String topic) {
+        if (topics == MAX_TOPICS || !Topic.isValid(topic)) {
+            return;
+        }
+        boolean isWritten = direction == Direction.PRODUCED;
+        Set<String> known = isWritten
+                ? topicsByWriter.computeIfAbsent(application, first -> new HashSet<>())
+                : readersByTopic.computeIfAbsent(topic, first -> new HashSet<>());
+        if (known.add(isWritten ? topic : application)) {
+            topics++;
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import dev.topoxy.monitor.observe.offset.CleanupPolicy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.TopicConfig;
+
+/**
+ * The only change of settings that a {@link ShellCommand} accepts. It starts from what a topic keeps now, and no method
+ * makes the topic keep less. Immutable.
+ */
+public final class LongerRetention {
+
+    private static final String UNLIMITED = "-1";
+
+    private final CleanupPolicy present;
+    private final List<String> settings;
+
+    private LongerRetention(CleanupPolicy present, List<String> settings) {
+        this.present = present;
+        this.settings = settings;
+    }
+
+    /** Returns a change that sets nothing yet. */
+    public static LongerRetention than(CleanupPolicy present) {
+        return new LongerRetention(present, List.of());
+    }
+
+    /** Raises the limit on the age of records, unless it is high enough. */
+    public LongerRetention atLeast(Duration age) {
+        boolean isShorter =
+                present.retention().filter(kept -> kept.compareTo(age) < 0).isPresent();
+        return isShorter ? and(TopicConfig.RETENTION_MS_CONFIG, age.toMillis()) : this;
+    }
+
+    public LongerRetention anyAge() {
+        return present.retention().isPresent() ? and(TopicConfig.RETENTION_MS_CONFIG, UNLIMITED) : this;
+    }
+
+    public LongerRetention anySize() {
+        return present.retentionBytes().isPresent() ? and(TopicConfig.RETENTION_BYTES_CONFIG, UNLIMITED) : this;
+    }
+
+    /** Ends compaction. That would bring limits into effect which a compacted topic ignores, so it lifts both. */
+    public LongerRetention everyRecord() {
+        return than(present)
+                .and(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE)
+                .and(TopicConfig.RETENTION_MS_CONFIG, UNLIMITED)
+                .and(TopicConfig.RETENTION_BYTES_CONFIG, UNLIMITED);
+    }
+
+    private LongerRetention and(String name, Object value) {
+        return new LongerRetention(
+                present,
+                Stream.concat(settings.stream(), Stream.of(name + "=" + value)).toList());
+    }
+
+    /** Returns sentences with the present values, and with the cost of the change. */
+    public String explanation() {
+        List<String> values = new ArrayList<>();
+        if (present.compacts()) {
+            values.add(TopicConfig.CLEANUP_POLICY_CONFIG + (present.deletes() ? "=compact,delete" : "=compact"));
+        }
+        present.retention().ifPresent(age -> values.add(TopicConfig.RETENTION_MS_CONFIG + "=" + age.toMillis()));
+        present.retentionBytes().ifPresent(size -> values.add(TopicConfig.RETENTION_BYTES_CONFIG + "=" + size));
+        return "The topic now has " + String.join(" and ", values) + ". With " + String.join(" and ", settings)
+                + ", it keeps more, which takes disk space"
+                + (settings.stream().anyMatch(each -> each.endsWith(UNLIMITED)) ? " without a limit." : ".");
+    }
+
+    /** Returns the new settings as Kafka's tool takes them. */
+    @Override
+    public String toString() {
+        return String.join(",", settings);
+    }
+}

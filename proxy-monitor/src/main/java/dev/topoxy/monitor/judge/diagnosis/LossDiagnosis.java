@@ -1,0 +1,192 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.application.TaskTime;
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.offset.OffsetBreak;
+import dev.topoxy.monitor.model.offset.OffsetBreak.Cause;
+import dev.topoxy.monitor.model.offset.OffsetBreak.Effect;
+import dev.topoxy.monitor.model.offset.PartitionOffsets;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reports the harmful breaks in the offsets of an application: one problem for each topic and effect. */
+final class LossDiagnosis {
+
+    private final Application application;
+    private final List<OffsetBreak> breaks;
+    private final OffsetBreak first;
+    private final OffsetBreak latest;
+
+    private LossDiagnosis(Application application, List<OffsetBreak> breaks) {
+        this.application = application;
+        this.breaks = breaks;
+        latest = Collections.max(breaks, Comparator.comparing(OffsetBreak::at));
+        first = breaks.stream()
+                .filter(each -> each.cause() == latest.cause())
+                .findFirst()
+                .orElse(latest);
+    }
+
+    static List<Problem> of(Application application) {
+        return problems(
+                application,
+                application
+                        .ledger()
+                        .settledBreaks(application.time())
+                        .filter(each -> each.isHarmful() && !isShorterChangelog(each)));
+    }
+
+    static List<Problem> ofShorterChangelogs(Application application, Predicate<OffsetBreak> isLoss) {
+        return problems(
+                application,
+                application
+                        .ledger()
+                        .settledBreaks(application.time())
+                        .filter(LossDiagnosis::isShorterChangelog)
+                        .filter(isLoss));
+    }
+
+    private static boolean isShorterChangelog(OffsetBreak gap) {
+        return gap.effect() == Effect.MISSING && (gap.cause() == Cause.TRIMMED || gap.cause() == Cause.TRUNCATED);
+    }
+
+    private static List<Problem> problems(Application application, Stream<OffsetBreak> all) {
+        return all
+                .collect(Collectors.groupingBy(
+                        each -> List.of(each.topic(), each.effect()), LinkedHashMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .map(breaks -> new LossDiagnosis(application, breaks))
+                .filter(diagnosis -> !diagnosis.isOver() && diagnosis.hasReader())
+                .map(LossDiagnosis::problem)
+                .toList();
+    }
+
+    /** A plain consumer that has left may be done with a topic that is deleted afterwards. */
+    private boolean hasReader() {
+        ApplicationAssessment evidence = new ApplicationAssessment(application);
+        boolean mayBeDone = !application.hasLiveReaders() && !application.hasTracesOfStreams() && !evidence.wasKilled();
+        return evidence.state().needsRecords()
+                && !(mayBeDone && latest.cause() == Cause.RECREATED && latest.effect() == Effect.SKIPPED);
+    }
+
+    /** A store does not get its records back by catching up. */
+    private boolean isOver() {
+        Instant shownFrom =
+                latest.isSettled(latest.at()) ? latest.at() : latest.at().plus(Patience.TRANSIENT.duration());
+        return first.effect() != Effect.MISSING
+                && Patience.EVENT_SHOWN.hasPassed(shownFrom, application.time())
+                && Diagnosis.isWorking(application)
+                && application.offsets().partitions().stream()
+                        .filter(each -> each.topic().equals(first.topic()))
+                        .allMatch(each -> each.backlog()
+                                .filter(backlog -> backlog.overdue() == 0)
+                                .isPresent());
+    }
+
+    private Problem problem() {
+        String records = "About "
+                + HumanReadable.plural(
+                        breaks.stream().mapToLong(OffsetBreak::records).sum(), "record");
+        String topic = first.topic();
+        if (first.effect() == Effect.MISSING) {
+            return problem(
+                    Kind.CHANGELOG_LOST,
+                    records + " are missing from the store " + InternalTopics.store(application.name(), topic),
+                    "of " + topic + " lost",
+                    reason()
+                            + " A store that is restored from it lacks their keys. Keep the local state of the instances, which may be the only copy. "
+                            + Advice.REBUILD);
+        } else if (first.effect() == Effect.REPEATED) {
+            return problem(
+                    Kind.RECORDS_REPEATED,
+                    records + " of " + topic + " are processed a second time",
+                    "repeats",
+                    reason()
+                            + (TaskTime.hasStores(application)
+                                    ? " Its stores may now count these records twice. " + Advice.REBUILD
+                                    : ""));
+        } else if (first.cause() == Cause.TRUNCATED) {
+            return problem(
+                    Kind.RECORDS_LOST,
+                    records + " were cut off from " + topic,
+                    "lost",
+                    "The application may have processed some of them. " + reason());
+        }
+        OptionalLong kept = firstKept();
+        return problem(
+                Kind.RECORDS_LOST,
+                records + " of " + topic + (kept.isPresent() ? " were skipped" : " were deleted before they were read"),
+                kept.isPresent() ? "skipped" : "lost",
+                reason()
+                        + (kept.isPresent()
+                                ? " The records from offset " + kept.getAsLong()
+                                        + " on still exist. Going back to them repeats all later records: see docs/problems.md#move-offsets."
+                                : " Produce them again if you need them."));
+    }
+
+    private String reason() {
+        return switch (first.cause()) {
+            case COMMIT_LOST ->
+                "The committed offsets had expired or were deleted, so the application began where"
+                        + " auto.offset.reset says. If they expired, raise offsets.retention.minutes.";
+            case RECREATED -> "The topic was deleted, and created again.";
+            case TRUNCATED ->
+                "The log has become shorter, as after an unclean leader election or the loss of its only"
+                        + " replica. Check the replication of the topic.";
+            case TRIMMED -> "The topic keeps less than its store needs, so fix its settings first.";
+            default -> "Retention or a tool has removed records. Check the topic's retention.ms and retention.bytes.";
+        };
+    }
+
+    /** Returns the first skipped offset that the log still has. Those of a deleted topic were noticed with its new id. */
+    private OptionalLong firstKept() {
+        boolean isOfOldTopic = application.ledger().bookmarks().stream()
+                .anyMatch(each ->
+                        each.name().equals(first.name()) && !each.recreatedAt().isBefore(first.at()));
+        Optional<PartitionOffsets> partition = isOfOldTopic ? Optional.empty() : partition();
+        return partition.flatMap(PartitionOffsets::log).stream()
+                .flatMapToLong(log -> log.start().stream())
+                .filter(start -> start < first.to())
+                .map(start -> Math.max(start, first.from()))
+                .findFirst();
+    }
+
+    private Problem problem(Kind kind, String title, String verb, String advice) {
+        String text = "Partition " + first.partition() + " " + verb + " the offsets " + first.from() + " to "
+                + (first.to() - 1)
+                + LagDiagnosis.others(
+                        breaks.stream().map(OffsetBreak::partition).distinct().toList())
+                + ". " + advice;
+        return Problem.of(
+                        kind,
+                        isShorterChangelog(first)
+                                ? (first.cause() == Cause.TRIMMED ? "start of " : "end of ") + first.topic()
+                                : first.topic(),
+                        title,
+                        text,
+                        latest.at())
+                .in(first)
+                .atOffset(first.from())
+                .inTask(application.taskOf(first.topic(), first.partition()))
+                .atMember(partition().flatMap(PartitionOffsets::member));
+    }
+
+    private Optional<PartitionOffsets> partition() {
+        return application.offsets().partitions().stream()
+                .filter(each -> each.name().equals(first.name()))
+                .findFirst();
+    }
+}

@@ -1,0 +1,201 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.filters.topology.PartialTopology;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.observe.traffic.ClientRole;
+import dev.topoxy.monitor.observe.traffic.Failure;
+import dev.topoxy.monitor.observe.traffic.Operation;
+import dev.topoxy.monitor.observe.traffic.RejectedClient;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The ACLs that one user of an application lacks. Kafka Streams stops at the first denial, so they include what it is
+ * going to need next. Topics are named one by one if their names are known.
+ */
+public final class MissingAcls {
+
+    private static final String TOPIC = Errors.TOPIC_AUTHORIZATION_FAILED.name();
+    private static final String GROUP = Errors.GROUP_AUTHORIZATION_FAILED.name();
+    private static final String TRANSACTION = Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.name();
+    private static final String CLUSTER = Errors.CLUSTER_AUTHORIZATION_FAILED.name();
+
+    /** More topics with the same rights would make a command too long. */
+    private static final int MAX_TOPICS = 20;
+
+    private final String application;
+    private final BrokerUser user;
+    private final List<Failure> failures;
+    private final Map<String, Set<String>> operationsByTopic = new TreeMap<>();
+    private final boolean needsGroup;
+    private final boolean needsPrefix;
+    private final boolean needsTransactions;
+
+    private MissingAcls(
+            String application,
+            String user,
+            List<Failure> failures,
+            Optional<PartialTopology> topology,
+            boolean hasJoined) {
+        this.application = application;
+        this.user = new BrokerUser(user);
+        this.failures = failures;
+        boolean isDeniedInternal = failures.stream().anyMatch(this::isAboutInternalTopic);
+        // An application without any ACL may end before the response about its group arrives.
+        boolean lacksAll = !hasJoined && has(TOPIC) && (has(GROUP) || has(CLUSTER) || isDeniedInternal);
+        boolean lacksInternal = lacksAll || isDeniedInternal;
+        needsGroup = lacksAll || has(GROUP);
+        Optional<PartialTopology> complete = topology.filter(PartialTopology::changelogsComplete);
+        needsPrefix = (lacksInternal && complete.isEmpty()) || failures.stream().anyMatch(MissingAcls::isAboutTopology);
+        // A producer without transactions is denied its id at once. One with them only asks when it has a task.
+        needsTransactions = has(TRANSACTION) || (lacksAll && !has(CLUSTER));
+
+        failures.stream().filter(each -> each.error().equals(TOPIC)).forEach(this::allowDenied);
+        if (lacksInternal) {
+            complete.ifPresent(this::allowInternalTopics);
+        }
+    }
+
+    /** Returns what the user of a denied client lacks, according to all errors of its application. */
+    static MissingAcls of(Application application, Failure denial) {
+        String user = denial.source().user();
+        Stream<Failure> others = application.errors().failures().stream()
+                .filter(each -> each.source().user().equals(user) && !each.succeededSince())
+                .filter(each -> ErrorState.of(application, each) != ErrorState.OVER);
+        return new MissingAcls(
+                application.name(),
+                user,
+                Stream.concat(Stream.of(denial), others).toList(),
+                application.topology().topology(),
+                true);
+    }
+
+    /** Returns what a Streams application lacks that has not joined its group. Others do not show what they need. */
+    public static Optional<MissingAcls> of(RejectedClient client) {
+        return client.applicationId()
+                .map(id -> new MissingAcls(
+                        id, client.failure().source().user(), client.allFailures(), Optional.empty(), false));
+    }
+
+    private boolean has(String error) {
+        return failures.stream().anyMatch(each -> each.error().equals(error));
+    }
+
+    private static boolean isOfStreams(Failure failure) {
+        return failure.source().role() != ClientRole.OTHER;
+    }
+
+    /** With the streams protocol, the coordinator rejects a topology without saying for which of its topics. */
+    private static boolean isAboutTopology(Failure failure) {
+        return isOfStreams(failure) && failure.error().equals(TOPIC) && failure.operation() == Operation.JOIN;
+    }
+
+    private boolean isAboutInternalTopic(Failure failure) {
+        if (!failure.error().equals(TOPIC) || failure.operation() == Operation.PURGE) {
+            return StatusDiagnosis.deniesCreation(failure);
+        }
+        boolean isRepartition = InternalTopics.isRepartitionTopic(application, failure.topic());
+        return switch (failure.source().role()) {
+            case OTHER, GLOBAL_CONSUMER -> false;
+            case CONSUMER -> isRepartition;
+            case ADMIN, PRODUCER, RESTORE_CONSUMER ->
+                isRepartition || InternalTopics.isChangelog(application, failure.topic());
+        };
+    }
+
+    private void allowDenied(Failure failure) {
+        if (isAboutInternalTopic(failure)) {
+            allowInternal(failure.topic());
+        } else {
+            // Of other clients, only consumers are attributed to an application.
+            allow(failure.topic(), isOfStreams(failure) ? ErrorText.right(failure) : "Read");
+        }
+    }
+
+    private void allowInternalTopics(PartialTopology topology) {
+        topology.repartitionTopics().forEach(this::allowInternal);
+        topology.changelogs().stream()
+                .filter(topic -> InternalTopics.isChangelog(application, topic))
+                .forEach(this::allowInternal);
+    }
+
+    private void allowInternal(String topic) {
+        if (!needsPrefix) {
+            allow(topic, "Create", "Read", "Write");
+        }
+        if (InternalTopics.isRepartitionTopic(application, topic)) {
+            allow(topic, "Delete");
+        }
+    }
+
+    private void allow(String topic, String... operations) {
+        if (Topic.isValid(topic)) {
+            operationsByTopic.computeIfAbsent(topic, first -> new TreeSet<>()).addAll(List.of(operations));
+        }
+    }
+
+    /** Returns one line that adds the ACLs. Empty if none is missing, or if ACLs do not apply to the user. */
+    public Optional<String> command() {
+        if (user.usesIam()) {
+            return Optional.empty();
+        }
+        String principal = user.principal();
+        Stream.Builder<Optional<String>> commands = Stream.builder();
+        if (needsGroup) {
+            commands.add(ShellCommand.ALLOW_GROUP.with(principal, application));
+        }
+        if (needsPrefix) {
+            commands.add(ShellCommand.ALLOW_INTERNAL_TOPICS.with(principal, application + "-"));
+        }
+        if (needsTransactions) {
+            commands.add(ShellCommand.ALLOW_TRANSACTIONS.with(principal, application + "-"));
+        }
+        operationsByTopic.values().stream()
+                .distinct()
+                // An application runs without Delete, so that is the first to be left out of a long line.
+                .sorted(Comparator.comparing(operations -> operations.contains("Delete")))
+                .forEach(operations ->
+                        commands.add(ShellCommand.ALLOW_TOPIC.with(principal, operations, topicsWith(operations))));
+        return ShellCommand.sequence(commands.build());
+    }
+
+    private List<String> topicsWith(Set<String> operations) {
+        return operationsByTopic.keySet().stream()
+                .filter(topic -> operations.equals(operationsByTopic.get(topic)))
+                .limit(MAX_TOPICS)
+                .toList();
+    }
+
+    /** Returns what to know before running the command. */
+    public List<String> cautions() {
+        List<String> sentences = new ArrayList<>();
+        if (needsPrefix || needsTransactions) {
+            sentences.add(
+                    "Check first that nobody else has names that start with `" + application + "-`: the command opens"
+                            + " them to this user, and closes them to users who rely on `allow.everyone.if.no.acl.found`.");
+        }
+        if (needsTransactions && !has(TRANSACTION)) {
+            sentences.add("Only exactly-once processing needs the transactional ids.");
+        }
+        if (user.name().isEmpty()) {
+            sentences.add(
+                    "Set PRINCIPAL to the user as the brokers name it, such as `User:orders` or a service account.");
+        }
+        return command().isPresent() ? sentences : List.of();
+    }
+
+    Problem offeredIn(Problem problem) {
+        String cautions = String.join(" ", cautions());
+        return (cautions.isEmpty() ? problem : problem.adding(cautions)).withCommands(command());
+    }
+}

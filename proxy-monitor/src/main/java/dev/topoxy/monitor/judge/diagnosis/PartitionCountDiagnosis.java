@@ -1,0 +1,144 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.observe.traffic.TopicUse;
+import dev.topoxy.monitor.observe.traffic.TopicUse.Size;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds partition counts that do not fit together, under the classic protocol. The leader of the group checks them
+ * itself and dies, so no error crosses the wire. What remains is a join without an assignment, and the counts.
+ */
+final class PartitionCountDiagnosis {
+    static final String JOIN_ADVICE = "Topics that are joined need the same number of partitions."
+            + " Call `repartition()` before the join. Only add partitions to a topic that is empty, because that moves its keys.";
+
+    private PartitionCountDiagnosis() {}
+
+    static List<Problem> of(Application application) {
+        Instant since = application.errors().unassignedSince().orElse(null);
+        if (since == null
+                || !Patience.ATTEMPT.isOverAfter(application.observed().since(since))) {
+            return List.of();
+        }
+        TopicUse use = application.topicUse();
+        List<Size> sources = sizes(use, TopicUse.Kind.SUBSCRIBED, since);
+        List<Size> described = sizes(use, TopicUse.Kind.DESCRIBED, since);
+        return internalTopic(application, sources, described, since)
+                .or(() -> joinedTopics(application, sources, described, since))
+                .stream()
+                .toList();
+    }
+
+    /** Returns the topics of the failed rebalances. Times of different proxies may differ a little. */
+    private static List<Size> sizes(TopicUse use, TopicUse.Kind kind, Instant since) {
+        return use.topics(kind, since.minusSeconds(1)).stream()
+                .flatMap(topic -> use.size(topic).stream())
+                .toList();
+    }
+
+    /** A changelog has as many partitions as the largest source of its subtopology, and so has a repartition topic by default. */
+    private static Optional<Problem> internalTopic(
+            Application application, List<Size> sources, List<Size> described, Instant since) {
+        List<Size> changelogs = described.stream()
+                .filter(topic -> InternalTopics.isChangelog(application.name(), topic.topic()))
+                .toList();
+        // The leader gets to the changelogs only if the repartition topics fit.
+        List<Size> suspects = changelogs.isEmpty()
+                ? described.stream()
+                        .filter(topic -> application.isInternal(topic.topic()))
+                        .toList()
+                : changelogs;
+        if (!hasDied(application, since)) {
+            return Optional.empty();
+        }
+        return suspects.stream()
+                .sorted(Comparator.comparing(topic -> fitsAny(topic, sources)))
+                .flatMap(topic -> needed(topic, sources).stream()
+                        .map(needed -> tooFew(application, topic.topic(), topic.partitions(), needed, since)))
+                .findFirst();
+    }
+
+    private static boolean fitsAny(Size topic, List<Size> sources) {
+        return sources.stream()
+                .anyMatch(source -> !source.topic().equals(topic.topic()) && source.partitions() == topic.partitions());
+    }
+
+    /** Returns the numbers of partitions that a topic may need, unless it may be right as it is. */
+    private static Optional<String> needed(Size topic, List<Size> sources) {
+        List<Size> different = sources.stream()
+                .filter(source -> source.partitions() != topic.partitions())
+                .toList();
+        List<Size> changed = different.stream()
+                .filter(source -> source.whenAssigned().orElse(0) == topic.partitions())
+                .toList();
+        return (changed.isEmpty() && !fitsAny(topic, sources) ? different : changed)
+                .stream()
+                        .map(Size::partitions)
+                        .distinct()
+                        .sorted()
+                        .map(String::valueOf)
+                        .reduce((one, other) -> one + " or " + other);
+    }
+
+    /** Returns whether the leader has ended or started over. A slow one does neither. */
+    private static boolean hasDied(Application application, Instant since) {
+        Instant lastAsked = application.topicUse().adminSeen().orElse(since);
+        return application.errors().hasJoinedAfter(since.plusSeconds(1))
+                || Patience.ATTEMPT.isOverAfter(application.observed().since(lastAsked));
+    }
+
+    /** The leader checks joined topics before it describes any changelog. Which of the inputs are joined is unknown. */
+    private static Optional<Problem> joinedTopics(
+            Application application, List<Size> sources, List<Size> described, Instant since) {
+        List<Size> inputs = sources.stream()
+                .filter(source -> !application.isInternal(source.topic()))
+                .toList();
+        boolean neverWorked =
+                inputs.stream().anyMatch(input -> input.whenAssigned().orElse(0) != input.partitions());
+        if (!described.isEmpty()
+                || !neverWorked
+                || application.membership().isPlainConsumer()
+                || inputs.stream().map(Size::partitions).distinct().count() < 2
+                || !Patience.HEARTBEAT.isOverAfter(application.observed().since(since))) {
+            return Optional.empty();
+        }
+        List<String> counts = inputs.stream()
+                .map(input -> input.topic() + " has " + input.partitions())
+                .toList();
+        return Optional.of(Problem.of(
+                Problem.Kind.PARTITION_MISMATCH,
+                "inputs",
+                "The assignment fails, and the inputs have different numbers of partitions",
+                "The application stops while it assigns its tasks, and " + HumanReadable.names(counts)
+                        + ". That is the cause if its log has a TopologyException about them. " + JOIN_ADVICE,
+                since));
+    }
+
+    /** Returns the problem of an internal topic that no longer fits its input. */
+    static Problem tooFew(Application application, String topic, int partitions, String needed, Instant since) {
+        String cause = application.topicUse().sizes().stream()
+                .filter(input -> input.whenAssigned().orElse(0) == partitions && input.partitions() != partitions)
+                .findFirst()
+                .map(input -> input.topic() + " has gone from " + partitions + " to " + input.partitions()
+                        + " partitions, so")
+                .orElse(
+                        "If a new version has changed the input or its repartitioning, roll it back, which keeps the state."
+                                + " Otherwise the input has got more partitions, so");
+        return Problem.of(
+                        Problem.Kind.PARTITION_MISMATCH,
+                        topic,
+                        (topic.endsWith("-changelog") ? "Changelog " : "Topic ") + topic + " has "
+                                + HumanReadable.plural(partitions, "partition") + " and needs " + needed,
+                        cause + " keys have moved to other tasks. " + Advice.REBUILD,
+                        since)
+                .inTopic(topic)
+                .withCommand(ShellCommand.DESCRIBE_TOPIC, topic);
+    }
+}

@@ -1,0 +1,368 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.observe.offset.OfPartition;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * A problem of an application, described for its operator. Texts contain names that clients chose. Checkpoints contain
+ * this record, so the names of its components must stay.
+ *
+ * @param subject distinguishes problems of the same kind, and stays the same while a problem lasts
+ * @param title one clause that names the problem
+ * @param text sentences with numbers, effect and advice
+ * @param since time when the problem began, or when Topoxy last showed the application without it
+ * @param command shell command that shows or fixes the problem
+ * @param affects other applications that get their records later because of this problem
+ * @param mentions names in the texts that may belong to other applications
+ */
+public record Problem(
+        Kind kind,
+        String subject,
+        String title,
+        String text,
+        Instant since,
+        Location location,
+        Optional<String> command,
+        List<String> affects,
+        List<Mention> mentions) {
+
+    public Problem {
+        affects = List.copyOf(affects);
+        mentions = List.copyOf(mentions);
+    }
+
+    /** Severities, most urgent first. */
+    public enum Severity {
+        CRITICAL,
+        WARNING,
+        RESTORING,
+        INFO
+    }
+
+    /** How a problem relates to the others of its application. */
+    private enum Role {
+        /** Stops or slows the application, for a reason that the problem names. */
+        CAUSE,
+        /** Follows from a cause, if there is one. */
+        SYMPTOM,
+        INDEPENDENT
+    }
+
+    /** Kinds of problems. Of the problems that an application has, the one whose kind is first here leads. The order also
+     * decides which kinds can be effects of another.
+     */
+    public enum Kind {
+        // The brokers say why.
+        LOGIN_FAILED(Role.CAUSE, Severity.CRITICAL),
+        ACCESS_DENIED(Role.CAUSE, Severity.CRITICAL),
+        TOPIC_MISSING(Role.CAUSE, Severity.CRITICAL),
+        PARTITION_MISMATCH(Role.CAUSE, Severity.CRITICAL),
+        RECORD_TOO_LARGE(Role.CAUSE, Severity.CRITICAL),
+        RECORD_REJECTED(Role.CAUSE, Severity.CRITICAL),
+        /** The brokers reject the requests or settings of a client, for a reason without a kind of its own. */
+        REQUEST_REJECTED(Role.CAUSE, Severity.CRITICAL),
+        /** The cluster cannot serve a partition or group: it lacks a leader, replicas, a disk or a coordinator. */
+        BROKER_UNAVAILABLE(Role.CAUSE, Severity.CRITICAL),
+        /** Members also disagree for a moment after a pattern has matched a new topic. */
+        MIXED_TOPOLOGIES(Role.CAUSE, Severity.CRITICAL, Patience.TRANSIENT),
+        /** The event loops of a proxy lack CPU time, or are paused again and again. */
+        PROXY_SLOW(Role.CAUSE, Severity.WARNING),
+        BROKER_SLOW(Role.CAUSE, Severity.WARNING),
+        TRANSACTION_TIMEOUT(Role.CAUSE, Severity.CRITICAL),
+        /** Threads exceed {@code max.poll.interval.ms} again and again. */
+        SLOW_PROCESSING(Role.CAUSE, Severity.CRITICAL),
+        /** Two clients use the same transactional id or group instance id. */
+        FENCED(Role.CAUSE, Severity.CRITICAL),
+        OPEN_TRANSACTION(Role.CAUSE, Severity.CRITICAL),
+
+        // Something repeats, or has ended. Only the log of the application says why.
+        RESTART_LOOP(Role.SYMPTOM, Severity.CRITICAL),
+        THREAD_LOOP(Role.SYMPTOM, Severity.CRITICAL),
+        TRANSACTION_LOOP(Role.SYMPTOM, Severity.CRITICAL),
+        REBALANCE_LOOP(Role.SYMPTOM, Severity.WARNING),
+        INSTANCE_FAILED(Role.SYMPTOM, Severity.CRITICAL),
+        STOPPED(Role.SYMPTOM, Severity.CRITICAL),
+
+        // The application is slow.
+        THROTTLED(Role.CAUSE, Severity.WARNING),
+        RESTORE_STUCK(Role.CAUSE, Severity.WARNING),
+        HOT_PARTITION(Role.CAUSE, Severity.WARNING, Patience.IMBALANCE),
+        NO_PROGRESS(Role.SYMPTOM, Severity.CRITICAL),
+        FALLING_BEHIND(Role.SYMPTOM, Severity.CRITICAL),
+
+        // The application runs.
+        /** Records were deleted or skipped before the application read them. */
+        RECORDS_LOST(Role.INDEPENDENT, Severity.CRITICAL),
+        /** A changelog no longer has what was written to it. */
+        CHANGELOG_LOST(Role.INDEPENDENT, Severity.CRITICAL),
+        /** Records that had been committed are processed again, and nobody asked for that. */
+        RECORDS_REPEATED(Role.INDEPENDENT, Severity.CRITICAL),
+        STREAM_TIME_AHEAD(Role.INDEPENDENT, Severity.CRITICAL),
+        /** The brokers will soon delete unread records or committed offsets. */
+        LOSS_AHEAD(Role.INDEPENDENT, Severity.CRITICAL),
+        DEPLOYMENT_REFUSED(Role.INDEPENDENT, Severity.CRITICAL),
+        /** A new version has left state behind. */
+        STATE_LOST(Role.INDEPENDENT, Severity.WARNING),
+        MEMBER_REMOVED(Role.SYMPTOM, Severity.WARNING),
+        RECORDS_DROPPED(Role.INDEPENDENT, Severity.WARNING),
+        UNEVEN_TASKS(Role.SYMPTOM, Severity.WARNING, Patience.IMBALANCE),
+        RESTORING(Role.INDEPENDENT, Severity.RESTORING, Patience.TRANSIENT),
+        /** Its instance runs on, so Kafka Streams has replaced it. */
+        THREAD_DIED(Role.SYMPTOM, Severity.INFO),
+        DEPLOYMENT_WAITING(Role.INDEPENDENT, Severity.INFO);
+
+        private final Role role;
+        private final Severity severity;
+        private final Duration reportAfter;
+
+        Kind(Role role, Severity severity) {
+            this.role = role;
+            this.severity = severity;
+            this.reportAfter = Duration.ZERO;
+        }
+
+        Kind(Role role, Severity severity, Patience patience) {
+            this.role = role;
+            this.severity = severity;
+            this.reportAfter = patience.duration();
+        }
+
+        public Severity severity() {
+            return severity;
+        }
+
+        /** Returns the time for which a problem must exist before it is reported. */
+        Duration reportAfter() {
+            return reportAfter;
+        }
+
+        /** Returns whether such a problem is an effect of the leading problem of its application. */
+        public boolean isEffectOf(Kind leading) {
+            boolean isTimeout = this == TRANSACTION_TIMEOUT || this == SLOW_PROCESSING;
+            return (role == Role.SYMPTOM || (isTimeout && leading.isExternal()))
+                    && leading.role != Role.INDEPENDENT
+                    && leading.outranks(this);
+        }
+
+        private boolean outranks(Kind other) {
+            return compareTo(other) < 0;
+        }
+
+        /** Returns whether the brokers or Topoxy are the cause, so that other applications probably have the same one. */
+        public boolean isExternal() {
+            return this == BROKER_UNAVAILABLE || this == PROXY_SLOW || this == BROKER_SLOW;
+        }
+
+        /** Returns whether another problem may turn out to be the cause of such a problem. */
+        public boolean isSymptom() {
+            return role == Role.SYMPTOM;
+        }
+
+        /** Returns whether such a problem names why its application stops or slows down. */
+        public boolean isCause() {
+            return role == Role.CAUSE;
+        }
+
+        /** Returns whether brokers that are down can cause such a problem. */
+        boolean mayFollowFromOutage() {
+            return role != Role.INDEPENDENT && BROKER_UNAVAILABLE.outranks(this);
+        }
+
+        /** Returns whether such a problem happens at one moment. It is reported once, and has no recovery. */
+        boolean isEvent() {
+            return this == RECORDS_LOST || this == CHANGELOG_LOST || this == RECORDS_REPEATED || this == THREAD_DIED;
+        }
+
+        /**
+         * Returns whether such a problem comes and goes with a figure that is near its limit. The rules for errors and loops
+         * already wait for a repetition, and a stop is over for certain.
+         */
+        boolean mayFlap() {
+            return switch (this) {
+                case PROXY_SLOW, THROTTLED, RESTORE_STUCK, HOT_PARTITION, NO_PROGRESS, FALLING_BEHIND -> true;
+                case STREAM_TIME_AHEAD, LOSS_AHEAD, DEPLOYMENT_REFUSED, RECORDS_DROPPED, UNEVEN_TASKS -> true;
+                default -> false;
+            };
+        }
+
+        /** Returns whether the harm of such an event remains, even if the application goes on. */
+        public boolean leavesHarm() {
+            return isEvent() && role == Role.INDEPENDENT;
+        }
+
+        /** Returns whether such a problem consists of records that wait. */
+        boolean isAboutWaitingRecords() {
+            return this == STOPPED || this == NO_PROGRESS || this == FALLING_BEHIND;
+        }
+
+        /** Returns whether such a problem is over as soon as all partitions are current. */
+        boolean showsInOffsets() {
+            return isAboutWaitingRecords() || this == OPEN_TRANSACTION || this == RESTORING || this == RESTORE_STUCK;
+        }
+
+        /** Returns whether other applications get their records later because of such a problem. */
+        public boolean delaysOthers() {
+            return (role != Role.INDEPENDENT && severity == Severity.CRITICAL) || this == RESTORE_STUCK;
+        }
+    }
+
+    /**
+     * Where most of a problem is.
+     *
+     * @param offset offset in the partition at which the problem starts
+     * @param member id of a member
+     */
+    public record Location(
+            Optional<String> topic,
+            OptionalInt partition,
+            OptionalLong offset,
+            Optional<String> task,
+            Optional<String> member) {
+
+        static final Location UNKNOWN = new Location(
+                Optional.empty(), OptionalInt.empty(), OptionalLong.empty(), Optional.empty(), Optional.empty());
+    }
+
+    public static Problem of(Kind kind, String subject, String title, String text, Instant since) {
+        return new Problem(kind, subject, title, text, since, Location.UNKNOWN, Optional.empty(), List.of(), List.of());
+    }
+
+    public Optional<String> topic() {
+        return location.topic;
+    }
+
+    public OptionalInt partition() {
+        return location.partition;
+    }
+
+    public OptionalLong offset() {
+        return location.offset;
+    }
+
+    public Optional<String> task() {
+        return location.task;
+    }
+
+    public Optional<String> member() {
+        return location.member;
+    }
+
+    Problem inTopic(String name) {
+        return at(new Location(Optional.of(name), partition(), offset(), task(), member()));
+    }
+
+    Problem inPartition(OptionalInt number) {
+        return at(new Location(topic(), number, offset(), task(), member()));
+    }
+
+    Problem in(OfPartition place) {
+        return inTopic(place.topic()).inPartition(OptionalInt.of(place.partition()));
+    }
+
+    Problem atOffset(long first) {
+        return at(new Location(topic(), partition(), OptionalLong.of(first), task(), member()));
+    }
+
+    Problem inTask(Optional<String> id) {
+        return at(new Location(topic(), partition(), offset(), id, member()));
+    }
+
+    Problem atMember(Optional<String> id) {
+        return at(new Location(topic(), partition(), offset(), task(), id));
+    }
+
+    private Problem at(Location place) {
+        return new Problem(kind, subject, title, text, since, place, command, affects, mentions);
+    }
+
+    /** Returns this problem with a command, if it accepts the values. They may come from clients and other proxies. */
+    public Problem withCommand(ShellCommand form, Object... values) {
+        return offering(form.with(values));
+    }
+
+    /** Returns this problem with a line of commands, unless it is anything but a sequence of {@link ShellCommand}s. */
+    public Problem withCommands(Optional<String> line) {
+        return offering(line.flatMap(ShellCommand::rebuild));
+    }
+
+    private Problem offering(Optional<String> checked) {
+        return new Problem(kind, subject, title, text, since, location, checked, affects, mentions);
+    }
+
+    /** Returns this problem without a command that Topoxy would not have written. Anyone may have stored it. */
+    Problem withCheckedCommand() {
+        return withCommands(command);
+    }
+
+    /** Returns this problem with another sentence at the end of its text. */
+    public Problem adding(String sentence) {
+        return new Problem(kind, subject, title, text + " " + sentence, since, location, command, affects, mentions);
+    }
+
+    /** Returns the title without the age of a stop, which would be wrong later. */
+    public String timelessTitle() {
+        return kind == Kind.STOPPED && title.startsWith("Stopped") ? "Stopped" : title;
+    }
+
+    /** Returns this problem with a note on how old its texts are. */
+    Problem unconfirmedFor(Duration time) {
+        return new Problem(kind, subject, timelessTitle(), text, since, location, command, affects, mentions)
+                .adding("Topoxy last confirmed this " + HumanReadable.duration(time) + " ago.");
+    }
+
+    Problem startingAt(Instant start) {
+        return new Problem(kind, subject, title, text, start, location, command, affects, mentions);
+    }
+
+    Problem affecting(List<String> applications) {
+        return new Problem(kind, subject, title, text, since, location, command, applications, mentions);
+    }
+
+    /**
+     * Returns this problem with a note that its texts or its command contain a name that may belong to another
+     * application, such as a transactional id.
+     *
+     * @param owner that application, if it is known
+     */
+    public Problem mentioning(String name, Optional<String> owner) {
+        List<Mention> more = Stream.concat(mentions.stream(), Stream.of(new Mention(name, owner)))
+                .toList();
+        return new Problem(kind, subject, title, text, since, location, command, affects, more);
+    }
+
+    /** Returns this problem for a reader who may only see some applications. */
+    public Problem restrictedTo(Predicate<String> visible) {
+        List<Mention> hidden = mentions.stream()
+                .filter(mention -> mention.owner().filter(visible).isEmpty())
+                .toList();
+        return new Problem(
+                kind,
+                Mention.hide(hidden, subject),
+                Mention.hide(hidden, title),
+                Mention.hide(hidden, text),
+                since,
+                location,
+                command.filter(words -> hidden.stream().noneMatch(mention -> mention.mayBeIn(words))),
+                affects.stream().filter(visible).toList(),
+                List.of());
+    }
+
+    /** Returns whether this problem only says that records wait for a running reader, so that a longer delay ends it. */
+    public boolean isDelay() {
+        return kind == Kind.FALLING_BEHIND || (kind == Kind.NO_PROGRESS && subject.equals(LagDiagnosis.BLOCKED));
+    }
+
+    /** Returns whether both describe the same problem, possibly at different times. */
+    public boolean isSameAs(Problem other) {
+        return kind == other.kind && subject.equals(other.subject);
+    }
+}

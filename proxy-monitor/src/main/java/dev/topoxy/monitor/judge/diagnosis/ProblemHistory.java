@@ -1,0 +1,256 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.monitor.model.expectation.Norm;
+import dev.topoxy.monitor.model.expectation.Patience;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The problems of one application over time. Ignores short peaks and short pauses. Immutable.
+ *
+ * @param past problems that were reported in the last minutes, and are over
+ * @param norm decides which problems are ignored
+ * @param time time of the last diagnosis
+ */
+record ProblemHistory(List<Entry> entries, List<Entry> past, Norm norm, Instant time) {
+
+    static final ProblemHistory NONE = new ProblemHistory(List.of(), List.of(), Norm.NONE, Instant.EPOCH);
+
+    ProblemHistory {
+        entries = List.copyOf(entries);
+        past = List.copyOf(past);
+    }
+
+    /** Whether a problem was already reported before this proxy started. */
+    enum Origin {
+        NEW,
+        /** Only the checkpoint has it. */
+        RESTORED,
+        FOUND_AGAIN
+    }
+
+    /**
+     * A problem.
+     *
+     * @param first time when the problem was first found
+     * @param last time until which the problem is taken to have lasted
+     * @param foundAt time when a rule last found it, which is earlier while facts are missing
+     * @param hasReturned whether it had ended shortly before
+     */
+    record Entry(Problem problem, Instant first, Instant last, Instant foundAt, boolean hasReturned, Origin origin) {
+        /** Returns for how long this proxy has kept the problem without finding it. */
+        Duration missedFor() {
+            return Duration.between(
+                    origin == Origin.RESTORED ? first.plus(problem.kind().reportAfter()) : foundAt, last);
+        }
+
+        private Entry keptUntil(Instant now) {
+            return new Entry(problem, first, now, foundAt, hasReturned, origin);
+        }
+
+        private Problem shown() {
+            return foundAt.isBefore(last) ? problem.unconfirmedFor(Duration.between(foundAt, last)) : problem;
+        }
+
+        private boolean hasLasted() {
+            return !last.isBefore(first.plus(problem.kind().reportAfter()));
+        }
+
+        /** A problem that is reported keeps its start. */
+        private Entry again(Problem found, Instant now) {
+            Instant since = hasLasted() || problem.since().isBefore(found.since()) ? problem.since() : found.since();
+            // After the clock was set back, the problem has lasted as long as before.
+            Instant start = now.isBefore(last) ? first.minus(Duration.between(now, last)) : first;
+            return new Entry(
+                    found.startingAt(since),
+                    start,
+                    now,
+                    now,
+                    hasReturned,
+                    origin == Origin.NEW ? origin : Origin.FOUND_AGAIN);
+        }
+
+        private Entry notBefore(Instant earliest) {
+            return problem.since().isBefore(earliest)
+                    ? new Entry(problem.startingAt(earliest), first, last, foundAt, hasReturned, origin)
+                    : this;
+        }
+
+        private boolean hasEnded(Instant now) {
+            return isGoneFor(hasReturned ? Patience.RELAPSE : Patience.RECOVERY, now);
+        }
+
+        private boolean isGoneFor(Patience patience, Instant now) {
+            return patience.isOverAfter(Duration.between(last, now).abs());
+        }
+    }
+
+    /**
+     * Returns the history after another diagnosis.
+     *
+     * @param mayGoOn selects the problems that stay although they were not found
+     * @param earliest the earliest start of a problem that has not been reported yet
+     */
+    ProblemHistory after(List<Problem> found, Predicate<Entry> mayGoOn, Instant earliest, Norm norm, Instant now) {
+        List<Entry> next = new ArrayList<>();
+        for (Problem problem : found) {
+            Optional<Entry> known = find(problem).filter(each -> !isNextPause(problem, each));
+            Entry entry = known.map(each -> each.again(problem, now))
+                    .orElseGet(() -> new Entry(problem, now, now, now, isRelapse(problem, now), Origin.NEW));
+            if (!isPastEvent(problem)) {
+                next.add(known.filter(Entry::hasLasted).isPresent() ? entry : entry.notBefore(earliest));
+            }
+        }
+        List<Entry> ended = new ArrayList<>(past);
+        for (Entry entry : entries) {
+            if (!entry.hasLasted() || found.stream().anyMatch(entry.problem::isSameAs)) {
+                continue;
+            }
+            if (mayGoOn.test(entry)) {
+                next.add(entry.keptUntil(now));
+            } else if (!entry.hasEnded(now)) {
+                next.add(entry);
+            } else {
+                ended.removeIf(earlier -> earlier.problem.isSameAs(entry.problem));
+                ended.add(entry);
+            }
+        }
+        ended.removeIf(
+                each -> each.isGoneFor(each.problem.kind().isEvent() ? Patience.LOSS_SHOWN : Patience.RELAPSE, now));
+        return new ProblemHistory(next, ended, norm, now);
+    }
+
+    /** Returns this history with problems that were reported before this proxy started, as if it had reported them. */
+    ProblemHistory with(SavedProblems saved, Instant now) {
+        Stream<Entry> added = saved.problems().stream()
+                .filter(each -> find(each.problem()).isEmpty() && !Patience.BEFORE_START.hasPassed(each.foundAt(), now))
+                .map(each -> new Entry(
+                        each.problem(),
+                        now.minus(each.problem().kind().reportAfter()),
+                        now,
+                        each.foundAt(),
+                        false,
+                        Origin.RESTORED));
+        return new ProblemHistory(Stream.concat(entries.stream(), added).toList(), past, norm, isEmpty() ? now : time);
+    }
+
+    /** Returns the reported problems for a checkpoint. */
+    SavedProblems toSave() {
+        return new SavedProblems(entries.stream()
+                .filter(entry -> entry.hasLasted() && !isIgnored(entry))
+                .map(entry -> new SavedProblems.Saved(entry.problem, entry.foundAt))
+                .toList());
+    }
+
+    /** A rule may find an event again, for example when the application falls behind after a loss. */
+    private boolean isPastEvent(Problem problem) {
+        return problem.kind().isEvent()
+                && past.stream()
+                        .anyMatch(event -> event.problem.isSameAs(problem)
+                                && !problem.since().isAfter(event.last));
+    }
+
+    private boolean isRelapse(Problem problem, Instant now) {
+        return problem.kind().mayFlap()
+                && past.stream()
+                        .anyMatch(earlier ->
+                                earlier.problem.isSameAs(problem) && !earlier.isGoneFor(Patience.RELAPSE, now));
+    }
+
+    boolean isEmpty() {
+        return entries.isEmpty() && past.isEmpty();
+    }
+
+    /** Returns the kinds of the reported problems, and of recent harm, which may be over between two scrapes. */
+    List<Kind> exported() {
+        List<Kind> kinds = reported().stream().map(Problem::kind).collect(Collectors.toCollection(ArrayList::new));
+        for (Entry event : past) {
+            Kind kind = event.problem.kind();
+            if (kind.leavesHarm() && !isIgnored(event) && !kinds.contains(kind)) {
+                kinds.add(kind);
+                Collections.sort(kinds);
+            }
+        }
+        return kinds;
+    }
+
+    /** Returns the entry of a problem that was found before. */
+    Optional<Entry> find(Problem problem) {
+        return entries.stream().filter(entry -> entry.problem.isSameAs(problem)).findFirst();
+    }
+
+    /** Returns what has started and ended since an earlier history. */
+    List<ProblemEvent> changesSince(ProblemHistory earlier, String application) {
+        List<Problem> before = earlier.reported();
+        List<Problem> after = reported();
+        return Stream.concat(
+                        missing(before, after)
+                                .map(problem -> new ProblemEvent(ProblemEvent.Type.ENDED, application, problem, time)),
+                        missing(after, before)
+                                .map(problem ->
+                                        new ProblemEvent(ProblemEvent.Type.STARTED, application, problem, time)))
+                .toList();
+    }
+
+    private static Stream<Problem> missing(List<Problem> problems, List<Problem> in) {
+        return problems.stream().filter(problem -> in.stream().noneMatch(problem::isSameAs));
+    }
+
+    /** Returns the problems to report, the leading one first. One that is no longer found yields to a present cause. */
+    List<Problem> reported() {
+        return ranked(entry -> !isIgnored(entry));
+    }
+
+    /** Returns the problems that would be reported if the operator had not declared them normal. */
+    List<Problem> ignored() {
+        return ranked(this::isIgnored);
+    }
+
+    /** Returns the problems that may say why records wait. A stop within its declared limit does not, once they are late. */
+    Stream<Problem> explanations() {
+        return ranked(entry -> !isIgnored(entry) || norm.ignores(entry.problem.kind())).stream()
+                .filter(problem -> !problem.isDelay());
+    }
+
+    /** A job may have run while this proxy could not see it. Its pauses do not add up. */
+    private boolean isNextPause(Problem found, Entry last) {
+        return found.kind() == Kind.STOPPED && isIgnored(last) && found.since().isAfter(last.foundAt);
+    }
+
+    private boolean isIgnored(Entry entry) {
+        Problem problem = entry.problem;
+        Duration lasted = Duration.between(problem.since(), entry.foundAt);
+        return norm.ignores(problem.kind())
+                || (problem.kind() == Kind.STOPPED
+                        && norm.maxStopped()
+                                .filter(max -> lasted.compareTo(max) <= 0)
+                                .isPresent());
+    }
+
+    private List<Problem> ranked(Predicate<Entry> condition) {
+        List<Entry> shown =
+                entries.stream().filter(Entry::hasLasted).filter(condition).toList();
+        boolean hasCause = shown.stream()
+                .anyMatch(entry -> isPresent(entry) && entry.problem.kind().isCause());
+        return shown.stream()
+                .sorted(Comparator.comparing((Entry entry) -> hasCause && !isPresent(entry))
+                        .thenComparing(
+                                Entry::problem,
+                                Comparator.comparing(Problem::kind).thenComparing(Problem::since)))
+                .map(Entry::shown)
+                .toList();
+    }
+
+    private boolean isPresent(Entry entry) {
+        return entry.last.equals(time);
+    }
+}

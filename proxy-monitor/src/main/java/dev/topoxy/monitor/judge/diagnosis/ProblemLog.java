@@ -1,0 +1,56 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.filters.support.FeatureLoggers;
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.monitor.model.application.Application;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.function.Consumer;
+import org.slf4j.event.Level;
+
+/** Logs the start and the end of problems. The level is INFO, because warnings are about the proxy itself. */
+public final class ProblemLog implements Consumer<ProblemEvent> {
+
+    /** An outage affects many applications at once, and clients can invent any number of them. */
+    private static final int MAX_LINES_PER_INTERVAL = 100;
+
+    private final RateLimitedLog log =
+            new RateLimitedLog(FeatureLoggers.of(ProblemLog.class), Application.INTERVAL, MAX_LINES_PER_INTERVAL);
+    private final String cluster;
+
+    ProblemLog(String cluster) {
+        this.cluster = cluster;
+    }
+
+    @Override
+    public void accept(ProblemEvent event) {
+        Problem problem = event.problem();
+        String key = event.application() + problem.kind() + problem.subject();
+        String kind = problem.kind().name().toLowerCase(Locale.ROOT);
+        switch (event.type()) {
+            case STARTED ->
+                log.log(
+                        Level.INFO,
+                        key,
+                        "Problem {} of application {} in cluster {} has started: {}. {}{}",
+                        kind,
+                        event.application(),
+                        cluster,
+                        problem.title(),
+                        problem.text(),
+                        problem.command().map(command -> " Run: " + command).orElse(""));
+            case ENDED ->
+                log.log(
+                        Level.INFO,
+                        key,
+                        "Problem {} of application {} in cluster {} has ended after {}: {}.",
+                        kind,
+                        event.application(),
+                        cluster,
+                        HumanReadable.duration(
+                                Duration.between(problem.since(), event.time()).abs()),
+                        problem.title());
+        }
+    }
+}

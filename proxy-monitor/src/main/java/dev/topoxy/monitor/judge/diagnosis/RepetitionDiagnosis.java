@@ -1,0 +1,195 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import dev.topoxy.filters.group.Rebalance;
+import dev.topoxy.filters.group.Rebalance.Cause;
+import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.member.MemberHistory.Rejoin;
+import dev.topoxy.monitor.model.restore.Restore.Role;
+import dev.topoxy.monitor.observe.traffic.Transactions.Abort;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds loops of clients that keep running: they leave and join again, abort transactions, or probe in vain. */
+final class RepetitionDiagnosis {
+
+    private final Application application;
+    private final Optional<Stall> stall;
+
+    /**
+     * A loop that goes on.
+     *
+     * @param stall present if the application has made no progress since its first round
+     */
+    private record Found(long times, Instant since, Optional<Stall> stall) {}
+
+    private RepetitionDiagnosis(Application application) {
+        this.application = application;
+        this.stall = Stall.of(application);
+    }
+
+    static List<Problem> of(Application application) {
+        RepetitionDiagnosis diagnosis = new RepetitionDiagnosis(application);
+        return Stream.of(
+                        diagnosis.slowProcessing().or(diagnosis::lostMembership),
+                        diagnosis.abortedTransactions(),
+                        diagnosis.futileProbing())
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private List<Rejoin> rejoins(Trigger... triggers) {
+        return application.memberHistory().rejoins().stream()
+                .filter(rejoin -> Set.of(triggers).contains(rejoin.trigger()))
+                .toList();
+    }
+
+    private static List<Instant> times(List<Rejoin> rejoins) {
+        return rejoins.stream().map(Rejoin::time).toList();
+    }
+
+    /** A slow record moves from thread to thread, so all of them count together. */
+    private Optional<Problem> slowProcessing() {
+        String who = application.membership().isPlainConsumer() ? "Consumers" : "Threads";
+        List<Rejoin> timeouts = rejoins(Trigger.POLL_TIMEOUT);
+        return loop(times(timeouts), Patience.SLOW_REPETITION)
+                .map(loop -> problem(
+                        Kind.SLOW_PROCESSING,
+                        loop,
+                        who + " left " + loop.times + " times because they did not poll in time",
+                        "The records of one poll take longer than max.poll.interval.ms, so they are processed again. "
+                                + activityBefore(timeouts.get(timeouts.size() - 1))
+                                        .whySlow("raise that interval, or lower max.poll.records")));
+    }
+
+    private MainActivity activityBefore(Rejoin timeout) {
+        Duration interval = application.membership().members().stream()
+                .flatMap(member -> member.rebalanceTimeout().stream())
+                .findFirst()
+                .orElse(Patience.SIMULTANEOUS.duration());
+        return MainActivity.beforeTimeout(application, timeout.client().instance(), timeout.time(), interval)
+                .withoutPolls();
+    }
+
+    private Optional<Problem> lostMembership() {
+        return rejoins(Trigger.RETURNED, Trigger.TASKS_CORRUPTED).stream()
+                .filter(rejoin ->
+                        !application.waitedForSilentMember(rejoin.client().instance(), rejoin.time()))
+                .collect(Collectors.groupingBy(
+                        rejoin -> rejoin.client().id() + rejoin.client().address(), TreeMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .flatMap(ofOneClient -> loop(times(ofOneClient), Patience.REPETITION)
+                        .map(loop -> lostMembership(loop, ofOneClient.get(ofOneClient.size() - 1)))
+                        .stream())
+                .findFirst();
+    }
+
+    private Problem lostMembership(Found loop, Rejoin last) {
+        String what =
+                last.trigger() == Trigger.TASKS_CORRUPTED ? " has rebuilt its tasks " : " has lost its membership ";
+        String advice = last.trigger() == Trigger.TASKS_CORRUPTED
+                ? "Look for a TaskCorruptedException in its log."
+                : "It may have paused for longer than session.timeout.ms or max.poll.interval.ms. Read its log.";
+        return problem(Kind.REBALANCE_LOOP, loop, last.client().located() + what + loop.times + " times", advice);
+    }
+
+    /** Kafka Streams never aborts on purpose. Other applications may, so only a stall makes that a problem. */
+    private Optional<Problem> abortedTransactions() {
+        List<Abort> aborts = application.errors().transactions().aborts().stream()
+                .filter(abort -> !abort.timedOut()
+                        && !application.waitedForSilentMember(
+                                application.instances().nameOf(abort.instance()), abort.time()))
+                .toList();
+        return aborts.stream()
+                .collect(Collectors.groupingBy(
+                        Abort::transactionalId, TreeMap::new, Collectors.mapping(Abort::time, Collectors.toList())))
+                .values()
+                .stream()
+                .flatMap(times -> loop(times, Patience.REPETITION).stream())
+                .filter(loop ->
+                        loop.stall.isPresent() || !application.membership().isPlainConsumer())
+                .findFirst()
+                .map(loop -> problem(
+                        Kind.TRANSACTION_LOOP,
+                        loop,
+                        loop.times + " transactions were aborted",
+                        "Their records are processed again. Look for an exception in the log of "
+                                + application
+                                        .instances()
+                                        .nameOf(aborts.get(aborts.size() - 1).instance()) + "."));
+    }
+
+    /** After scaling, probing rebalances are normal as long as each moves a task. */
+    private Optional<Problem> futileProbing() {
+        if (application.membership().nextProbe().isEmpty()) {
+            return Optional.empty();
+        }
+        List<Rebalance> rebalances = application.membership().rebalances();
+        Instant scaled = newest(rebalances.stream().filter(each -> each.cause() != Cause.ASSIGNMENT));
+        Instant moved = newest(rebalances.stream().filter(each -> each.tasksMoved() > 0));
+        List<Instant> probes = times(rejoins(Trigger.PROBING)).stream()
+                .filter(scaled::isBefore)
+                .toList();
+        int futile = Loop.roundsOf(probes.stream()
+                        .filter(time -> Patience.SIMULTANEOUS.hasPassed(moved, time))
+                        .toList())
+                .size();
+        boolean endless = probes.size() >= application.activeTasks().size() + Loop.ROUNDS;
+        boolean catchesUp = Stream.of(Role.WARMUP, Role.STANDBY)
+                .flatMap(role -> application.restores().of(role).stream())
+                .anyMatch(restore -> restore.timeLeft().isPresent());
+        if (catchesUp || (futile < Loop.ROUNDS && !endless)) {
+            return Optional.empty();
+        }
+        return Optional.of(Problem.of(
+                Kind.REBALANCE_LOOP,
+                "probing",
+                probes.size() + " probing rebalances have not balanced the tasks",
+                "Topoxy sees no warm-up task catch up. Check the disks and the network of their instances,"
+                        + " or raise acceptable.recovery.lag.",
+                probes.get(0)));
+    }
+
+    private static Instant newest(Stream<Rebalance> rebalances) {
+        return rebalances.map(Rebalance::time).max(Comparator.naturalOrder()).orElse(Instant.EPOCH);
+    }
+
+    /** Returns the loop that sorted events form, if it goes on. */
+    private Optional<Found> loop(List<Instant> events, Patience apart) {
+        return stall.flatMap(any -> loop(events, apart, stall)).or(() -> loop(events, apart, Optional.empty()));
+    }
+
+    private Optional<Found> loop(List<Instant> events, Patience apart, Optional<Stall> during) {
+        Loop loop = Loop.ofEvents(application, events, apart, during);
+        if (!loop.isLoop() || loop.isOverdueAt(application.time())) {
+            return Optional.empty();
+        }
+        long times =
+                events.stream().filter(time -> !time.isBefore(loop.start())).count();
+        return Optional.of(new Found(times, loop.start(), during));
+    }
+
+    private Problem problem(Kind kind, Found loop, String title, String text) {
+        return loop.stall
+                .map(stuck -> stuck.locate(
+                        Problem.of(
+                                kind,
+                                "",
+                                title,
+                                "The application does not get past " + stuck.position() + "." + stuck.alternatives()
+                                        + " " + text,
+                                loop.since),
+                        application))
+                .orElseGet(() -> Problem.of(kind, "", title, text, loop.since));
+    }
+}

@@ -1,0 +1,164 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.restore.Restore;
+import dev.topoxy.monitor.model.restore.Restore.Role;
+import dev.topoxy.monitor.model.restore.Restores.Attempt;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Finds restores that an application waits for, that do not advance, or that restarts keep from finishing. */
+final class RestoreDiagnosis {
+
+    private RestoreDiagnosis() {}
+
+    static List<Problem> of(Application application) {
+        List<Problem> problems = new ArrayList<>();
+        for (Role role : List.of(Role.ACTIVE, Role.GLOBAL)) {
+            List<Restore> restores = application.restores().of(role);
+            restores.stream().filter(Restore::isStuck).forEach(restore -> problems.add(stuck(application, restore)));
+            List<Restore> moving =
+                    restores.stream().filter(restore -> !restore.isStuck()).toList();
+            if (!moving.isEmpty()) {
+                problems.add(role == Role.ACTIVE ? restoring(application, moving) : starting(application, moving));
+            }
+        }
+        return problems;
+    }
+
+    private static Problem restoring(Application application, List<Restore> restores) {
+        long tasks = restores.stream()
+                .flatMap(restore -> restore.tasks().stream())
+                .distinct()
+                .count();
+        return Problem.of(
+                Kind.RESTORING,
+                "",
+                tasks + " of "
+                        + HumanReadable.plural(
+                                Math.max(application.activeTasks().size(), tasks), "task")
+                        + (tasks == 1 ? " is" : " are") + " restoring",
+                progress(restores) + " Their partitions are not processed until then." + reason(restores),
+                application.time());
+    }
+
+    private static Problem starting(Application application, List<Restore> restores) {
+        List<String> instances = restores.stream().map(Restore::instance).toList();
+        return Problem.of(
+                Kind.RESTORING,
+                "global",
+                HumanReadable.names(instances) + (instances.size() == 1 ? " is" : " are") + " starting",
+                progress(restores) + " An instance only joins its group when it has loaded all its global tables."
+                        + reason(restores),
+                application.time());
+    }
+
+    private static String progress(List<Restore> restores) {
+        List<Restore.Part> parts =
+                restores.stream().flatMap(restore -> restore.parts().stream()).toList();
+        List<String> stores = restores.stream()
+                .flatMap(restore -> restore.stores().stream())
+                .distinct()
+                .toList();
+        String left = restores.stream()
+                .flatMap(restore -> restore.timeLeft().stream())
+                .max(Comparator.naturalOrder())
+                .filter(any ->
+                        restores.stream().allMatch(restore -> restore.timeLeft().isPresent()))
+                .map(time -> "About " + HumanReadable.duration(time))
+                .orElse(HumanReadable.plural(Restore.remaining(parts), "record"));
+        return left + " left, with " + Restore.percent(parts) + " % of " + HumanReadable.names(stores) + " read.";
+    }
+
+    private static String reason(List<Restore> restores) {
+        return restores.stream()
+                .max(Comparator.comparingLong(Restore::remaining))
+                .map(restore -> restore.reason().sentences())
+                .filter(sentences -> !sentences.isEmpty())
+                .map(sentences -> " " + sentences)
+                .orElse("");
+    }
+
+    private static Problem stuck(Application application, Restore restore) {
+        String who = restore.instance()
+                + (restore.thread().isPresent() ? ", thread " + restore.thread().getAsInt() + "," : "");
+        return Problem.of(
+                        Kind.RESTORE_STUCK,
+                        who,
+                        "The restore of " + HumanReadable.names(restore.stores()) + " is stuck",
+                        who + " has asked for no further records for "
+                                + HumanReadable.duration(Duration.between(restore.movedAt(), application.time()))
+                                + ", with " + HumanReadable.plural(restore.remaining(), "record")
+                                + " left. Unless the application has paused it, a thread dump shows what it waits for.",
+                        restore.movedAt())
+                .inTask(restore.tasks().stream().findFirst())
+                .atMember(restore.member());
+    }
+
+    /**
+     * Returns the restarts of an application, as a loop of unfinished restores if they are one.
+     *
+     * @param loops what the members alone show. They show nothing of an instance that ends before it joins.
+     */
+    static List<Problem> withRestarts(Application application, List<Problem> loops) {
+        return application.restores().attempts().stream()
+                // A shorter one has more likely ended for another reason, just after a restore that no proxy saw end.
+                .filter(attempt -> attempt.end().isEmpty()
+                        || Patience.TRANSIENT.hasPassed(
+                                attempt.start(), attempt.end().get()))
+                .collect(Collectors.groupingBy(Attempt::replica, TreeMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .flatMap(attempts -> loop(application, attempts, loops.stream().findFirst()).stream())
+                .findFirst()
+                .map(List::of)
+                .orElse(loops);
+    }
+
+    private static Optional<Problem> loop(Application application, List<Attempt> attempts, Optional<Problem> known) {
+        List<Loop.Round> ended = attempts.stream()
+                .flatMap(attempt -> attempt.end().map(end -> new Loop.Round(attempt.start(), end)).stream())
+                .toList();
+        Loop loop = Loop.ofAttempts(ended);
+        Optional<Instant> running = attempts.stream()
+                .filter(attempt -> attempt.end().isEmpty())
+                .map(Attempt::start)
+                .findFirst();
+        // No probe ends a single thread.
+        if (known.filter(problem -> problem.kind() == Kind.THREAD_LOOP).isPresent()
+                || loop.size() + (running.isPresent() || known.isPresent() ? 1 : 0) < Loop.ROUNDS
+                || Patience.SLOW_REPETITION.hasPassed(loop.end(), running.orElse(application.time()))
+                || running.filter(start -> loop.isOutlastedBy(new Loop.Round(start, application.time())))
+                        .isPresent()) {
+            return Optional.empty();
+        }
+        Attempt last = attempts.stream()
+                .filter(attempt -> attempt.end().isPresent())
+                .reduce((one, next) -> next)
+                .orElseThrow();
+        String allow = last.needed()
+                .map(needed -> "The restore takes about " + HumanReadable.duration(needed)
+                        + ", so a startup or liveness probe must allow that on top of the start of the process.")
+                .orElse("A startup or liveness probe must allow for the whole restore.");
+        return Optional.of(Problem.of(
+                Kind.RESTART_LOOP,
+                "",
+                last.instance() + " keeps restarting before its restore is complete",
+                loop.size() + " runs have ended while they restored " + HumanReadable.names(last.stores())
+                        + ", the last after "
+                        + HumanReadable.duration(
+                                Duration.between(last.start(), last.end().orElseThrow())) + " with "
+                        + HumanReadable.plural(last.remaining(), "record") + " left. " + allow
+                        + " If no probe ends it, look for a memory limit or an exception.",
+                loop.start()));
+    }
+}

@@ -1,0 +1,132 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * All commands that an operator is offered to paste into a POSIX shell. A command reads, makes a topic keep more, or grants
+ * a right that its user needs. A fix that deletes, shortens, compacts, resets or makes writes fail belongs in the manual.
+ *
+ * <p>{@code PastedCommandsIT} does not compile without a case for each form. Stored timelines contain commands, so add a
+ * form to {@link #RETIRED} before you change it.
+ */
+public enum ShellCommand {
+    DESCRIBE_TOPIC("kafka-topics.sh", "--describe --topic {topic}"),
+    SHOW_END_OFFSETS("kafka-get-offsets.sh", "--topic {topic}"),
+    DESCRIBE_PRODUCERS("kafka-transactions.sh", "describe-producers --topic {topic} --partition {number}"),
+    FIND_HANGING_COMMITS("kafka-transactions.sh", "find-hanging --topic __consumer_offsets"),
+    // Without a timeout, the consumer waits for ever if some of the offsets hold transaction markers.
+    SHOW_RECORDS(
+            "kafka-console-consumer.sh",
+            "--topic {topic} --partition {number} --offset {number} --max-messages {number} --timeout-ms 15000"
+                    + " --formatter-property print.offset=true --formatter-property print.key=true"),
+    SHOW_TIMESTAMPS(
+            "kafka-console-consumer.sh",
+            "--topic {topic} --partition {number} --offset {number} --max-messages {number} --timeout-ms 15000"
+                    + " --formatter-property print.timestamp=true --formatter-property print.offset=true"
+                    + " --formatter-property print.value=false"),
+    SHOW_OFFSETS("kafka-consumer-groups.sh", "--describe --group {name}"),
+    // With --describe, this tool only prints the offsets of running members.
+    SHOW_STREAMS_OFFSETS(
+            "kafka-streams-groups.sh",
+            "--dry-run --reset-offsets --to-current --all-input-topics --export --group {name}"),
+
+    KEEP_MORE("kafka-configs.sh", "--alter --entity-type topics --entity-name {topic} --add-config {retention}"),
+
+    ALLOW_TOPIC("kafka-acls.sh", "--add --allow-principal {principal} --operation {operation}... --topic {topic}..."),
+    ALLOW_GROUP("kafka-acls.sh", "--add --allow-principal {principal} --operation Read --group {name}"),
+    // Never Delete, because the topics of others may have the same prefix.
+    ALLOW_INTERNAL_TOPICS(
+            "kafka-acls.sh",
+            "--add --allow-principal {principal} --operation Create --operation Read --operation Write"
+                    + " --topic {prefix} --resource-pattern-type prefixed"),
+    ALLOW_TRANSACTIONS(
+            "kafka-acls.sh",
+            "--add --allow-principal {principal} --operation Write --transactional-id {name}"
+                    + " --resource-pattern-type prefixed");
+
+    /** Stands for a principal that only the brokers know, such as {@code User:alice}. The shell expands it. */
+    public static final String PRINCIPAL = "\"$PRINCIPAL\"";
+
+    // The address and the login depend on who runs the command, and where.
+    private static final String SERVERS = "\"$BOOTSTRAP_SERVERS\"";
+    private static final String CONFIG = "\"${COMMAND_CONFIG:-/dev/null}\"";
+
+    private static final String SEPARATOR = ";";
+
+    /** The page shows this much of a command, and nobody should copy more than they see. */
+    private static final int MAX_CHARS = 2_000;
+
+    /** The forms that earlier releases have stored. */
+    private static final List<CommandForm> RETIRED = """
+            kafka-topics.sh %s --describe --topic {topic}
+            kafka-transactions.sh %s describe-producers --topic {topic} --partition {number}
+            kafka-console-consumer.sh %s --topic {topic} --partition {number} --offset {number} \
+            --max-messages {number} --property print.offset=true --property print.key=true
+            kafka-console-consumer.sh %s --topic {topic} --partition {number} --offset {number} \
+            --max-messages {number} --property print.timestamp=true --property print.offset=true \
+            --property print.value=false
+            kafka-acls.sh %s --add --allow-principal {principal} --operation {operation}... --topic {topic}
+            kafka-acls.sh %s --add --allow-principal {principal} --operation Read --group {name}
+            kafka-acls.sh %s --add --allow-principal {principal} --operation Create --topic {name} \
+            --resource-pattern-type prefixed
+            kafka-acls.sh %s --add --allow-principal {principal} --operation Write --transactional-id {name} \
+            --resource-pattern-type prefixed
+            """.lines()
+            .map(line -> new CommandForm(line.formatted("--bootstrap-server " + SERVERS)))
+            .toList();
+
+    @SuppressWarnings("ImmutableEnumChecker") // Its list of words cannot be changed.
+    private final CommandForm form;
+
+    ShellCommand(String program, String arguments) {
+        form = new CommandForm(
+                program + " --bootstrap-server " + SERVERS + " --command-config " + CONFIG + " " + arguments);
+    }
+
+    /** Returns the command with one value for each placeholder, or empty if a value is not acceptable there. */
+    public Optional<String> with(Object... values) {
+        return form.with(List.of(values)).filter(command -> command.length() <= MAX_CHARS);
+    }
+
+    /** Returns one line that runs commands in turn. It leaves out those that would make it too long. */
+    static Optional<String> sequence(Stream<Optional<String>> commands) {
+        return commands.flatMap(Optional::stream).reduce((line, next) -> {
+            String longer = String.join(" ", line, SEPARATOR, next);
+            return longer.length() <= MAX_CHARS ? longer : line;
+        });
+    }
+
+    /** Returns a line with an address and a file of client settings in the place of the shell's variables. */
+    public static String connecting(String line, String servers, Optional<String> commandConfig) {
+        Map<String, String> values = Map.of(
+                SERVERS,
+                CommandForm.quote(servers),
+                CONFIG,
+                commandConfig.map(CommandForm::quote).orElse(CONFIG));
+        return CommandForm.words(line).stream()
+                .map(word -> values.getOrDefault(word, word))
+                .collect(Collectors.joining(" "));
+    }
+
+    /** Builds a line again from the values in a text that anyone may have written. Empty if that gives another text. */
+    public static Optional<String> rebuild(String text) {
+        if (text.length() > MAX_CHARS) {
+            return Optional.empty();
+        }
+        List<String> words = CommandForm.words(text);
+        return String.join(" ", words).equals(text) && areCommands(words) ? Optional.of(text) : Optional.empty();
+    }
+
+    private static boolean areCommands(List<String> words) {
+        int end = words.indexOf(SEPARATOR);
+        if (end >= 0) {
+            return areCommands(words.subList(0, end)) && areCommands(words.subList(end + 1, words.size()));
+        }
+        return Stream.concat(Stream.of(values()).map(each -> each.form), RETIRED.stream())
+                .anyMatch(form -> form.matches(words));
+    }
+}

@@ -1,0 +1,105 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.offset.PartitionOffsets;
+import dev.topoxy.monitor.model.offset.PartitionOffsets.Backlog;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The partitions in which an application has been without progress for the longest time. If a record keeps it in a loop,
+ * it is in one of them. A failure ends all tasks of a thread, so there may be several.
+ *
+ * @param partitions at least one
+ * @param since time of the last progress
+ */
+record Stall(List<PartitionOffsets> partitions, Instant since) {
+
+    private static final int MIN_SUSPECTS = 100;
+    private static final int MAX_ALTERNATIVES = 3;
+
+    /** Returns the stall of an application, if records wait in a partition whose committed offset is current. */
+    static Optional<Stall> of(Application application) {
+        Instant now = application.time();
+        List<PartitionOffsets> waiting = application.offsets().partitions().stream()
+                .filter(partition ->
+                        partition.minimumBacklog().filter(Backlog::holdsRecords).isPresent())
+                .toList();
+        return waiting.stream()
+                .map(partition -> since(partition, now))
+                .min(Comparator.naturalOrder())
+                .map(since -> {
+                    List<PartitionOffsets> longest = waiting.stream()
+                            .filter(partition -> since(partition, now).isBefore(since.plus(Application.INTERVAL)))
+                            .toList();
+                    return new Stall(longest, since);
+                });
+    }
+
+    private static Instant since(PartitionOffsets partition, Instant now) {
+        Instant waiting = now.minus(backlog(partition).stalled());
+        // The proxy learns with a delay that records wait.
+        Instant earliest = waiting.minus(Patience.COMMIT.duration());
+        Instant committed =
+                partition.commit().map(PartitionOffsets.Commit::since).orElse(earliest);
+        return committed.isBefore(earliest) ? earliest : committed.isAfter(waiting) ? waiting : committed;
+    }
+
+    private static Backlog backlog(PartitionOffsets partition) {
+        return partition.minimumBacklog().orElseThrow();
+    }
+
+    /** Returns whether the application has ever committed in the first partition. */
+    boolean hasCommitted() {
+        return partitions.get(0).commit().isPresent();
+    }
+
+    /** Returns words such as {@code offset 939 of payments, partition 0}. */
+    String position() {
+        return position(partitions.get(0));
+    }
+
+    private static String position(PartitionOffsets partition) {
+        return "offset " + backlog(partition).offset() + " of " + partition.topic() + ", partition "
+                + partition.partition();
+    }
+
+    /** Returns a sentence that says where else the application stands, after a space. Empty for a single partition. */
+    String alternatives() {
+        List<String> others = partitions.stream().skip(1).map(Stall::position).toList();
+        return others.isEmpty()
+                ? ""
+                : " It also stands at "
+                        + String.join("; ", others.subList(0, Math.min(MAX_ALTERNATIVES, others.size())))
+                        + (others.size() > MAX_ALTERNATIVES
+                                ? "; and in "
+                                        + HumanReadable.plural(
+                                                others.size() - (long) MAX_ALTERNATIVES, "more partition")
+                                : "")
+                        + ".";
+    }
+
+    /** Returns a problem with the position, and with commands that show the suspect records of each named partition. */
+    Problem locate(Problem problem, Application application) {
+        PartitionOffsets first = partitions.get(0);
+        long offset = backlog(first).offset();
+        return problem.in(first)
+                .atOffset(offset)
+                .inTask(application.taskOf(first.topic(), first.partition()))
+                .withCommands(ShellCommand.sequence(partitions.stream()
+                        .limit(1 + MAX_ALTERNATIVES)
+                        .map(each -> ShellCommand.SHOW_RECORDS.with(
+                                each.topic(), each.partition(), backlog(each).offset(), suspects(each, application)))));
+    }
+
+    /** Returns the number of records from the committed offset on, among which a failure before the next commit must be. */
+    private static long suspects(PartitionOffsets partition, Application application) {
+        double uncommitted = partition.arrivingPerSecond().orElse(0)
+                * application.offsets().commitInterval().toSeconds();
+        return Math.min(backlog(partition).records(), MIN_SUSPECTS + (long) uncommitted);
+    }
+}

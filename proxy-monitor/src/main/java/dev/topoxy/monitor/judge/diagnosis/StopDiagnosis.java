@@ -1,0 +1,162 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.offset.GroupOffsets;
+import dev.topoxy.monitor.model.offset.PartitionOffsets;
+import dev.topoxy.monitor.model.offset.PartitionOffsets.Backlog;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Reports why an application has no live member, if its {@link ApplicationState} tells. */
+record StopDiagnosis(Application application, GroupOffsets offsets, ApplicationAssessment evidence) {
+
+    static List<Problem> of(Application application) {
+        return new StopDiagnosis(application, application.offsets(), new ApplicationAssessment(application))
+                .find().stream().toList();
+    }
+
+    private Optional<Problem> find() {
+        return switch (evidence.state()) {
+            case CUT_OFF -> evidence.isRestartOver() ? evidence.brokerWait().map(this::cutOff) : Optional.empty();
+            case HANGING -> Optional.of(hang());
+            case SILENT -> waiting().map(this::silence);
+            case STOPPED -> wouldHideOlderRecords() ? Optional.empty() : stop();
+            // A declared pause is listed with the ignored problems.
+            case BETWEEN_RUNS ->
+                application.norm().maxStopped().isPresent() && evidence.isRestartOver() ? stop() : Optional.empty();
+            case RUNNING, FINISHED, OFFSETS_ONLY, UNKNOWN -> Optional.empty();
+        };
+    }
+
+    /** A stop within its declared limit is ignored. If the runs of a job keep failing, {@link WaitingDiagnosis} must tell. */
+    private boolean wouldHideOlderRecords() {
+        Duration away = Duration.between(evidence.goneSince(), application.time());
+        Duration ageAtStop = offsets.age().orElse(Duration.ZERO).minus(away);
+        return application
+                .norm()
+                .maxStopped()
+                .filter(max -> away.compareTo(max) <= 0 && ageAtStop.compareTo(max) > 0)
+                .isPresent();
+    }
+
+    /** {@link BrokerDiagnosis} replaces this problem if it knows what is wrong with the broker. */
+    private Problem cutOff(BrokerWait wait) {
+        String title = "The application " + (wait.isOver() ? "was" : "is") + " cut off from " + wait.broker();
+        String text = "No heartbeat or commit has got through for " + timeSince(evidence.goneSince()) + ". ";
+        return Problem.of(Kind.BROKER_UNAVAILABLE, "", title, text + wait.advice(), evidence.goneSince());
+    }
+
+    /** Continues the problem of {@link LagDiagnosis}, which ends with the last member. */
+    private Problem hang() {
+        String text = evidence.lastInstance().orElse("It") + " " + howItHangs();
+        Optional<Stall> stall = Stall.of(application);
+        if (stall.isEmpty()) {
+            String members = application.membership().isPlainConsumer() ? "consumers" : "threads";
+            return blocked("All " + members + " have left the group", text, evidence.goneSince());
+        }
+        Instant since = stall.get().since();
+        String wait = "Nothing was committed for " + timeSince(since) + ". ";
+        return stall.get().locate(blocked("Blocked at " + stall.get().position(), wait + text, since), application);
+    }
+
+    private Problem silence(String waiting) {
+        String text = waiting + " " + evidence.lastInstance().orElse("One instance") + howItEnded();
+        return Problem.of(Kind.NO_PROGRESS, "silent", "No instance sends heartbeats", text, evidence.goneSince());
+    }
+
+    private static Problem blocked(String title, String text, Instant since) {
+        return Problem.of(Kind.NO_PROGRESS, LagDiagnosis.BLOCKED, title, text, since);
+    }
+
+    private String howItHangs() {
+        if (!evidence.hasLeft()) {
+            return "has stopped its heartbeats, but is still connected. " + Advice.HANG;
+        }
+        return evidence.hasLeftWith(Trigger.POLL_TIMEOUT)
+                ? "has left the group, because it did not poll within max.poll.interval.ms. " + Advice.HANG
+                : "has left the group, but still runs. It did not poll within max.poll.interval.ms, or has unsubscribed."
+                        + " Its log says which, and a thread dump shows where it hangs.";
+    }
+
+    private Optional<Problem> stop() {
+        String title = evidence.stoppedAt()
+                .map(time -> "Stopped " + timeSince(time) + " ago")
+                .orElse("No instance is reading");
+        return waiting().map(text -> withAdvice(Problem.of(Kind.STOPPED, "", title, text, evidence.goneSince())));
+    }
+
+    /** Returns a sentence about the waiting records, or empty if they are no reason for an alarm. */
+    private Optional<String> waiting() {
+        List<Backlog> backlogs = offsets.partitions().stream()
+                .flatMap(each -> each.backlog().stream())
+                .toList();
+        if (backlogs.stream().noneMatch(Backlog::holdsRecords)) {
+            return missesUncountedRecords() ? Optional.of("It is unknown how many records wait.") : Optional.empty();
+        }
+        long records = backlogs.stream().mapToLong(Backlog::records).sum();
+        String bound =
+                application.discovered().isPresent() ? "About " : offsets.lag().isEmpty() ? "At least " : "";
+        String oldest = offsets.age()
+                .filter(age -> age.toSeconds() > 0)
+                .map(age -> " The oldest has waited " + HumanReadable.duration(age) + ".")
+                .orElse("");
+        return Optional.of(bound + LagDiagnosis.waiting(records) + "." + oldest);
+    }
+
+    /** A Streams application is meant to run all the time, but a plain consumer may be a job that has finished. */
+    private boolean missesUncountedRecords() {
+        return offsets.whyUnknown().isPresent()
+                && !application.membership().isPlainConsumer()
+                && (!offsets.isEmptyAtBrokers() || offsets.partitions().stream().anyMatch(this::hasRecordsButNoCommit));
+    }
+
+    /** The brokers no longer confirm the end of a topic that was deleted. */
+    private boolean hasRecordsButNoCommit(PartitionOffsets partition) {
+        return partition.backlog().isEmpty()
+                && partition
+                        .log()
+                        .filter(log -> !Patience.OFFSETS.hasPassed(
+                                log.knownAt(), application.observed().to()))
+                        .isPresent();
+    }
+
+    private Problem withAdvice(Problem stopped) {
+        if (offsets.usualPause().isPresent() && !evidence.wasKilled()) {
+            String pause = HumanReadable.duration(offsets.usualPause().get());
+            return stopped.adding("It usually returns after " + pause + ". Check what starts it.");
+        } else if (evidence.lastInstance().isEmpty()) {
+            return stopped.adding((offsets.withoutMembers().isPresent()
+                            ? "Its consumers no longer fetch."
+                            : "The group has no members.")
+                    + " It was stopped, has crashed, hangs or is cut off. The end of its log says which.");
+        }
+        Optional<Stall> stall = Stall.of(application);
+        Problem problem = stopped.adding(
+                stall.map(each -> "The application stands at " + each.position() + "." + each.alternatives() + " ")
+                                .orElse("")
+                        + evidence.lastInstance().get()
+                        + howItEnded());
+        return stall.isPresent() && evidence.hasUncommittedRecords()
+                ? stall.get().locate(problem, application)
+                : problem;
+    }
+
+    private String howItEnded() {
+        if (!evidence.hasLeft()) {
+            return " was the last to send a heartbeat. "
+                    + Advice.forSilent(application, member -> true, evidence.goneSince());
+        }
+        return " was the last to leave the group. Unless it was stopped, its log "
+                + (evidence.hasUncommittedRecords() ? "has an exception. " + Advice.EXCEPTIONS : "says why.");
+    }
+
+    private String timeSince(Instant time) {
+        return HumanReadable.duration(Duration.between(time, application.time()));
+    }
+}

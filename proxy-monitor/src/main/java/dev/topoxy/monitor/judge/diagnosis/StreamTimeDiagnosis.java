@@ -1,0 +1,76 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.application.TaskTime;
+import dev.topoxy.monitor.model.offset.Bookmark;
+import dev.topoxy.monitor.model.offset.PartitionTime.Jump;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds tasks whose stream time a record has moved into the future. */
+final class StreamTimeDiagnosis {
+
+    private StreamTimeDiagnosis() {}
+
+    static List<Problem> of(Application application) {
+        Instant now = application.time();
+        // The record passes on through repartition topics, but its producer is found in the input.
+        List<Bookmark> ahead = application.ledger().bookmarks().stream()
+                .filter(each -> each.time().jumpAhead(now).isPresent())
+                .sorted(Comparator.comparing(each -> application.isInternal(each.topic())))
+                .toList();
+        List<TaskTime> tasks = ahead.isEmpty() || isStateless(application) ? List.of() : TaskTime.all(application);
+        return ahead.stream()
+                .flatMap(partition -> tasks.stream()
+                        .filter(task -> task.partitions().contains(partition.name()))
+                        .map(task -> problem(application, partition, task, ahead)))
+                .limit(1)
+                .toList();
+    }
+
+    /** Without stores, there are no windows or joins that could drop a record. */
+    private static boolean isStateless(Application application) {
+        return !TaskTime.hasStores(application)
+                && application
+                        .topology()
+                        .topology()
+                        .filter(known -> known.stores(application.name()).isEmpty())
+                        .isPresent();
+    }
+
+    private static String place(Jump jump) {
+        long last = jump.to() - 1;
+        return jump.from() == last ? "at offset " + last : "among the offsets " + jump.from() + " to " + last;
+    }
+
+    private static Problem problem(Application application, Bookmark partition, TaskTime task, List<Bookmark> all) {
+        Jump jump = partition.time().jump().orElseThrow();
+        return Problem.of(
+                        Kind.STREAM_TIME_AHEAD,
+                        "",
+                        "The stream time of task " + task.task() + " is "
+                                + HumanReadable.duration(jump.lead(application.time())) + " in the future",
+                        "A record with a future timestamp is " + place(jump)
+                                + " in partition " + partition.partition() + " of " + partition.topic()
+                                + LagDiagnosis.others(all)
+                                + ". Until the clock catches up, any step that depends on stream time"
+                                + " may drop other records as late. A restart does not help. Fix the producer, or correct"
+                                + " such timestamps in a TimestampExtractor. If you cannot wait for the clock, see"
+                                + " docs/problems.md#rebuild-the-state, which repeats all output.",
+                        jump.at())
+                .in(partition)
+                .atOffset(jump.from())
+                .inTask(Optional.of(task.task())
+                        .filter(id -> !id.equals(partition.name().toString())))
+                .withCommand(
+                        ShellCommand.SHOW_TIMESTAMPS,
+                        partition.topic(),
+                        partition.partition(),
+                        jump.from(),
+                        jump.to() - jump.from());
+    }
+}

@@ -1,0 +1,141 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import dev.topoxy.filters.coordinator.version.TopologyState;
+import dev.topoxy.filters.group.ClassicLayout.Subscription;
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.filters.topology.PartialTopology;
+import dev.topoxy.filters.topology.diff.NameChanges;
+import dev.topoxy.filters.topology.diff.NameChanges.Renaming;
+import dev.topoxy.filters.topology.diff.PartialComparison;
+import dev.topoxy.filters.topology.diff.ResourceChanges;
+import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.expectation.Patience;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Finds what a changed topology does to a classic application, whose deployments nobody reviews. */
+final class TopologyDiagnosis {
+
+    private static final String NAME_OPERATORS =
+            " Names that you set with `Materialized.as`, `Grouped.as` or `StreamJoined` never shift.";
+
+    private TopologyDiagnosis() {}
+
+    static List<Problem> of(Application application) {
+        TopologyState state = application.topology();
+        List<Subscription> subscriptions =
+                application.membership().members().isEmpty() ? List.of() : state.subscriptions();
+        return Stream.of(
+                        mixedTopologies(
+                                subscriptions,
+                                topic -> !application.isInternal(topic),
+                                application.instances()::ofMember,
+                                application.time()),
+                        stateLost(application.name(), state, application.time()))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    static Optional<Problem> mixedTopologies(
+            List<Subscription> all,
+            Predicate<String> isInput,
+            Function<String, Optional<String>> instanceOf,
+            Instant now) {
+        if (all.size() < 2) {
+            return Optional.empty();
+        }
+        Subscription most = all.get(0);
+        Subscription other = all.get(1);
+        boolean shareInput = most.topics().stream().filter(isInput).anyMatch(other.topics()::contains);
+        String text = difference(other, most, instanceOf)
+                + difference(most, other, instanceOf)
+                + "The leader assigns the tasks of its own topology, so the other members may fail or process the wrong"
+                + " topics. "
+                + (shareInput
+                        ? "If they are versions of one application, roll back, unless you know that the new one keeps"
+                                + " the names of its stores. A store whose generated name has shifted starts empty. "
+                                + Advice.SHARED_ID
+                        : "They have no input in common, so two applications share one `application.id`, unless"
+                                + " a new version has replaced all inputs. Give each its own id.");
+        String title = shareInput ? "Members run different topologies" : "Members read entirely different topics";
+        return Optional.of(Problem.of(Kind.MIXED_TOPOLOGIES, "", title, text, now)
+                .atMember(other.members().stream().findFirst()));
+    }
+
+    /** Returns a sentence with the topics that only the first members read. Empty if there are none. */
+    private static String difference(
+            Subscription one, Subscription other, Function<String, Optional<String>> instanceOf) {
+        List<String> topics = one.topics().stream()
+                .filter(topic -> !other.topics().contains(topic))
+                .toList();
+        List<String> instances = one.members().stream()
+                .flatMap(member -> instanceOf.apply(member).stream())
+                .distinct()
+                .toList();
+        return topics.isEmpty()
+                ? ""
+                : "Only " + HumanReadable.plural(one.count(), "thread")
+                        + (instances.isEmpty() ? "" : " of " + HumanReadable.names(instances))
+                        + (one.count() == 1 ? " reads " : " read ") + quoted(topics.stream()) + ". ";
+    }
+
+    static Optional<Problem> stateLost(String applicationId, TopologyState state, Instant now) {
+        Optional<PartialTopology> running = state.topology().filter(PartialTopology::classic);
+        if (running.isEmpty()
+                || state.replaced().isEmpty()
+                || Patience.STATE_LOSS_SHOWN.hasPassed(state.since(), now)) {
+            return Optional.empty();
+        }
+        ResourceChanges changes = PartialComparison.between(
+                        applicationId, state.replaced().get(), running.get())
+                .resources();
+        return stores(applicationId, changes.stores(), state.since())
+                .or(() -> repartitionTopics(changes.internalTopics(), state.since()));
+    }
+
+    private static Optional<Problem> stores(String applicationId, NameChanges stores, Instant since) {
+        List<String> left = Stream.concat(stores.renamed().stream().map(Renaming::before), stores.removed().stream())
+                .toList();
+        if (left.isEmpty()) {
+            return Optional.empty();
+        }
+        String what = stores.renamed().stream()
+                .findFirst()
+                .map(store -> "Generated names have shifted, so `" + store.before() + "` is now `" + store.after() + "`"
+                        + (left.contains(store.after())
+                                ? " and has the contents of another store. "
+                                : " and has started empty. "))
+                .orElseGet(() -> "It no longer uses the changelog of " + quoted(left.stream()) + ". ");
+        String text = what + "The old state is still in "
+                + quoted(left.stream().map(store -> InternalTopics.changelog(applicationId, store)))
+                + ". To get it back, deploy the previous version, or give each store its old name. What was processed"
+                + " since then is missing in it."
+                + (stores.renamed().isEmpty() ? "" : NAME_OPERATORS);
+        return Optional.of(problem("the state of " + HumanReadable.plural(left.size(), "store"), text, since));
+    }
+
+    private static Optional<Problem> repartitionTopics(NameChanges topics, Instant since) {
+        if (topics.renamed().isEmpty()) {
+            return Optional.empty();
+        }
+        String text = "Generated names have shifted. Records that were still waiting in "
+                + quoted(topics.renamed().stream().map(Renaming::before))
+                + " are not processed. To get them back, deploy the previous version until its lag is 0."
+                + NAME_OPERATORS;
+        return Optional.of(problem(HumanReadable.plural(topics.renamed().size(), "repartition topic"), text, since));
+    }
+
+    private static Problem problem(String what, String text, Instant since) {
+        return Problem.of(Kind.STATE_LOST, "", "A new version has left " + what + " behind", text, since);
+    }
+
+    private static String quoted(Stream<String> names) {
+        return HumanReadable.names(names.map(name -> "`" + name + "`").toList());
+    }
+}

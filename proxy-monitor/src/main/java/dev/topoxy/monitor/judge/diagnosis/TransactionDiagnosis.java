@@ -1,0 +1,79 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.offset.PartitionOffsets;
+import dev.topoxy.monitor.observe.traffic.Transactions.Abort;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds transactions that have timed out, and whose records the application has not committed since. */
+final class TransactionDiagnosis {
+
+    private TransactionDiagnosis() {}
+
+    static List<Problem> of(Application application) {
+        List<Abort> timeouts = application.errors().transactions().aborts().stream()
+                // A timeout only counts if its producer, or another one, has had time to overcome it.
+                .filter(abort ->
+                        Patience.TRANSIENT.isOverAfter(application.observed().since(abort.time())))
+                .filter(abort -> abort.timedOut() && !isOvercome(application, abort))
+                .filter(abort -> !application.waitedForSilentMember(
+                        application.instances().nameOf(abort.instance()), abort.time()))
+                .toList();
+        if (timeouts.isEmpty()) {
+            return List.of();
+        }
+        Loop loop = Loop.ofEvents(
+                application, timeouts.stream().map(Abort::time).toList(), Patience.SLOW_REPETITION, Optional.empty());
+        if (loop.size() == 0 || loop.isOverdueAt(application.time())) {
+
+            return List.of();
+        }
+        // Another thread may have taken over the task. Only a second timeout shows that it fails, too.
+        if (loop.size() == 1 && hasCommittedAfter(application, loop.end())) {
+            return List.of();
+        }
+        long times = timeouts.stream()
+                .filter(abort -> !abort.time().isBefore(loop.start()))
+                .count();
+        Abort last = timeouts.get(timeouts.size() - 1);
+        String instance = application.instances().nameOf(last.instance());
+        Duration timeout = Duration.ofMillis(last.timeoutMillis());
+        return List.of(Problem.of(
+                Problem.Kind.TRANSACTION_TIMEOUT,
+                "",
+                HumanReadable.plural(times, "transaction") + " timed out",
+                "A transaction of " + instance + " took longer than its `transaction.timeout.ms` of "
+                        + HumanReadable.duration(timeout)
+                        + ", so the broker aborted it, and its records are processed again. "
+                        + MainActivity.beforeTimeout(application, instance, last.time(), timeout)
+                                .whySlow("raise the timeout"),
+                loop.start()));
+    }
+
+    /** A producer that was closed never commits again, so it also counts if all partitions have moved on. */
+    private static boolean isOvercome(Application application, Abort timeout) {
+        List<PartitionOffsets> partitions = application.offsets().partitions();
+        return timeout.committedSince()
+                || (!partitions.isEmpty()
+                        && partitions.stream()
+                                .allMatch(each -> each.lag().orElse(1) == 0
+                                        || each.commit()
+                                                .filter(commit -> commit.advanced()
+                                                        && commit.since().isAfter(timeout.time()))
+                                                .isPresent()));
+    }
+
+    private static boolean hasCommittedAfter(Application application, Instant time) {
+        return Stream.of(
+                        application.errors().transactions().lastCommit(),
+                        application.offsets().lastCommit())
+                .flatMap(Optional::stream)
+                .anyMatch(time::isBefore);
+    }
+}

@@ -1,0 +1,68 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.expectation.Norm;
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.offset.GroupOffsets;
+import dev.topoxy.monitor.model.offset.PartitionOffsets;
+import dev.topoxy.monitor.model.offset.PartitionOffsets.Backlog;
+import dev.topoxy.monitor.model.offset.PartitionOffsets.Timeliness;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Reports records that wait too long and are not being caught up, whatever their application does. Other rules may report
+ * them sooner and say why, but nothing excuses them.
+ */
+final class WaitingDiagnosis {
+
+    private WaitingDiagnosis() {}
+
+    /** Returns the symptom, unless a problem that was found already tells the operator that records wait. */
+    static Optional<Problem> of(Application application, List<Problem> found) {
+        GroupOffsets late = application.offsets().only(each -> each.timeliness() == Timeliness.LATE_FOR_LONG);
+        if (late.partitions().isEmpty()
+                || found.stream().anyMatch(problem -> explains(problem.kind(), application.norm()))
+                || !new ApplicationAssessment(application).expectsReader()) {
+            return Optional.empty();
+        }
+        return late.partitions().stream()
+                .max(Comparator.comparing(WaitingDiagnosis::stalled))
+                .map(first -> problem(application, late, first));
+    }
+
+    /** An operator who ignores a cause still wants to hear of its effects. */
+    private static boolean explains(Kind kind, Norm norm) {
+        return kind.isAboutWaitingRecords()
+                || kind == Kind.OPEN_TRANSACTION
+                || (kind.delaysOthers() && !norm.ignores(kind));
+    }
+
+    private static Duration stalled(PartitionOffsets partition) {
+        return partition.minimumBacklog().map(Backlog::stalled).orElse(Patience.WAITING.duration());
+    }
+
+    private static Problem problem(Application application, GroupOffsets late, PartitionOffsets first) {
+        boolean stands = Patience.BLOCKED.isOverAfter(stalled(first));
+        String evidence = first.minimumBacklog()
+                .map(backlog -> (first.backlog().isPresent() ? "" : "At least ")
+                        + LagDiagnosis.waiting(backlog.records()) + " in partition " + first.partition()
+                        + ", the oldest for " + HumanReadable.duration(backlog.age()))
+                .orElse("Records arrive in partition " + first.partition() + ", which the group has never committed");
+        String reason = UnknownStatus.obstacle(application, late)
+                .orElse("Topoxy cannot see why. Look at the application's log.");
+        // The subjects are those of LagDiagnosis, so that a problem goes on when its explanation changes.
+        return Problem.of(
+                        stands ? Kind.NO_PROGRESS : Kind.FALLING_BEHIND,
+                        stands ? LagDiagnosis.BLOCKED : "",
+                        "Records wait in " + first.topic(),
+                        evidence + LagDiagnosis.others(late.partitions()) + ". " + reason,
+                        application.time().minus(Patience.WAITING.orLonger(stalled(first))))
+                .in(first)
+                .atMember(first.member());
+    }
+}

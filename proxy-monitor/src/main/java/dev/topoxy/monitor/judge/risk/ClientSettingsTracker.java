@@ -1,0 +1,116 @@
+package dev.topoxy.monitor.judge.risk;
+
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.filter.ObservingFeature;
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapPart;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.monitor.observe.group.Retention;
+import dev.topoxy.monitor.observe.offset.CleanupPolicy;
+import dev.topoxy.monitor.observe.traffic.Attribution;
+import dev.topoxy.monitor.observe.traffic.Traffic;
+import dev.topoxy.monitor.share.checkpoint.Checkpoints;
+import dev.topoxy.monitor.share.fleet.Fleet;
+import dev.topoxy.monitor.share.fleet.Shared;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Learns the {@link ClientSettings} of applications from their traffic, and shares them with other proxies. Thread-safe. */
+public final class ClientSettingsTracker implements ObservingFeature {
+
+    /** Restores that are further apart are separate ones. */
+    private static final Duration RESTORE_PAUSE = Duration.ofSeconds(30);
+
+    /** A shorter restore says more about the start of an instance than about its speed. */
+    private static final Duration SHORTEST_RESTORE = Duration.ofSeconds(5);
+
+    /**
+     * A restore at this proxy.
+     *
+     * @param bytes without those that arrived at its start
+     */
+    private record Restoring(Instant from, long bytes) {}
+
+    /** What outlives the process. It is stored, so its names must stay. */
+    record CreatedChangelogs(Map<String, CleanupPolicy> topics) {}
+
+    private final Traffic traffic;
+    private final ModelClock clock;
+    private final BoundedMap<String, ClientSettings> here;
+    private final BoundedMap<String, Restoring> restores;
+    private final Shared<ClientSettings> elsewhere;
+
+    /**
+     * Creates a tracker that knows no clients.
+     *
+     * @param groups the share for groups, of which this object fills a part
+     */
+    public ClientSettingsTracker(
+            Traffic traffic, Fleet fleet, Checkpoints checkpoints, HeapShare groups, ModelClock clock) {
+        this.traffic = traffic;
+        this.clock = clock;
+        HeapShare share = groups.part(HeapPart.RISKS).part(HeapPart.CLIENT_SETTINGS);
+        here = new BoundedMap<>(share, Retention.BEYOND_OFFSETS, clock::nanoTime);
+        restores = new BoundedMap<>(share, RESTORE_PAUSE, clock::nanoTime);
+        elsewhere = fleet.share(
+                "clients", ClientSettings.class, new Shared.Source<>(id -> Optional.ofNullable(here.get(id))));
+
+        // Clients repeat all else after a restart, but create a topic only once.
+        checkpoints.register(
+                "changelogs",
+                CreatedChangelogs.class,
+                id -> Optional.of(of(id).createdChangelogs())
+                        .filter(topics -> !topics.isEmpty())
+                        .map(CreatedChangelogs::new),
+                (id, saved, savedAt) -> here.compute(
+                        id,
+                        known ->
+                                ClientSettings.created(saved.topics).and(known == null ? ClientSettings.NONE : known)));
+    }
+
+    @Override
+    public List<Observer> observers(ClientConnection connection) {
+        Attribution.Link link = traffic.attribution().of(connection);
+        return List.of(
+                new SettingsObservers.Writes(this, link),
+                new SettingsObservers.Reads(this, link, traffic.names()),
+                new SettingsObservers.Creations(this, link));
+    }
+
+    ModelClock clock() {
+        return clock;
+    }
+
+    void record(String groupId, ClientSettings seen) {
+        here.compute(groupId, known -> known == null ? seen : known.and(seen));
+    }
+
+    /** Records that a restore consumer has got a large response. */
+    void restored(String groupId, long bytes) {
+        Instant now = clock.instant();
+        Restoring restore = Objects.requireNonNull(restores.compute(
+                groupId,
+                known -> known == null ? new Restoring(now, 0) : new Restoring(known.from, known.bytes + bytes)));
+        Duration lasted = Duration.between(restore.from, now);
+        if (restore.bytes > 0 && lasted.compareTo(SHORTEST_RESTORE) >= 0) {
+            record(
+                    groupId,
+                    ClientSettings.restored(
+                            new ClientSettings.Restore(restore.bytes * 1_000.0 / lasted.toMillis(), now)));
+        }
+    }
+
+    /** Returns what all proxies have seen of an application's clients. */
+    public ClientSettings of(String groupId) {
+        return Stream.concat(elsewhere.all(groupId).stream(), Stream.ofNullable(here.get(groupId)))
+                .reduce(ClientSettings::and)
+                .orElse(ClientSettings.NONE);
+    }
+}

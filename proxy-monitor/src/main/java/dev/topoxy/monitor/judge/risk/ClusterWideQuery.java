@@ -1,0 +1,52 @@
+package dev.topoxy.monitor.judge.risk;
+
+import dev.topoxy.filters.support.Backoff;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.monitor.observe.offset.BrokerQueries.Answers;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+
+/**
+ * A query whose response describes all topics of the cluster. It pauses after each use, and longer after a large response
+ * or repeated failures, however many new applications wait for it. Not thread-safe.
+ */
+final class ClusterWideQuery<A> {
+    private static final Duration PAUSE_PER_ENTRY = Duration.ofMillis(30);
+    private static final Duration LONGEST_PAUSE = Duration.ofMinutes(10);
+    private static final Backoff AFTER_FAILURE = Backoff.of(60_000, LONGEST_PAUSE.toMillis(), 0);
+
+    private final Supplier<Answers<String, A>> query;
+    private final ToIntFunction<A> entries;
+    private final ModelClock clock;
+    private Answers<String, A> last = Answers.none();
+    private long pausedUntil;
+    private int failures;
+
+    ClusterWideQuery(Supplier<Answers<String, A>> query, ToIntFunction<A> entries, ModelClock clock) {
+        this.query = query;
+        this.entries = entries;
+        this.clock = clock;
+        pausedUntil = clock.nanoTime();
+    }
+
+    /** Returns the answer that has not been released yet, or a new one. During a pause, returns only the last error. Blocks. */
+    Answers<String, A> ask() {
+        if (last.values().isEmpty() && clock.nanoTime() - pausedUntil >= 0) {
+            last = query.get();
+            failures = last.errors().isEmpty() ? 0 : failures + 1;
+            Duration pause = failures > 0
+                    ? Duration.ofMillis(AFTER_FAILURE.delayMs(failures - 1))
+                    : PAUSE_PER_ENTRY.multipliedBy(
+                            last.values().values().stream().mapToInt(entries).sum());
+            pausedUntil = clock.nanoTime() + Math.min(pause.toNanos(), LONGEST_PAUSE.toNanos());
+        }
+        return last;
+    }
+
+    /** Drops the answer, which is too large to keep. */
+    void release() {
+        last = new Answers<>(Map.of(), last.errors());
+    }
+}

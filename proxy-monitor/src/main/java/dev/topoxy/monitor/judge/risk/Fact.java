@@ -1,0 +1,31 @@
+package dev.topoxy.monitor.judge.risk;
+
+import dev.topoxy.monitor.judge.risk.NotChecked.Cause;
+import java.util.Optional;
+
+/** Something that the brokers were to be asked about: their answer, or why there is none. */
+sealed interface Fact<T> {
+
+    record Known<T>(T answer) implements Fact<T> {}
+
+    /** The topic or group does not exist, which is a problem, and no risk. */
+    record Absent<T>() implements Fact<T> {}
+
+    record Unknown<T>(Why why) implements Fact<T> {}
+
+    /**
+     * Why a fact is unknown.
+     *
+     * @param reason sentences for the user
+     */
+    record Why(Cause cause, String reason, Optional<String> right) {
+
+        static Why of(Cause cause, String reason) {
+            return new Why(cause, reason, Optional.empty());
+        }
+    }
+
+    default Optional<T> value() {
+        return this instanceof Known<T> known ? Optional.of(known.answer()) : Optional.empty();
+    }
+}

@@ -1,0 +1,56 @@
+package dev.topoxy.monitor.judge.risk;
+
+import dev.topoxy.monitor.judge.diagnosis.ApplicationState;
+import dev.topoxy.monitor.judge.diagnosis.Problem;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.expectation.Patience;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+/** Turns a risk into a problem when its deadline is near, so that it reaches a person in time. */
+final class LossesAhead {
+    private LossesAhead() {}
+
+    /** Returns a problem for the first deadline of each kind of risk that the operator has not accepted. */
+    static List<Problem> of(Inspection inspection, List<Problem> others) {
+        Application application = inspection.application();
+        if (!ApplicationState.of(application).needsRecords()) {
+            return List.of();
+        }
+        ExpiryRules.unreadRecords(inspection);
+        if (inspection.isStreams()) {
+            ExpiryRules.offsets(inspection);
+        }
+        boolean isDelayed = others.stream().anyMatch(problem -> problem.kind().delaysOthers());
+        Map<Risk.Kind, Problem> first = new EnumMap<>(Risk.Kind.class);
+        for (Risk risk :
+                inspection.report().without(application.norm()::ignores).risks()) {
+            // A reader that replays a topic begins with records that are about to expire, and needs no help.
+            if (isNear(risk, application.time())
+                    && (isDelayed || risk.topics().stream().allMatch(topic -> standsStill(application, topic)))) {
+                first.putIfAbsent(risk.kind(), problem(risk, application.time()));
+            }
+        }
+        return List.copyOf(first.values());
+    }
+
+    private static boolean isNear(Risk risk, Instant now) {
+        // The time of a snapshot is rounded down.
+        Instant limit = now.plus(Patience.LOSS_AHEAD.duration()).plusSeconds(1);
+        return risk.deadline().filter(limit::isAfter).isPresent();
+    }
+
+    private static boolean standsStill(Application application, String topic) {
+        return application.offsets().partitions().stream()
+                .filter(each -> each.topic().equals(topic))
+                .flatMap(each -> each.minimumBacklog().stream())
+                .anyMatch(backlog -> Patience.BLOCKED.isOverAfter(backlog.stalled()));
+    }
+
+    private static Problem problem(Risk risk, Instant now) {
+        return Problem.of(Problem.Kind.LOSS_AHEAD, risk.kind().name(), risk.title(), risk.text(), now)
+                .withCommands(risk.command());
+    }
+}

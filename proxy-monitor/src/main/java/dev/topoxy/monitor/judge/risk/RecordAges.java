@@ -1,0 +1,122 @@
+package dev.topoxy.monitor.judge.risk;
+
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.observe.offset.BrokerQueries;
+import dev.topoxy.monitor.observe.offset.BrokerQueries.Answers;
+import dev.topoxy.monitor.observe.offset.BrokerQueries.Stamp;
+import dev.topoxy.monitor.observe.offset.OfPartition;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Finds out how old the records that wait are, without reading one. Brokers name the first offset that is not older than
+ * a time. So this asks for older and older times, for as long as the answer lies beyond the position of a reader. It
+ * never looks much further back than the reader is, because brokers may have to read remote storage for that.
+ */
+final class RecordAges {
+
+    /** The ages on the way to those that are a risk. Most partitions only need the first question. */
+    private static final List<Duration> HARMLESS =
+            List.of(Duration.ofMinutes(10), Duration.ofHours(2), Duration.ofDays(1));
+
+    /** The parts of the retention that records at risk have used up. */
+    private static final double[] AT_RISK = {UnreadRecords.USED_UP, 0.625, 0.75, 0.8125, 0.875, 0.9375, 0.96875, 1};
+
+    /** Records that wait in a topic with a limited retention. */
+    record Waiting(UnreadRecords unread, Duration retention) {
+
+        TopicPartition partition() {
+            return unread.partition().name();
+        }
+
+        /** Returns the ages to ask for, in ascending order. One of them is that at which the loss is near. */
+        List<Duration> ages() {
+            return Stream.of(
+                            HARMLESS.stream().filter(age -> !isAtRisk(age)),
+                            Arrays.stream(AT_RISK).mapToObj(this::used),
+                            Stream.of(retention.minus(Patience.LOSS_AHEAD.duration()))
+                                    .filter(this::isAtRisk))
+                    .flatMap(ages -> ages)
+                    .sorted()
+                    .toList();
+        }
+
+        boolean isAtRisk(Duration age) {
+            return age.compareTo(used(UnreadRecords.USED_UP)) >= 0;
+        }
+
+        /** Negative timestamps have other meanings in a request. */
+        Instant timeAt(int step, Instant now) {
+            return Collections.max(List.of(Instant.EPOCH, now.minus(ages().get(step))));
+        }
+
+        OldRecords olderThan(Duration age, long before, Instant now) {
+            return new OldRecords(
+                    unread.topic(), partition().partition(), before, retention, now.plus(retention.minus(age)));
+        }
+
+        private Duration used(double part) {
+            return Duration.ofMillis((long) (retention.toMillis() * part));
+        }
+    }
+
+    /**
+     * The records of a partition before an offset. Sidecars share these records, so their names must stay.
+     *
+     * @param expiry when all of them will be older than the retention that the topic had when this was asked
+     */
+    record OldRecords(String topic, int partition, long before, Duration retention, Instant expiry)
+            implements OfPartition {}
+
+    private RecordAges() {}
+
+    /** Returns the old records of each application. Blocks. */
+    static Answers<String, List<OldRecords>> ask(
+            BrokerQueries queries, Map<String, List<Waiting>> applications, Instant now) {
+        Map<String, List<OldRecords>> found = new HashMap<>();
+        Map<String, Throwable> errors = new HashMap<>();
+        applications.keySet().forEach(name -> found.put(name, new ArrayList<>()));
+        Map<String, List<Waiting>> open = applications;
+        for (int i = 0; !open.isEmpty(); i++) {
+            int step = i;
+            Map<TopicPartition, Instant> times = new HashMap<>();
+            open.values().forEach(all -> all.forEach(each -> times.put(each.partition(), each.timeAt(step, now))));
+            Answers<TopicPartition, Optional<Stamp>> answers = queries.firstRecords(times);
+            if (answers.equals(Answers.none())) {
+                return Answers.none();
+            }
+            Map<String, List<Waiting>> older = new HashMap<>();
+            open.forEach((name, all) -> all.forEach(each -> {
+                long before = answers.values().containsKey(each.partition())
+                        ? answers.values()
+                                .get(each.partition())
+                                .map(Stamp::offset)
+                                .orElse(each.unread.end())
+                        : -1;
+                if (each.unread.hasRecordsBefore(before)) {
+                    List<Duration> ages = each.ages();
+                    if (each.isAtRisk(ages.get(step))) {
+                        Objects.requireNonNull(found.get(name)).add(each.olderThan(ages.get(step), before, now));
+                    }
+                    if (step + 1 < ages.size()) {
+                        older.computeIfAbsent(name, any -> new ArrayList<>()).add(each);
+                    }
+                }
+                Optional.ofNullable(answers.errors().get(each.partition())).ifPresent(error -> errors.put(name, error));
+            }));
+            open = older;
+        }
+        found.keySet().removeAll(errors.keySet());
+        return new Answers<>(found, errors);
+    }
+}

@@ -1,0 +1,136 @@
+package dev.topoxy.monitor.judge.risk;
+
+import dev.topoxy.monitor.judge.diagnosis.ShellCommand;
+import dev.topoxy.monitor.judge.risk.NotChecked.Cause;
+import dev.topoxy.monitor.judge.risk.Risk.Kind;
+import dev.topoxy.monitor.observe.offset.LogSettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Finds what lets the failure of one broker lose records that an application has written. */
+final class ReplicationRules {
+
+    /** A smaller cluster cannot lose a broker and still write two copies, so it is taken for one for development. */
+    static final int MIN_BROKERS = 3;
+
+    private static final Fact.Why HIDDEN =
+            Fact.Why.of(Cause.UNANSWERED, "The brokers do not show how they replicate these topics.");
+
+    private static final String EFFECT =
+            " State and output then lack these records, also with exactly-once processing.";
+
+    private ReplicationRules() {}
+
+    static void apply(Inspection inspection) {
+        Optional<Integer> brokers = inspection.need(
+                inspection.facts().brokers(),
+                Kind.SINGLE_REPLICA,
+                Kind.MIN_INSYNC_REPLICAS,
+                Kind.UNCLEAN_ELECTION,
+                Kind.WEAK_ACKS);
+        if (brokers.orElse(0) >= MIN_BROKERS) {
+            topics(inspection);
+            inspection
+                    .clients()
+                    .acks()
+                    .filter(ClientSettings.Acks::isWeak)
+                    .map(ReplicationRules::weakAcks)
+                    .ifPresent(inspection::found);
+        }
+    }
+
+    private static void topics(Inspection inspection) {
+        List<String> single = new ArrayList<>();
+        List<String> oneInSync = new ArrayList<>();
+        List<String> unclean = new ArrayList<>();
+        int fewestReplicas = Integer.MAX_VALUE;
+        for (String topic : inspection.roles().written()) {
+            Optional<Integer> replicas =
+                    inspection.need(inspection.facts().replicas(topic), List.of(topic), Kind.SINGLE_REPLICA);
+            if (replicas.equals(Optional.of(1))) {
+                single.add(topic);
+                continue;
+            }
+            Optional<LogSettings> settings =
+                    inspection.settings(topic, Kind.MIN_INSYNC_REPLICAS, Kind.UNCLEAN_ELECTION);
+            if (shown(inspection, topic, settings, LogSettings::minInSyncReplicas, Kind.MIN_INSYNC_REPLICAS)
+                    .equals(Optional.of(1))) {
+                oneInSync.add(topic);
+                fewestReplicas = Math.min(fewestReplicas, replicas.orElse(0));
+            }
+            if (shown(inspection, topic, settings, LogSettings::uncleanElections, Kind.UNCLEAN_ELECTION)
+                    .orElse(false)) {
+                unclean.add(topic);
+            }
+        }
+        if (!single.isEmpty()) {
+            inspection.found(singleReplica(single));
+        }
+        if (!oneInSync.isEmpty()) {
+            inspection.found(oneInSync(oneInSync, fewestReplicas));
+        }
+        if (!unclean.isEmpty()) {
+            inspection.found(unclean(unclean));
+        }
+    }
+
+    private static <T> Optional<T> shown(
+            Inspection inspection,
+            String topic,
+            Optional<LogSettings> settings,
+            Function<LogSettings, Optional<T>> setting,
+            Kind kind) {
+        Optional<T> value = settings.flatMap(setting);
+        if (settings.isPresent() && value.isEmpty()) {
+            inspection.omit(HIDDEN, List.of(topic), kind);
+        }
+        return value;
+    }
+
+    private static Risk singleReplica(List<String> topics) {
+        return Risk.of(
+                        Kind.SINGLE_REPLICA,
+                        "Only one replica of " + RiskText.topics(topics),
+                        "When a broker loses its disk, all records of its partitions are gone." + EFFECT
+                                + " Add replicas by reassigning its partitions, and set replication.factor=3 in the application for"
+                                + " future topics." + RiskText.forEach(topics))
+                .in(topics)
+                .withCommand(ShellCommand.DESCRIBE_TOPIC, topics.get(0));
+    }
+
+    private static Risk oneInSync(List<String> topics, int replicas) {
+        return Risk.of(
+                        Kind.MIN_INSYNC_REPLICAS,
+                        "min.insync.replicas is 1 for " + RiskText.topics(topics),
+                        "While its followers are down or behind, a leader acknowledges records that only it has. They are gone if it"
+                                + " then loses its disk." + EFFECT
+                                + (replicas < MIN_BROKERS
+                                        ? " Make sure of three replicas before you raise it, or writes fail whenever a broker restarts."
+                                        : " Set it to 2 if the command shows three replicas in sync. Writes then fail while two are down.")
+                                + RiskText.forEach(topics))
+                .in(topics)
+                .withCommand(ShellCommand.DESCRIBE_TOPIC, topics.get(0));
+    }
+
+    private static Risk unclean(List<String> topics) {
+        return Risk.of(
+                        Kind.UNCLEAN_ELECTION,
+                        "Unclean leader elections are allowed for " + RiskText.topics(topics),
+                        "When the last replica that is in sync fails, one that is behind becomes the leader, and drops the records that"
+                                + " it lacks." + EFFECT
+                                + " With unclean.leader.election.enable=false, the partition is offline instead, until that replica returns."
+                                + RiskText.forEach(topics))
+                .in(topics)
+                .withCommand(ShellCommand.DESCRIBE_TOPIC, topics.get(0));
+    }
+
+    private static Risk weakAcks(ClientSettings.Acks acks) {
+        return Risk.of(
+                Kind.WEAK_ACKS,
+                "The producer writes with acks=" + acks.value(),
+                "The application commits its input before followers have its output and state changes. They are gone if the"
+                        + " leader fails at that moment. Set producer.acks=all in the application, which is the default from Kafka 3.0.");
+    }
+}

@@ -1,0 +1,110 @@
+package dev.topoxy.monitor.judge.risk;
+
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.monitor.judge.diagnosis.LongerRetention;
+import dev.topoxy.monitor.judge.diagnosis.ShellCommand;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Harm that has not begun, described for the operator of an application. Texts contain names that clients chose.
+ *
+ * @param title one clause that names the risk
+ * @param text what will be lost and when, and what to do
+ * @param topics the topics that it concerns, sorted
+ * @param deadline when the harm can begin, if time alone brings it about
+ * @param command shell command that removes the risk or shows more, for the first of the topics
+ */
+public record Risk(
+        Kind kind,
+        String title,
+        String text,
+        List<String> topics,
+        Optional<Instant> deadline,
+        Optional<String> command) {
+
+    /** Sorts risks by kind, and then by their deadline. */
+    public static final Comparator<Risk> WORST_FIRST = Comparator.comparing(Risk::kind)
+            .thenComparing(risk -> risk.deadline.orElse(Instant.MAX))
+            .thenComparing(Risk::title);
+
+    public Risk {
+        topics = topics.stream().sorted().toList();
+    }
+
+    /** Kinds of risks, worst first. */
+    public enum Kind {
+        // Time alone brings the loss about.
+        UNREAD_RECORDS_EXPIRE(true),
+        OFFSETS_EXPIRE(true),
+
+        // The settings of a topic do not fit its purpose.
+        CHANGELOG_NOT_COMPACTED(true),
+        CHANGELOG_EXPIRES(true),
+        TABLE_INPUT_EXPIRES(true),
+        REPARTITION_COMPACTED(true),
+        REPARTITION_EXPIRES(true),
+
+        // The failure of a broker loses records.
+        SINGLE_REPLICA(true),
+        MIN_INSYNC_REPLICAS(true),
+        UNCLEAN_ELECTION(true),
+        WEAK_ACKS(true),
+
+        // All records stay.
+        READS_UNCOMMITTED(false),
+        SLOW_FAILOVER(false),
+        PURGE_FAILS(false),
+        UNUSED_TOPICS(false);
+
+        private final boolean losesData;
+
+        Kind(boolean losesData) {
+            this.losesData = losesData;
+        }
+
+        /** Returns whether the harm is a loss of records, state or offsets. */
+        public boolean losesData() {
+            return losesData;
+        }
+    }
+
+    public static Risk of(Kind kind, String title, String text) {
+        return new Risk(kind, title, text, List.of(), Optional.empty(), Optional.empty());
+    }
+
+    Risk in(List<String> names) {
+        return new Risk(kind, title, text, names, deadline, command);
+    }
+
+    Risk by(Instant time) {
+        return new Risk(kind, title, text, topics, Optional.of(time), command);
+    }
+
+    /** Returns this risk with a command, if it accepts the values. */
+    Risk withCommand(ShellCommand form, Object... values) {
+        return new Risk(kind, title, text, topics, deadline, form.with(values));
+    }
+
+    /** Returns this risk with another sentence at the end of its text. */
+    Risk adding(String sentence) {
+        return new Risk(kind, title, text + " " + sentence, topics, deadline, command);
+    }
+
+    /** Returns this risk with a warning if nothing but their names links some of its topics to the application. */
+    Risk goingByName(Predicate<String> isUnproven) {
+        List<String> unproven = topics.stream().filter(isUnproven).toList();
+        return unproven.isEmpty()
+                ? this
+                : adding("Topoxy goes by the name of " + HumanReadable.names(unproven)
+                        + ", which may belong to somebody else.");
+    }
+
+    /** Returns this risk with its topic, the command that makes it keep more, and what that costs. */
+    Risk fixedBy(LongerRetention change, String topic) {
+        return in(List.of(topic)).adding(change.explanation()).withCommand(ShellCommand.KEEP_MORE, topic, change);
+    }
+}

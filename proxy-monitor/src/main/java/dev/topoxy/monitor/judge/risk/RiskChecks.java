@@ -1,0 +1,154 @@
+package dev.topoxy.monitor.judge.risk;
+
+import dev.topoxy.core.limit.HeapPart;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.filters.support.TaskQueue;
+import dev.topoxy.filters.support.TaskRunner;
+import dev.topoxy.monitor.judge.diagnosis.Problem;
+import dev.topoxy.monitor.judge.risk.NotChecked.Cause;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.offset.OffsetBreak;
+import dev.topoxy.monitor.model.offset.PartitionOffsets;
+import dev.topoxy.monitor.observe.offset.BrokerQueries;
+import dev.topoxy.monitor.observe.offset.QueryBudget;
+import dev.topoxy.monitor.share.fleet.Fleet;
+import dev.topoxy.monitor.share.fleet.Mode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Keeps the facts about a cluster's topics and brokers up to date, and reports the risks of applications. */
+public final class RiskChecks implements AutoCloseable {
+
+    private static final String UNANSWERED = "The brokers have not answered Topoxy's queries.";
+
+    private final BrokerFacts facts;
+    private final Function<String, ClientSettings> clients;
+    private final TaskQueue asker;
+    private final QueryBudget budget;
+    private final Optional<SidecarFacts> sidecars;
+    private final List<RiskQuestions> questions = new ArrayList<>();
+    private final Set<String> notedBorrowed = new HashSet<>();
+    private volatile Set<String> borrowed = Set.of();
+
+    /**
+     * Creates checks that know no facts until they are updated.
+     *
+     * @param groups the share for groups, of which the facts fill a part
+     */
+    public RiskChecks(
+            String cluster,
+            Mode mode,
+            Fleet fleet,
+            BrokerQueries queries,
+            Function<String, ClientSettings> clients,
+            HeapShare groups,
+            TaskRunner runner) {
+        this.clients = clients;
+        facts = new BrokerFacts(queries, mode != Mode.SIDECAR, groups.part(HeapPart.RISKS), runner.clock());
+        budget = queries.budget();
+        sidecars = mode == Mode.SIDECAR
+                ? Optional.of(new SidecarFacts(fleet, facts, groups.part(HeapPart.RISKS), runner.clock()))
+                : Optional.empty();
+        asker = runner.newQueue("risks-" + cluster);
+    }
+
+    /** Asks the brokers once, and returns the report for each name. Nothing in it is pending. Blocks. */
+    public static Map<String, RiskReport> checkOnce(
+            BrokerQueries queries, List<Application> applications, ModelClock clock) {
+        BrokerFacts facts = new BrokerFacts(queries, true, HeapShare.unlimited(), clock);
+        Supplier<List<RiskQuestions>> questions = () ->
+                applications.stream().map(each -> RiskQuestions.of(each, facts)).toList();
+        facts.updateRequestedTopics(questions.get());
+        facts.update(questions.get());
+        Set<String> borrowed =
+                applications.stream().flatMap(StorageRules::borrowedTopics).collect(Collectors.toSet());
+        return applications.stream()
+                .collect(Collectors.toMap(
+                        Application::name,
+                        each -> settled(RiskRules.apply(each, ClientSettings.NONE, facts, borrowed))));
+    }
+
+    private static RiskReport settled(RiskReport report) {
+        return new RiskReport(
+                report.risks(),
+                report.notChecked().stream()
+                        .map(each -> each.cause() == Cause.PENDING
+                                ? new NotChecked(
+                                        Cause.UNANSWERED, each.kinds(), each.topics(), UNANSWERED, each.right())
+                                : each)
+                        .toList(),
+                report.hasWindows());
+    }
+
+    /** Notes what an application needs for the next {@link #askBrokers}. Only one thread may call these two. */
+    public void note(Application application) {
+        StorageRules.borrowedTopics(application).forEach(notedBorrowed::add);
+        RiskQuestions its = RiskQuestions.of(application, facts);
+        if (!its.subjects().isEmpty()) {
+            sidecars.ifPresent(others -> others.exchange(its));
+            questions.add(its);
+        }
+    }
+
+    /** Asks for the facts that are missing or out of date, in the background, unless the last call still does. */
+    public void askBrokers() {
+        List<RiskQuestions> all = List.copyOf(questions);
+        questions.clear();
+        borrowed = Set.copyOf(notedBorrowed);
+        notedBorrowed.clear();
+        boolean mayAsk = budget.allows(QueryBudget.Priority.PROXIED)
+                && sidecars.filter(SidecarFacts::awaitsOthers).isEmpty();
+        if (mayAsk && asker.isIdle() && !all.isEmpty()) {
+            asker.execute(() -> facts.update(all));
+        }
+    }
+
+    /**
+     * Returns the risks whose deadline is near, as problems.
+     *
+     * @param found the other problems of the application
+     */
+    public List<Problem> lossesAhead(Application application, List<Problem> found) {
+        return LossesAhead.of(new Inspection(application, ClientSettings.NONE, facts), found);
+    }
+
+    /** Returns the risks of an application, as far as the facts are known. Thread-safe; does not block. */
+    public RiskReport report(Application application) {
+        return RiskRules.apply(application, clients.apply(application.name()), facts, borrowed);
+    }
+
+    /** Returns whether a changelog that starts later or ends earlier than it did lacks records that its store needs. */
+    public boolean provesLoss(Application application, OffsetBreak gap) {
+        ClientSettings settings = clients.apply(application.name());
+        if (gap.cause() == OffsetBreak.Cause.TRIMMED) {
+            return CleanupRules.losesWhenTrimmed(new Inspection(application, settings, facts), gap.topic());
+        }
+        // With acks=1, the end that clients see stays behind acknowledged writes while a follower is slow.
+        return settings.acks().filter(ClientSettings.Acks::isWeak).isEmpty();
+    }
+
+    /** Returns the shortest known time for which an input of an application keeps its records. */
+    public Optional<Duration> inputRetention(Application application) {
+        return application.offsets().partitions().stream()
+                .map(PartitionOffsets::topic)
+                .distinct()
+                .flatMap(topic -> facts.settings(topic).value().stream())
+                .flatMap(settings -> settings.cleanup().retention().stream())
+                .min(Comparator.naturalOrder());
+    }
+
+    @Override
+    public void close() {
+        asker.close();
+    }
+}

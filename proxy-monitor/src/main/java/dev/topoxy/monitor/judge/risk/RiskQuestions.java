@@ -1,0 +1,65 @@
+package dev.topoxy.monitor.judge.risk;
+
+import dev.topoxy.monitor.model.application.Application;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What the rules will want to know about one application. It is much smaller than a snapshot, so that those of all
+ * applications can wait for one batch.
+ *
+ * @param written the topics whose replication matters
+ * @param withSettings the other topics whose settings matter
+ */
+record RiskQuestions(
+        String application,
+        Set<Subject> subjects,
+        Set<String> written,
+        Set<String> withSettings,
+        List<UnreadRecords> unread) {
+
+    /** What can be asked about an application as a whole. */
+    enum Subject {
+        BROKERS,
+        REQUESTED_TOPICS,
+        OFFSETS_RETENTION,
+        TOPICS_WITH_PREFIX,
+        SIZES
+    }
+
+    static RiskQuestions of(Application application, BrokerFacts facts) {
+        Inspection inspection = new Inspection(application, ClientSettings.NONE, facts);
+        List<UnreadRecords> unread = UnreadRecords.of(application);
+        Set<String> withSettings =
+                unread.stream().map(UnreadRecords::topic).collect(Collectors.toCollection(HashSet::new));
+        if (!inspection.isStreams()) {
+            return new RiskQuestions(
+                    application.name(),
+                    unread.isEmpty() ? Set.of() : Set.of(Subject.BROKERS),
+                    Set.of(),
+                    withSettings,
+                    unread);
+        }
+        TopicRoles roles = inspection.roles();
+        Stream.of(roles.changelogs(), roles.repartitionTopics(), roles.tableInputs())
+                .forEach(withSettings::addAll);
+        Set<Subject> subjects = EnumSet.of(Subject.BROKERS);
+        if (inspection.canAskForTopology()) {
+            subjects.add(Subject.REQUESTED_TOPICS);
+        }
+        if (ExpiryRules.isEmptyWithOffsets(application)) {
+            subjects.add(Subject.OFFSETS_RETENTION);
+        }
+        if (StorageRules.runsKnownVersion(inspection)) {
+            subjects.add(Subject.TOPICS_WITH_PREFIX);
+        }
+        if (application.hasLiveMembers() && !roles.changelogs().isEmpty()) {
+            subjects.add(Subject.SIZES);
+        }
+        return new RiskQuestions(application.name(), subjects, roles.written(), withSettings, unread);
+    }
+}

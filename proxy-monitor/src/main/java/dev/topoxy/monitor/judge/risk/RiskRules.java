@@ -1,0 +1,46 @@
+package dev.topoxy.monitor.judge.risk;
+
+import dev.topoxy.monitor.judge.risk.NotChecked.Cause;
+import dev.topoxy.monitor.judge.risk.Risk.Kind;
+import dev.topoxy.monitor.model.application.Application;
+import java.util.List;
+import java.util.Set;
+
+/** Finds the risks that an application has at one time. The rules have no state, and ask nobody. */
+final class RiskRules {
+
+    private static final Fact.Why NOT_PROXIED = Fact.Why.of(
+            Cause.NOT_PROXIED,
+            "The application does not connect through Topoxy, so its outputs, its global tables and the settings of its clients are unknown.");
+
+    private RiskRules() {}
+
+    /**
+     * Returns the risks.
+     *
+     * @param borrowed the {@link StorageRules#borrowedTopics} of all applications
+     */
+    static RiskReport apply(Application application, ClientSettings clients, BrokerFacts facts, Set<String> borrowed) {
+        Inspection inspection = new Inspection(application, clients, facts);
+        ExpiryRules.unreadRecords(inspection);
+        ClientRules.isolation(inspection);
+        if (inspection.isStreams()) {
+            ExpiryRules.offsets(inspection);
+            CleanupRules.apply(inspection);
+            ReplicationRules.apply(inspection);
+            ClientRules.purges(inspection);
+            StorageRules.failover(inspection);
+            StorageRules.unusedTopics(inspection, borrowed);
+        }
+        if (application.discovered().isPresent()) {
+            inspection.omit(
+                    NOT_PROXIED,
+                    List.of(),
+                    Kind.TABLE_INPUT_EXPIRES,
+                    Kind.WEAK_ACKS,
+                    Kind.READS_UNCOMMITTED,
+                    Kind.PURGE_FAILS);
+        }
+        return inspection.report();
+    }
+}

@@ -1,0 +1,182 @@
+package dev.topoxy.monitor.judge.risk;
+
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.monitor.judge.diagnosis.ShellCommand;
+import dev.topoxy.monitor.judge.risk.Risk.Kind;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.discovery.DiscoveredGroup;
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.offset.PartitionOffsets;
+import dev.topoxy.monitor.observe.traffic.TopicUse;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Finds risks in the amount of data that an application keeps in Kafka. */
+final class StorageRules {
+
+    /** Few instances restore faster, so an estimate with it is rather too low than too high. */
+    private static final double ASSUMED_BYTES_PER_SECOND = 50e6;
+
+    /** What follows the application id and a hyphen in a name that Kafka Streams has generated. */
+    private static final Pattern GENERATED = Pattern.compile("(?:KSTREAM|KTABLE|COGROUPKSTREAM)-[A-Z-]+\\d{10}.*");
+
+    /** What follows them in any other name, if it cannot be the rest of a longer id. */
+    private static final Pattern NAMED = Pattern.compile("[^-]+-(?:changelog|repartition)");
+
+    private static final Fact.Why ONLY_NAMED_ALIKE = Fact.Why.of(
+            NotChecked.Cause.UNCERTAIN,
+            "Only their names suggest that an earlier version has left these topics. They may be outputs, or belong to others.");
+
+    private StorageRules() {}
+
+    static void failover(Inspection inspection) {
+        Application application = inspection.application();
+        List<Member> members = application.membership().members();
+        if (inspection.roles().changelogs().isEmpty()
+                || !application.hasLiveMembers()
+                || members.stream()
+                        .anyMatch(member -> member.tasks()
+                                .filter(tasks -> tasks.standby().isEmpty())
+                                .isEmpty())) {
+            return;
+        }
+        Map<String, Long> sizes = inspection
+                .need(inspection.facts().sizes(application.name()), Kind.SLOW_FAILOVER)
+                .orElse(Map.of());
+        int instances = Math.max(
+                application.instances().count(),
+                application.membership().processes().orElse(1));
+        double bytes = inspection.roles().changelogs().stream()
+                        .mapToDouble(topic -> sizes.getOrDefault(topic, 0L))
+                        .sum()
+                / instances;
+        Optional<Double> measured = inspection.clients().lastRestore().map(ClientSettings.Restore::bytesPerSecond);
+        double rate = measured.orElse(ASSUMED_BYTES_PER_SECOND);
+        Duration restore = Duration.ofSeconds((int) (bytes / rate));
+        if (Patience.FAILOVER.isOverAfter(restore)) {
+            inspection.found(Risk.of(
+                            Kind.SLOW_FAILOVER,
+                            "A failover would take about " + RiskText.duration(restore),
+                            "No instance has standby tasks. When one fails, its tasks produce no output until another has restored about "
+                                    + RiskText.bytes(bytes) + ". "
+                                    + (measured.isPresent()
+                                            ? "The last restore read "
+                                            : "Topoxy has seen no restore, and assumes ")
+                                    + RiskText.bytes(rate) + " per second. Run two instances or more with "
+                                    + (inspection.hasStreamsProtocol()
+                                            ? "the group setting streams.num.standby.replicas=1."
+                                            : "num.standby.replicas=1."))
+                    .in(List.copyOf(inspection.roles().changelogs())));
+        }
+    }
+
+    /** Returns whether one version runs, and its repartition topics are known. */
+    static boolean runsKnownVersion(Inspection inspection) {
+        Application application = inspection.application();
+        return application.hasLiveMembers()
+                && application.deployment().isEmpty()
+                && application.topology().subscriptions().isEmpty()
+                && (inspection.hasStreamsProtocol()
+                        ? inspection.requestedTopics().value().isPresent()
+                        : application
+                                .topology()
+                                .topology()
+                                .or(() -> application.discovered().flatMap(DiscoveredGroup::topology))
+                                .isPresent());
+    }
+
+    /** Returns the topics that an application reads or writes, and that are named like the internal ones of another. */
+    static Stream<String> borrowedTopics(Application application) {
+        return Stream.concat(
+                        application.topicUse().uses().stream().map(TopicUse.Use::topic),
+                        application.offsets().partitions().stream().map(PartitionOffsets::topic))
+                .filter(topic -> (topic.endsWith("-changelog") || InternalTopics.looksInternal(topic))
+                        && !application.isInternal(topic));
+    }
+
+    static void unusedTopics(Inspection inspection, Set<String> borrowed) {
+        if (!runsKnownVersion(inspection)) {
+            return;
+        }
+        String name = inspection.application().name();
+        List<String> unused = new ArrayList<>();
+        for (String topic : new TreeSet<>(inspection
+                .need(inspection.facts().topicsWithPrefix(name), Kind.UNUSED_TOPICS)
+                .orElse(Set.of()))) {
+            if (borrowed.contains(topic) || !isUnused(inspection, topic)) {
+                continue;
+            }
+            String suffix = topic.substring(name.length() + 1);
+            if (wasInTopology(inspection.application(), topic)
+                    || GENERATED.matcher(suffix).matches()) {
+                unused.add(topic);
+            } else if (NAMED.matcher(suffix).matches()) {
+                inspection.omit(ONLY_NAMED_ALIKE, List.of(topic), Kind.UNUSED_TOPICS);
+            }
+        }
+        if (unused.isEmpty()) {
+            return;
+        }
+        String size = inspection
+                .facts()
+                .sizes(name)
+                .value()
+                .map(sizes -> RiskText.bytes(unused.stream()
+                                .mapToDouble(topic -> sizes.getOrDefault(topic, 0L))
+                                .sum()) + " in each replica")
+                .orElse("disk space");
+        Risk risk = Risk.of(
+                        Kind.UNUSED_TOPICS,
+                        "The running version does not use " + RiskText.topics(unused),
+                        "Kafka Streams never deletes the internal topics of earlier versions. They take " + size
+                                + ". They may hold the only copy of the old state, which a rollback needs. Run the command twice to see"
+                                + " whether anybody still writes, and see docs/risks.md#delete-a-topic."
+                                + RiskText.forEach(unused))
+                .in(unused)
+                .withCommand(ShellCommand.SHOW_END_OFFSETS, unused.get(0));
+        inspection.found(risk.goingByName(topic -> !wasInTopology(inspection.application(), topic)));
+    }
+
+    private static boolean wasInTopology(Application application, String topic) {
+        return application
+                .topology()
+                .replaced()
+                .filter(earlier -> earlier.changelogs().contains(topic)
+                        || earlier.repartitionTopics().contains(topic))
+                .isPresent();
+    }
+
+    private static boolean isUnused(Inspection inspection, String topic) {
+        Application application = inspection.application();
+        TopicRoles roles = inspection.roles();
+        // The application may also read or write a topic with such a name as an ordinary one.
+        Instant since = application.topology().replaced().isPresent()
+                ? application.topology().since()
+                : Instant.MIN;
+        boolean isSeen = application.topicUse().uses().stream()
+                        .anyMatch(use -> use.topic().equals(topic) && use.last().isAfter(since))
+                || application
+                        .topology()
+                        .topology()
+                        .filter(known -> Stream.of(
+                                        known.inputs(), known.outputs(), known.changelogs(), known.repartitionTopics())
+                                .anyMatch(names -> names.contains(topic)))
+                        .isPresent()
+                || application
+                        .discovered()
+                        .filter(group -> group.topics().contains(topic))
+                        .isPresent();
+        return !isSeen
+                && !roles.written().contains(topic)
+                && (roles.complete() || !InternalTopics.isChangelog(application.name(), topic));
+    }
+}

@@ -1,0 +1,93 @@
+package dev.topoxy.monitor.judge.risk;
+
+import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.filters.topology.PartialTopology;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.discovery.DiscoveredGroup;
+import dev.topoxy.monitor.model.offset.PartitionOffsets;
+import dev.topoxy.monitor.observe.offset.RequestedTopics;
+import dev.topoxy.monitor.observe.traffic.TopicUse;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.internals.Topic;
+
+/**
+ * What the topics of an application are for. All names are valid.
+ *
+ * @param tableInputs topics that are no changelogs, and from which a table is restored
+ * @param onlyByName the changelogs that neither the topology nor the traffic of the application shows
+ * @param complete whether the running version has no other changelogs
+ */
+record TopicRoles(
+        SortedSet<String> changelogs,
+        SortedSet<String> repartitionTopics,
+        SortedSet<String> tableInputs,
+        SortedSet<String> outputs,
+        Set<String> onlyByName,
+        boolean complete) {
+
+    /**
+     * Returns the roles. The traffic only counts where the topology is unknown, because it includes earlier versions.
+     *
+     * @param requested what the coordinator of a group with the streams protocol knows
+     */
+    static TopicRoles of(Application application, Optional<RequestedTopics> requested) {
+        String name = application.name();
+        TopicUse use = application.topicUse();
+        Optional<PartialTopology> topology = application
+                .topology()
+                .topology()
+                .or(() -> application.discovered().flatMap(DiscoveredGroup::topology));
+        Optional<Collection<String>> allChangelogs = requested
+                .<Collection<String>>map(known -> known.changelogs().keySet())
+                .or(() -> topology.filter(PartialTopology::changelogsComplete).map(PartialTopology::changelogs));
+        Collection<String> changelogs = allChangelogs.orElseGet(() -> Stream.of(
+                        topology.map(PartialTopology::changelogs).orElse(List.of()),
+                        application
+                                .discovered()
+                                .map(DiscoveredGroup::changelogs)
+                                .orElse(List.of()),
+                        use.topics(TopicUse.Kind.WRITTEN),
+                        use.topics(TopicUse.Kind.RESTORED))
+                .flatMap(Collection::stream)
+                .filter(topic -> InternalTopics.isChangelog(name, topic))
+                .toList());
+        Collection<String> repartitionTopics = requested
+                .<Collection<String>>map(RequestedTopics::repartitionTopics)
+                .or(() -> topology.map(PartialTopology::repartitionTopics))
+                .orElseGet(() -> Stream.concat(
+                                application.discovered().stream().flatMap(group -> group.topics().stream()),
+                                application.offsets().partitions().stream().map(PartitionOffsets::topic))
+                        .filter(topic -> InternalTopics.isRepartitionTopic(name, topic))
+                        .toList());
+        Stream<String> restored = Stream.of(
+                        changelogs, use.topics(TopicUse.Kind.RESTORED), use.topics(TopicUse.Kind.READ_GLOBALLY))
+                .flatMap(Collection::stream);
+        Set<String> proven = new HashSet<>(allChangelogs.orElse(List.of()));
+        application.topology().topology().ifPresent(known -> proven.addAll(known.changelogs()));
+        use.uses().forEach(each -> proven.add(each.topic()));
+        return new TopicRoles(
+                valid(changelogs.stream().filter(topic -> InternalTopics.isChangelog(name, topic))),
+                valid(repartitionTopics.stream()),
+                valid(restored.filter(topic -> !application.isInternal(topic))),
+                valid(use.topics(TopicUse.Kind.WRITTEN).stream().filter(topic -> !application.isInternal(topic))),
+                valid(changelogs.stream().filter(topic -> !proven.contains(topic))),
+                allChangelogs.isPresent());
+    }
+
+    private static SortedSet<String> valid(Stream<String> names) {
+        return names.filter(Topic::isValid).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Returns the topics that the application writes. */
+    SortedSet<String> written() {
+        return valid(Stream.of(changelogs, repartitionTopics, outputs).flatMap(Set::stream));
+    }
+}

@@ -1,0 +1,169 @@
+package dev.topoxy.monitor.model.application;
+
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.observe.activity.Activity;
+import dev.topoxy.monitor.observe.activity.GroupActivity;
+import dev.topoxy.monitor.observe.activity.GroupActivity.Connected;
+import dev.topoxy.monitor.observe.activity.GroupWaits;
+import dev.topoxy.monitor.observe.activity.ThreadActivity;
+import dev.topoxy.monitor.observe.activity.ThreadActivity.Span;
+import dev.topoxy.monitor.observe.activity.ThreadWaits;
+import dev.topoxy.monitor.observe.activity.ThreadWaits.Verdict;
+import dev.topoxy.monitor.observe.broker.Outage;
+import dev.topoxy.monitor.share.fleet.ObservedPeriod;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.LongSupplier;
+
+/**
+ * Keeps what the threads of each application have done in the last minutes. Proxies only share their latest measurements,
+ * and each keeps its own log. Thread-safe, but only the diagnosis may {@link #update}.
+ */
+public final class ActivityLog {
+    private static final Duration KEPT = Duration.ofMinutes(10);
+
+    /** A thread that changes its activity all the time has a shorter past. */
+    private static final int MAX_SPANS = 40;
+
+    /** An application in a loop has new threads all the time. */
+    private static final int MAX_ENDED_THREADS = 10;
+
+    /** Puts thread 2 before thread 10. */
+    private static final Comparator<ThreadActivity> BY_NAME = Comparator.comparing(ThreadActivity::instance)
+            .thenComparingInt(thread -> thread.thread().length())
+            .thenComparing(ThreadActivity::thread);
+
+    private final BoundedMap<String, GroupActivity> log;
+
+    public ActivityLog(HeapShare share, LongSupplier nanoTime) {
+        log = new BoundedMap<>(share, KEPT, nanoTime);
+    }
+
+    /** Adds the time since the last update to the log of an application, and returns that log. */
+    public GroupActivity update(Application application, GroupWaits waits) {
+        String name = application.name();
+        GroupActivity before = Optional.ofNullable(log.get(name)).orElse(GroupActivity.NONE);
+        // After a pause, it is the proxy that has kept the clients waiting.
+        ObservedPeriod observed = application.observed();
+        boolean isMeasured = observed.isComplete()
+                && observed.since(Instant.EPOCH).compareTo(Application.INTERVAL) >= 0
+                && !hasMissedAnUpdate(before, application.time());
+
+        List<ThreadAssessment> present = ThreadAssessment.all(application, waits.threads());
+        Map<List<String>, ThreadActivity> earlier = byName(before.threads(), present);
+        List<ThreadActivity> threads = new ArrayList<>();
+        for (ThreadAssessment thread : present) {
+            Optional<ThreadActivity> past =
+                    Optional.ofNullable(earlier.remove(List.of(thread.instance(), thread.name())));
+            threads.add(new ThreadActivity(
+                    thread.instance(),
+                    thread.name(),
+                    thread.memberId().or(() -> past.flatMap(ThreadActivity::member)),
+                    thread.isConnected(),
+                    continued(
+                            past.map(ThreadActivity::spans).orElse(List.of()),
+                            isMeasured ? thread.verdict() : Verdict.of(Activity.UNKNOWN),
+                            application.time())));
+        }
+        earlier.values().stream()
+                .map(gone -> ended(gone, application.time()))
+                .filter(gone -> gone.spans().size() > 1)
+                .sorted(Comparator.comparing((ThreadActivity gone) ->
+                                gone.now().orElseThrow().from())
+                        .reversed())
+                .limit(MAX_ENDED_THREADS)
+                .forEach(threads::add);
+        threads.sort(BY_NAME);
+        GroupActivity activity = new GroupActivity(
+                threads,
+                isMeasured ? waits.brokers() : List.of(),
+                lastOutage(application, before),
+                connected(application.observed().to(), before, threads, waits));
+        if (activity.equals(GroupActivity.NONE) || !log.tryPut(name, activity)) {
+            log.remove(name);
+        }
+        return activity;
+    }
+
+    private static Optional<Connected> connected(
+            Instant now, GroupActivity before, List<ThreadActivity> threads, GroupWaits waits) {
+        // A live member counts as connected even if none of its connections is known.
+        if (waits.threads().stream().anyMatch(ThreadWaits::connected)
+                && threads.stream()
+                        .anyMatch(
+                                thread -> thread.connected() && thread.member().isPresent())) {
+            return Optional.of(new Connected(now, false));
+        }
+        return before.connected()
+                .map(last -> new Connected(
+                        last.until(), last.sawClose() || !Patience.HEARTBEAT.hasPassed(last.until(), now)));
+    }
+
+    private static Optional<Span> lastOutage(Application application, GroupActivity before) {
+        Instant now = application.time();
+        return application.obstacles().outages().stream()
+                .filter(outage -> !outage.down())
+                .max(Comparator.comparing(Outage::last))
+                .map(outage -> new Span(
+                        outage.since(), outage.last(), Activity.WAITING_FOR_BROKER, OptionalInt.of(outage.broker())))
+                .or(before::lastOutage)
+                .filter(span -> span.to().isAfter(now.minus(KEPT)));
+    }
+
+    private static boolean hasMissedAnUpdate(GroupActivity last, Instant now) {
+        Instant due = now.minus(Application.INTERVAL.multipliedBy(2));
+        return last.threads().stream()
+                .flatMap(thread -> thread.now().stream())
+                .anyMatch(span -> span.to().isBefore(due));
+    }
+
+    /** Returns threads by the names that they have now. An instance gets a longer name when a namesake joins. */
+    private static Map<List<String>, ThreadActivity> byName(List<ThreadActivity> past, List<ThreadAssessment> present) {
+        Map<String, String> instances = new HashMap<>();
+        present.forEach(thread -> thread.memberId().ifPresent(id -> instances.put(id, thread.instance())));
+        Map<List<String>, ThreadActivity> named = new HashMap<>();
+        for (ThreadActivity thread : past) {
+            Optional<String> instance = thread.member().map(instances::get);
+            named.merge(
+                    List.of(instance.orElse(thread.instance()), thread.thread()),
+                    thread,
+                    (first, second) -> instance.isPresent() ? second : first);
+        }
+        return named;
+    }
+
+    private static ThreadActivity ended(ThreadActivity thread, Instant now) {
+        return new ThreadActivity(
+                thread.instance(),
+                thread.thread(),
+                thread.member(),
+                false,
+                continued(thread.spans(), Verdict.of(Activity.UNKNOWN), now));
+    }
+
+    /** Returns the spans with one that lasts until now, and without what has become too old. */
+    private static List<Span> continued(List<Span> past, Verdict verdict, Instant now) {
+        List<Span> spans = new ArrayList<>(past);
+        Instant from = now.minus(Application.INTERVAL);
+        if (!spans.isEmpty()) {
+            Span last = spans.get(spans.size() - 1);
+            if (!now.isAfter(last.to())) {
+                return past;
+            }
+            boolean goesOn = verdict.equals(new Verdict(last.activity(), last.broker()));
+            from = goesOn ? spans.remove(spans.size() - 1).from() : last.to();
+        }
+        spans.add(new Span(from, now, verdict.activity(), verdict.broker()));
+        spans.removeIf(span -> !span.to().isAfter(now.minus(KEPT)));
+        return spans.subList(Math.max(0, spans.size() - MAX_SPANS), spans.size());
+    }
+}

@@ -1,0 +1,424 @@
+package dev.topoxy.monitor.model.application;
+
+import dev.topoxy.filters.coordinator.version.TopologyState;
+import dev.topoxy.filters.deploy.Deployment;
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.group.Rebalance;
+import dev.topoxy.filters.group.Rebalance.Cause;
+import dev.topoxy.filters.group.Rebalance.Interruption;
+import dev.topoxy.filters.group.Rebalance.Reason;
+import dev.topoxy.filters.group.Tasks;
+import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.monitor.model.discovery.DiscoveredGroup;
+import dev.topoxy.monitor.model.expectation.Norm;
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.member.MemberHistory;
+import dev.topoxy.monitor.model.member.MemberState;
+import dev.topoxy.monitor.model.offset.GroupOffsets;
+import dev.topoxy.monitor.model.offset.Ledger;
+import dev.topoxy.monitor.model.restore.Restores;
+import dev.topoxy.monitor.observe.activity.GroupActivity;
+import dev.topoxy.monitor.observe.broker.Obstacles;
+import dev.topoxy.monitor.observe.group.Membership;
+import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics;
+import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Direction;
+import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Flow;
+import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Latency;
+import dev.topoxy.monitor.observe.telemetry.MetricsHistory;
+import dev.topoxy.monitor.observe.traffic.GroupErrors;
+import dev.topoxy.monitor.observe.traffic.TopicUse;
+import dev.topoxy.monitor.share.fleet.ObservedPeriod;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A snapshot of what this proxy knows about one application. Names are untrusted text from clients.
+ *
+ * @param name consumer group, which is the {@code application.id} of a Streams application
+ * @param observed the time for which no facts are missing
+ * @param membership members that send Streams heartbeats through this proxy
+ * @param reported metrics of the clients, if they report any
+ * @param history lag and rates of the last hour
+ * @param deployment new version with a changed topology that waits or has failed
+ * @param topology what was seen of its topology, if its clients push no description
+ * @param offsets progress in the partitions that it reads
+ * @param ledger how far it has got in its inputs and changelogs, and where that has broken
+ * @param activity what its threads do or wait for
+ * @param restores the stores that it brings up to date
+ * @param errors what brokers have told its clients
+ * @param obstacles what keeps it from its brokers
+ * @param discovered present if it connects through no proxy, so that its members and offsets come from the brokers
+ * @param siblingSeenAt when a group last ran whose id only differs from this one in a generated part
+ * @param norm what its operator has declared normal
+ */
+public record Application(
+        String name,
+        Instant time,
+        ObservedPeriod observed,
+        Membership membership,
+        Optional<ApplicationMetrics> reported,
+        Optional<MetricsHistory> history,
+        Optional<Deployment> deployment,
+        TopologyState topology,
+
+        GroupOffsets offsets,
+        Ledger ledger,
+        MemberHistory memberHistory,
+        TopicUse topicUse,
+        GroupActivity activity,
+        Restores restores,
+        GroupErrors errors,
+        Obstacles obstacles,
+        Optional<DiscoveredGroup> discovered,
+        Optional<Instant> siblingSeenAt,
+        Norm norm) {
+
+    /** Time between two snapshots that are diagnosed. */
+    public static final Duration INTERVAL = Duration.ofSeconds(5);
+
+    private static final ApplicationMetrics NO_METRICS =
+            new ApplicationMetrics(List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
+
+    public static Builder builder(String name, Instant time) {
+        return new Builder(name, time);
+    }
+
+    /** Returns a snapshot in which nothing is known. */
+    public static Application blank(String name, Instant now) {
+        return builder(name, now.truncatedTo(ChronoUnit.SECONDS)).build();
+    }
+
+    /** Returns the reported metrics, or empty lists if there are none. */
+    public ApplicationMetrics metrics() {
+        return reported.orElse(NO_METRICS);
+    }
+
+    /** Returns whether traffic may have been missed lately: a proxy was paused or overloaded, or is not heard. */
+    public boolean hasRecentGap() {
+        return !observed.isComplete() || !Patience.AFTER_PAUSE.hasPassed(observed.from(), time);
+    }
+
+    /** Returns whether a member runs or joins. */
+    public boolean hasLiveMembers() {
+        return membership.members().stream().anyMatch(member -> stateOf(member).isAlive());
+    }
+
+    /** Returns whether a member is alive, or a consumer that assigns its partitions itself still reads them. */
+    public boolean hasLiveReaders() {
+        return hasLiveMembers()
+                || offsets.lastFetchWithoutMember()
+                        .filter(fetch -> !Patience.RESTART.hasPassed(fetch, observed.to()))
+                        .isPresent();
+    }
+
+    /** Returns the state of a listed member. The brokers do not show heartbeats, so a discovered one runs. */
+    public MemberState stateOf(Member member) {
+        return discovered.isPresent() ? MemberState.RUNNING : MemberState.of(member, observed);
+    }
+
+    /** Returns the state of a member, which is gone if the group does not list it. */
+    public MemberState stateOf(String memberId) {
+        return membership.members().stream()
+                .filter(member -> member.id().equals(memberId))
+                .findFirst()
+                .map(this::stateOf)
+                .orElse(MemberState.GONE);
+    }
+
+    /**
+     * Returns whether an instance was waiting at some time for another one that had fallen silent. With the classic protocol,
+     * nobody can commit until that session is over, so each rolling restart lets transactions time out.
+     *
+     * @param instance its name in the list of members
+     */
+    public boolean waitedForSilentMember(String instance, Instant at) {
+        boolean isSilent = membership.members().stream()
+                .anyMatch(member -> !member.instance().equals(instance)
+                        && stateOf(member) == MemberState.SILENT
+                        && member.lastSeen().isBefore(at));
+        boolean wasSilent = membership.rebalances().stream()
+                .filter(removal -> removal.cause() == Cause.TIMED_OUT
+                        && !removal.instances().contains(instance)
+                        && !Patience.SIMULTANEOUS.hasPassed(removal.time(), at))
+                .flatMap(removal -> removal.interruptions().stream())
+                .anyMatch(interruption -> interruption.from().isBefore(at));
+        return membership.protocol().equals(Optional.of(Protocol.CLASSIC)) && (isSilent || wasSilent);
+    }
+
+    /** Returns whether Kafka Streams created the topic for this application. */
+    public boolean isInternal(String topic) {
+        return InternalTopics.isRepartitionTopic(name, topic) || InternalTopics.isChangelog(name, topic);
+    }
+
+    /** Returns whether it has done something that only Kafka Streams does. That also shows while it has no members. */
+    public boolean hasTracesOfStreams() {
+        return ledger.hasStreamTime()
+                || restores.isStarting()
+                || deployment.isPresent()
+                || offsets.partitions().stream().anyMatch(each -> isInternal(each.topic()));
+    }
+
+    /** Returns the lag and the rates in the topics that match. */
+    public Figures figures(Predicate<String> topics) {
+        return new Figures(this, topics);
+    }
+
+    /** Returns the records per second that flow between the application and its external topics. */
+    public OptionalDouble recordsPerSecond(Direction direction) {
+        return figures(topic -> !isInternal(topic)).rate(direction);
+    }
+
+    /** Returns the records per second that the clients report to read, also from internal topics. */
+    public OptionalDouble consumedPerSecond() {
+        return rate(flow -> flow.direction() == Direction.CONSUMED);
+    }
+
+    /** Returns the records per second of the matching flows, or empty if none is known. */
+    public OptionalDouble rate(Predicate<Flow> filter) {
+        DoubleSummaryStatistics rates = metrics().flows().stream()
+                .filter(filter)
+                .flatMapToDouble(flow -> flow.records().stream())
+                .summaryStatistics();
+        return rates.getCount() == 0 ? OptionalDouble.empty() : OptionalDouble.of(rates.getSum());
+    }
+
+    /** Returns the records that wait in all input topics, including internal ones. */
+    public OptionalLong lag() {
+        return figures(topic -> true).lag();
+    }
+
+    /** Returns the highest recent end-to-end latency of a source or sink, in milliseconds. */
+    public OptionalDouble oldestRecord() {
+        return metrics().latencies().stream().mapToDouble(Latency::max).max();
+    }
+
+    /** Returns the change of the lag per minute. */
+    public OptionalDouble lagPerMinute() {
+        return trend(figures(topic -> true), history.map(MetricsHistory::lag));
+    }
+
+    /** Returns the change of the lag in one topic per minute. */
+    public OptionalDouble lagPerMinute(String topic) {
+        return trend(
+                figures(topic::equals), history.map(known -> known.lagByTopic().get(topic)));
+    }
+
+    private OptionalDouble trend(Figures figures, Optional<float[]> lags) {
+        if (figures.lag().isEmpty() || lags.isEmpty()) {
+            return OptionalDouble.empty();
+        }
+        // Records that only wait for the next commit are no trend.
+        return figures.offsets().overdue().equals(OptionalLong.of(0))
+                ? OptionalDouble.of(0)
+                : new Series(lags.get(), history.orElseThrow().interval()).changePerMinute();
+    }
+
+    /**
+     * Returns the active tasks with the ids of their members, sorted. Tasks without a member have an empty id. Without
+     * Streams heartbeats, the tasks are those for which clients report metrics.
+     */
+    public SortedMap<String, String> activeTasks() {
+        SortedMap<String, String> tasks = new TreeMap<>(Tasks.BY_ID);
+        waitingTasks().forEach(task -> tasks.put(task, ""));
+        membership.members().forEach(member -> member.active().forEach(task -> tasks.put(task, member.id())));
+        if (tasks.isEmpty() && membership.members().isEmpty()) {
+            metrics().tasks().forEach(task -> tasks.put(task.task(), task.memberId()));
+        }
+        return tasks;
+    }
+
+    /** Returns whether there are any {@link #activeTasks}, mostly without the cost of sorting them. */
+    public boolean hasActiveTasks() {
+        return membership.members().stream().anyMatch(member -> !member.active().isEmpty())
+                || !activeTasks().isEmpty();
+    }
+
+    /** Returns the tasks that have a silent member, or none, unless one without a proxy may have taken them. */
+    public Set<String> waitingTasks() {
+        Stream<String> moving = membership.isPlainConsumer() || offsets.runsElsewhere()
+                ? Stream.empty()
+                : interruptions()
+                        .filter(interruption -> interruption.reason() == Reason.MOVED)
+                        .flatMap(interruption -> interruption.tasks().stream());
+        Stream<String> unattended = membership.members().stream()
+                .filter(member -> !stateOf(member).isAlive())
+                .flatMap(member -> member.active().stream());
+        return Stream.concat(moving, unattended).collect(Collectors.toSet());
+    }
+
+    /** Returns the interruptions of tasks that have not ended. */
+    public Stream<Interruption> interruptions() {
+        return membership.rebalances().stream()
+                .flatMap(rebalance -> rebalance.interruptions().stream())
+                .filter(interruption -> interruption.to().isEmpty());
+    }
+
+    public ApplicationInstances instances() {
+        return new ApplicationInstances(this);
+    }
+
+    /** Returns the task that reads a partition, if it is known which subtopology reads the topic. */
+    public Optional<String> taskOf(String topic, int partition) {
+        return metrics().flows().stream()
+                .filter(flow -> flow.direction() == Direction.CONSUMED
+                        && flow.topic().equals(topic)
+                        && !flow.task().isEmpty())
+                .findFirst()
+                .map(flow -> Tasks.subtopology(flow.task()) + "_" + partition);
+    }
+
+    /** Returns what happened in a rebalance. */
+    public String describe(Rebalance rebalance) {
+        return RebalanceText.of(rebalance, membership);
+    }
+
+    /** Builds an {@link Application}. What is not set is unknown. */
+    public static final class Builder {
+        private final String name;
+        private final Instant time;
+        private ObservedPeriod observed;
+        private Membership membership = Membership.NONE;
+        private Optional<ApplicationMetrics> reported = Optional.empty();
+        private Optional<MetricsHistory> history = Optional.empty();
+        private Optional<Deployment> deployment = Optional.empty();
+        private TopologyState topology = TopologyState.NONE;
+        private GroupOffsets offsets = GroupOffsets.NONE;
+        private Ledger ledger = Ledger.EMPTY;
+        private MemberHistory memberHistory = MemberHistory.NONE;
+        private TopicUse topicUse = TopicUse.NONE;
+        private GroupActivity activity = GroupActivity.NONE;
+        private Restores restores = Restores.NONE;
+        private GroupErrors errors = GroupErrors.NONE;
+        private Obstacles obstacles = Obstacles.NONE;
+        private Optional<DiscoveredGroup> discovered = Optional.empty();
+        private Optional<Instant> siblingSeenAt = Optional.empty();
+        private Norm norm = Norm.NONE;
+
+        private Builder(String name, Instant time) {
+            this.name = name;
+            this.time = time;
+            this.observed = ObservedPeriod.until(time);
+        }
+
+        public Builder observed(ObservedPeriod observed) {
+            this.observed = observed;
+            return this;
+        }
+
+        public Builder membership(Membership membership) {
+            this.membership = membership;
+            return this;
+        }
+
+        public Builder reported(Optional<ApplicationMetrics> reported) {
+            this.reported = reported;
+            return this;
+        }
+
+        public Builder history(Optional<MetricsHistory> history) {
+            this.history = history;
+            return this;
+        }
+
+        public Builder deployment(Optional<Deployment> deployment) {
+            this.deployment = deployment;
+            return this;
+        }
+
+        public Builder topology(TopologyState topology) {
+            this.topology = topology;
+            return this;
+        }
+
+        public Builder offsets(GroupOffsets offsets) {
+            this.offsets = offsets;
+            return this;
+        }
+
+        public Builder ledger(Ledger ledger) {
+            this.ledger = ledger;
+            return this;
+        }
+
+        public Builder memberHistory(MemberHistory memberHistory) {
+            this.memberHistory = memberHistory;
+            return this;
+        }
+
+        public Builder topicUse(TopicUse topicUse) {
+            this.topicUse = topicUse;
+            return this;
+        }
+
+        public Builder activity(GroupActivity activity) {
+            this.activity = activity;
+            return this;
+        }
+
+        public Builder restores(Restores restores) {
+            this.restores = restores;
+            return this;
+        }
+
+        public Builder errors(GroupErrors errors) {
+            this.errors = errors;
+            return this;
+        }
+
+        public Builder obstacles(Obstacles obstacles) {
+            this.obstacles = obstacles;
+            return this;
+        }
+
+        public Builder discovered(Optional<DiscoveredGroup> discovered) {
+            this.discovered = discovered;
+            return this;
+        }
+
+        public Builder siblingSeenAt(Optional<Instant> siblingSeenAt) {
+            this.siblingSeenAt = siblingSeenAt;
+            return this;
+        }
+
+        public Builder norm(Norm norm) {
+            this.norm = norm;
+            return this;
+        }
+
+        public Application build() {
+            return new Application(
+                    name,
+                    time,
+                    observed,
+                    membership,
+                    reported,
+                    history,
+                    deployment,
+                    topology,
+                    offsets,
+                    ledger,
+                    memberHistory,
+                    topicUse,
+                    activity,
+                    restores,
+                    errors,
+                    obstacles,
+                    discovered,
+                    siblingSeenAt,
+                    norm);
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package dev.topoxy.monitor.model.application;
+
+import dev.topoxy.monitor.model.offset.GroupOffsets;
+import dev.topoxy.monitor.model.offset.PartitionOffsets;
+import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Direction;
+import dev.topoxy.monitor.observe.telemetry.MetricsHistory;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The lag and the rates of one application during the last hour. Not thread-safe. */
+final class LagHistory {
+
+    private static final int MAX_TOPICS = 4;
+    private static final Duration STEP = Duration.ofSeconds(10);
+    private static final int LENGTH = 360;
+    private static final float[] UNKNOWN = new float[LENGTH + 1];
+
+    static {
+        Arrays.fill(UNKNOWN, Float.NaN);
+    }
+
+    private final Ring total = new Ring();
+    private final Ring consumed = new Ring();
+    private final Ring produced = new Ring();
+
+    /** The topics with the highest lags. An application with one topic needs none. */
+    private final Map<String, Ring> topics = new HashMap<>();
+
+    private Optional<String> onlyTopic = Optional.empty();
+
+    /** Adds the present numbers. Returns whether that needs more memory. */
+    boolean add(Application application, long nanos) {
+        application.lag().ifPresent(lag -> total.add((double) lag, nanos));
+        application.recordsPerSecond(Direction.CONSUMED).ifPresent(rate -> consumed.add(rate, nanos));
+        application.recordsPerSecond(Direction.PRODUCED).ifPresent(rate -> produced.add(rate, nanos));
+        GroupOffsets offsets = application.offsets();
+        List<String> names = offsets.partitions().stream()
+                .map(PartitionOffsets::topic)
+                .distinct()
+                .toList();
+        onlyTopic = names.size() == 1 && topics.isEmpty() ? Optional.of(names.get(0)) : Optional.empty();
+        Map<String, Long> lags = new HashMap<>();
+        if (onlyTopic.isEmpty()) {
+            names.forEach(topic -> application.figures(topic::equals).lag().ifPresent(lag -> lags.put(topic, lag)));
+        }
+        int before = topics.size();
+        lags.forEach((topic, lag) -> follow(topic, lags).ifPresent(ring -> ring.add((double) lag, nanos)));
+        return topics.size() > before;
+    }
+
+    /** Returns the series of a topic. It replaces another one only if its lag is far higher, or they would alternate. */
+    private Optional<Ring> follow(String topic, Map<String, Long> lags) {
+        if (!topics.containsKey(topic) && topics.size() == MAX_TOPICS) {
+            String lowest =
+                    Collections.min(topics.keySet(), Comparator.comparing(each -> lags.getOrDefault(each, -1L)));
+            if (2 * lags.getOrDefault(lowest, -1L) >= lags.getOrDefault(topic, 0L)) {
+                return Optional.empty();
+            }
+            topics.remove(lowest);
+        }
+        return Optional.of(topics.computeIfAbsent(topic, first -> new Ring()));
+    }
+
+    MetricsHistory lastHour(Optional<MetricsHistory> reported, Instant now, long nanos) {
+        Map<String, float[]> byTopic = new TreeMap<>();
+        topics.forEach((topic, ring) -> byTopic.put(topic, ring.read(nanos)));
+        onlyTopic.ifPresent(topic -> byTopic.put(topic, total.read(nanos)));
+        return new MetricsHistory(
+                now.minusNanos(Math.floorMod(nanos - Ring.DELAY_NANOS, STEP.toNanos()))
+                        .truncatedTo(ChronoUnit.SECONDS),
+                STEP,
+                consumed.read(nanos),
+                produced.read(nanos),
+                total.read(nanos),
+                reported.map(MetricsHistory::latency).orElseGet(() -> Arrays.copyOf(UNKNOWN, LENGTH)),
+                byTopic);
+    }
+
+    /** The last value of one number in each step of a steady clock. */
+    private static final class Ring {
+        /** A step is read once it has had the time to get its first value. */
+        private static final long DELAY_NANOS =
+                Application.INTERVAL.plusSeconds(1).toNanos();
+
+        /** Oldest first, up to the step {@link #last}. */
+        private float[] values = UNKNOWN.clone();
+
+        private long last;
+
+        void add(double value, long nanos) {
+            long step = Math.floorDiv(nanos, STEP.toNanos());
+            values = until(step, LENGTH + 1);
+            values[LENGTH] = (float) value;
+            last = step;
+        }
+
+        float[] read(long nanos) {
+            return until(Math.floorDiv(nanos - DELAY_NANOS, STEP.toNanos()), LENGTH);
+        }
+
+        /** Returns the values up to a step, oldest first. Those that are unknown are NaN. */
+        private float[] until(long step, int length) {
+            float[] copy = Arrays.copyOf(UNKNOWN, length);
+            long first = Math.max(step - length, last - LENGTH - 1) + 1;
+            int count = (int) Math.max(0, Math.min(step, last) - first + 1);
+            if (count > 0) {
+                System.arraycopy(values, (int) (first - last) + LENGTH, copy, (int) (first - step) + length - 1, count);
+            }
+            return copy;
+        }
+    }
+}

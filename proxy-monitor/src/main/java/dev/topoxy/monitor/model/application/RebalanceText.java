@@ -1,0 +1,72 @@
+package dev.topoxy.monitor.model.application;
+
+import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.group.Rebalance;
+import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.monitor.observe.group.Membership;
+import java.util.Collections;
+import java.util.Optional;
+
+/** Says in plain words who has started a rebalance, and why. */
+final class RebalanceText {
+
+    private RebalanceText() {}
+
+    static String of(Rebalance rebalance, Membership group) {
+        String who = HumanReadable.names(rebalance.instances());
+        boolean isClassic = group.protocol().equals(Optional.of(Protocol.CLASSIC));
+        return switch (rebalance.cause()) {
+            case JOINED ->
+                who
+                        + (rebalance.trigger() == Trigger.RETURNED || hadLeft(rebalance, group)
+                                ? " came back."
+                                : " joined.");
+            case LEFT -> who + left(rebalance.trigger());
+            case TIMED_OUT ->
+                who + " disappeared. The broker received no heartbeats."
+                        + (isClassic && !group.isPlainConsumer()
+                                ? " With the classic protocol, a normal stop looks the same."
+                                : "");
+            case ASSIGNMENT ->
+                rebalance.trigger() == Trigger.UNKNOWN
+                        ? unexplained(isClassic, group.isPlainConsumer())
+                        : who + asked(rebalance.trigger());
+        };
+    }
+
+    private static String left(Trigger trigger) {
+        return switch (trigger) {
+            case POLL_TIMEOUT -> " left. It did not poll within `max.poll.interval.ms`.";
+            case UNSUBSCRIBED -> " left. It unsubscribed from its topics.";
+            case CLOSED -> " left. It was closed.";
+            case REMOVED -> " was removed by an admin client.";
+            default -> " left.";
+        };
+    }
+
+    private static String asked(Trigger trigger) {
+        return switch (trigger) {
+            case PROBING -> " checked whether warm-up tasks have caught up.";
+            case TOPICS_CHANGED -> " noticed a change of topics or partitions.";
+            case SUBSCRIPTION_CHANGED -> " subscribed to other topics.";
+            case TASKS_CORRUPTED -> " has to rebuild the state of its tasks.";
+            case SHUTDOWN_REQUESTED -> " asked all instances to stop.";
+            default -> " asked for a rebalance.";
+        };
+    }
+
+    private static String unexplained(boolean isClassic, boolean isPlainConsumer) {
+        if (isClassic) {
+            return "The group rebalanced. No member at this proxy gave a reason.";
+        }
+        return "The broker moved " + (isPlainConsumer ? "partitions" : "tasks") + " between members.";
+    }
+
+    /** Returns whether one of the members left the group before. A thread that was too slow to poll leaves and returns. */
+    private static boolean hadLeft(Rebalance joined, Membership group) {
+        return group.rebalances().stream()
+                .filter(earlier -> earlier.number() < joined.number() && earlier.isDeparture())
+                .anyMatch(earlier -> !Collections.disjoint(earlier.members(), joined.members()));
+    }
+}

@@ -1,0 +1,39 @@
+package dev.topoxy.monitor.model.application;
+
+import dev.topoxy.filters.group.GroupView;
+import dev.topoxy.filters.group.StreamsGroups;
+import dev.topoxy.monitor.share.fleet.Fleet;
+import dev.topoxy.monitor.share.fleet.Shared;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.Optional;
+
+/** Tells other proxies, such as a viewer, why the description of a running application was rejected. Thread-safe. */
+final class RejectedPushes {
+
+    private record Rejected(String reason, Instant time) {}
+
+    private final Shared<Rejected> elsewhere;
+
+    RejectedPushes(Fleet fleet, StreamsGroups groups, InstantSource clock) {
+        elsewhere = fleet.share(
+                "rejectedPush",
+                Rejected.class,
+                new Shared.Source<>(groupId -> groups.view(groupId)
+                        .filter(group -> group.members() > 0)
+                        .flatMap(group -> rejected(group, clock))));
+    }
+
+    private static Optional<Rejected> rejected(GroupView group, InstantSource clock) {
+        return group.rejection()
+                .map(reason -> new Rejected(reason, clock.instant().minus(group.sincePush())));
+    }
+
+    Optional<String> elsewhere(String groupId, Instant after) {
+        return elsewhere.current(groupId).stream()
+                .filter(push -> push.time.isAfter(after))
+                .max(Comparator.comparing(Rejected::time))
+                .map(Rejected::reason);
+    }
+}

@@ -1,0 +1,46 @@
+package dev.topoxy.monitor.model.application;
+
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.monitor.observe.group.Retention;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Relates groups whose ids only differ in a generated part, as when each pod has a group of its own. Thread-safe. */
+public final class SiblingGroups {
+
+    /** A UUID, or the end of the name of a pod in a Kubernetes deployment, which has no vowels. */
+    private static final Pattern GENERATED = Pattern.compile(
+            "\\p{XDigit}{8}(-?\\p{XDigit}{4}){3}-?\\p{XDigit}{12}" + "|(?<=-)[bcdf4-9]{8,10}-[b-z2-9&&[^eiou]]{5}\\b");
+
+    private final BoundedMap<String, Instant> lastHeartbeats;
+
+    public SiblingGroups(HeapShare share, LongSupplier nanoTime) {
+        lastHeartbeats = new BoundedMap<>(share, Retention.BEYOND_OFFSETS, nanoTime);
+    }
+
+    /** Returns the id with a star for each generated part, if it has any. */
+    public static Optional<String> pattern(String group) {
+        Matcher generated = GENERATED.matcher(group);
+        return generated.find() ? Optional.of(generated.replaceAll("*")) : Optional.empty();
+    }
+
+    public void record(Application application) {
+        pattern(application.name())
+                .ifPresent(pattern -> application.membership().members().stream()
+                        .map(Member::lastSeen)
+                        .max(Comparator.naturalOrder())
+                        .filter(lastSeen(application.name()).orElse(Instant.MIN)::isBefore)
+                        .ifPresent(time -> lastHeartbeats.tryPutQuietly(pattern, time)));
+    }
+
+    /** Returns the last heartbeat in any group with the pattern of this one. */
+    public Optional<Instant> lastSeen(String group) {
+        return pattern(group).map(lastHeartbeats::get);
+    }
+}

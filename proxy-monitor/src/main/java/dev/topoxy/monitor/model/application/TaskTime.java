@@ -1,0 +1,178 @@
+package dev.topoxy.monitor.model.application;
+
+import dev.topoxy.filters.group.Tasks;
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.filters.topology.PartialTopology;
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.offset.Bookmark;
+import dev.topoxy.monitor.model.offset.PartitionOffsets;
+import dev.topoxy.monitor.model.offset.PartitionTime;
+import dev.topoxy.monitor.observe.traffic.TopicUse;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The stream time of one task: the highest timestamp that it had processed at its last commit.
+ *
+ * @param task its id, or the name of its partition if it is unknown which subtopology reads the topic
+ * @param partitions its partitions whose time is known, sorted
+ * @param since when the time was first committed
+ */
+public record TaskTime(String task, List<TopicPartition> partitions, Instant time, Instant since, State state) {
+
+    /** The last instant that all formats can show: the end of the year 9999. */
+    private static final long MAX_MILLIS = 253_402_300_799_000L;
+
+    /** How a stream time relates to the clock. */
+    public enum State {
+        /** A record from the future has moved it there. */
+        AHEAD,
+        /** No later record has been processed for a while. */
+        STANDING,
+        /** It advances, but through old records. */
+        TRAILING,
+        CURRENT
+    }
+
+    /** Returns the tasks of an application whose time is known, sorted. */
+    public static List<TaskTime> all(Application application) {
+        Set<TopicPartition> read = application.offsets().partitions().stream()
+                .map(PartitionOffsets::name)
+                .collect(Collectors.toSet());
+        Map<String, Optional<String>> subtopologies = new HashMap<>();
+        return application.ledger().bookmarks().stream()
+                .filter(each -> each.time().isKnown() && read.contains(each.name()))
+                .collect(Collectors.groupingBy(
+                        each -> subtopologies
+                                .computeIfAbsent(each.topic(), topic -> subtopologyOf(application, topic))
+                                .map(id -> id + "_" + each.partition())
+                                .orElseGet(each.name()::toString),
+                        LinkedHashMap::new,
+                        Collectors.toList()))
+                .entrySet()
+                .stream()
+                .map(task -> of(application, task.getKey(), task.getValue()))
+                .sorted(Comparator.comparing(TaskTime::task, Tasks.BY_ID))
+                .toList();
+    }
+
+    private static Optional<String> subtopologyOf(Application application, String topic) {
+        return application
+                .taskOf(topic, 0)
+                .map(Tasks::subtopology)
+                .or(() -> application.topology().topology().stream()
+                        .flatMap(topology -> topology.subtopologies().stream())
+                        .filter(each -> each.sourceTopics().contains(topic)
+                                || each.repartitionSources().contains(topic))
+                        .map(PartialTopology.Subtopology::id)
+                        .findFirst())
+                .or(() -> onlySubtopology(application));
+    }
+
+    private static Optional<String> onlySubtopology(Application application) {
+        List<String> ids = application.activeTasks().keySet().stream()
+                .map(Tasks::subtopology)
+                .distinct()
+                .toList();
+        return ids.size() == 1
+                        && !application.instances().isPartial()
+                        && !application.membership().isPlainConsumer()
+                ? Optional.of(ids.get(0))
+                : Optional.empty();
+    }
+
+    private static TaskTime of(Application application, String task, List<Bookmark> partitions) {
+        PartitionTime latest = Collections.max(
+                        partitions, Comparator.comparingLong(each -> each.time().millis()))
+                .time();
+        Instant time = Instant.ofEpochMilli(Math.min(latest.millis(), MAX_MILLIS));
+        Instant now = application.time();
+        Duration patience = patience(application);
+        State state;
+        if (latest.jumpAhead(now).isPresent()) {
+            state = State.AHEAD;
+        } else if (latest.since().plus(patience).isBefore(now)) {
+            state = State.STANDING;
+        } else {
+            state = time.plus(patience).isBefore(latest.since()) ? State.TRAILING : State.CURRENT;
+        }
+        return new TaskTime(task, partitions.stream().map(Bookmark::name).toList(), time, latest.since(), state);
+    }
+
+    /** Times and writes are only renewed by a commit. */
+    private static Duration patience(Application application) {
+        return Patience.STREAM_TIME.orLonger(
+                application.offsets().commitInterval().multipliedBy(2));
+    }
+
+    /** Returns why the windows of a running application may emit nothing, as sentences for the user. */
+    public static Optional<String> whyNoResults(Application application, List<TaskTime> tasks) {
+        if (tasks.isEmpty() || !application.hasLiveMembers()) {
+            return Optional.empty();
+        }
+        Optional<String> withheld = Optional.of(
+                        "The application writes state, but no output. A final result is only emitted"
+                                + " when stream time has passed the end of its window and the grace period.")
+                .filter(any -> writesOnlyState(application));
+        return Stream.concat(whyWindowsStayOpen(tasks, application.time()).stream(), withheld.stream())
+                .reduce((first, second) -> first + " " + second);
+    }
+
+    private static Optional<String> whyWindowsStayOpen(List<TaskTime> tasks, Instant now) {
+        List<TaskTime> standing = in(State.STANDING, tasks);
+        List<TaskTime> trailing = in(State.TRAILING, tasks);
+        if (!standing.isEmpty()) {
+            Instant since = Collections.max(standing, Comparator.comparing(TaskTime::since)).since;
+            return Optional.of(subject(standing) + " has not advanced for "
+                    + HumanReadable.duration(Duration.between(since, now))
+                    + ". Only a later record in the same task can close a window.");
+        } else if (!trailing.isEmpty()) {
+            Instant time = Collections.min(trailing, Comparator.comparing(TaskTime::time)).time;
+            return Optional.of(subject(trailing) + " is up to " + HumanReadable.duration(Duration.between(time, now))
+                    + " behind the clock. A window stays open until stream time has passed its end and its grace"
+                    + " period.");
+        }
+        return Optional.empty();
+    }
+
+    private static List<TaskTime> in(State state, List<TaskTime> tasks) {
+        return tasks.stream().filter(task -> task.state == state).toList();
+    }
+
+    private static String subject(List<TaskTime> tasks) {
+        return "The stream time of " + (tasks.size() == 1 ? "task " : "tasks ")
+                + HumanReadable.names(tasks.stream().map(TaskTime::task).toList());
+    }
+
+    /** Returns whether the metrics or the topics of an application show a store. */
+    public static boolean hasStores(Application application) {
+        return !application.metrics().stores().isEmpty()
+                || application
+                        .discovered()
+                        .filter(group -> !group.changelogs().isEmpty())
+                        .isPresent()
+                || application.topicUse().uses().stream()
+                        .anyMatch(use -> InternalTopics.isChangelog(application.name(), use.topic()));
+    }
+
+    private static boolean writesOnlyState(Application application) {
+
+        Set<String> written = application
+                .topicUse()
+                .topics(TopicUse.Kind.WRITTEN, application.time().minus(patience(application)));
+        return written.stream().allMatch(application::isInternal)
+                && written.stream().anyMatch(topic -> InternalTopics.isChangelog(application.name(), topic));
+    }
+}

@@ -1,0 +1,166 @@
+package dev.topoxy.monitor.model.application;
+
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.Rebalance.Reason;
+import dev.topoxy.monitor.model.member.MemberState;
+import dev.topoxy.monitor.model.offset.PartitionOffsets;
+import dev.topoxy.monitor.model.offset.PartitionState;
+import dev.topoxy.monitor.model.restore.Restore;
+import dev.topoxy.monitor.model.restore.Restore.Role;
+import dev.topoxy.monitor.observe.activity.Activity;
+import dev.topoxy.monitor.observe.activity.ThreadWaits;
+import dev.topoxy.monitor.observe.activity.ThreadWaits.Verdict;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Decides what one thread does, from the waits of its connections and from what is known about its member. No other code
+ * does.
+ *
+ * @param name the name of the thread in its instance
+ * @param waits empty if its connections are not known, or cannot be told from those of another member
+ * @param partitions the states of the partitions of its member
+ */
+record ThreadAssessment(
+        Application application,
+        String instance,
+        String name,
+        Optional<Member> member,
+        Optional<ThreadWaits> waits,
+        Set<PartitionState> partitions) {
+
+    private static final String GLOBAL_CONSUMER = "-global-consumer";
+    private static final String GLOBAL_THREAD = "GlobalStreamThread";
+
+    /** Returns the members of an application, and its other consumers. No two have the same instance and name. */
+    static List<ThreadAssessment> all(Application application, List<ThreadWaits> measured) {
+        if (application.discovered().isPresent()) {
+            return List.of();
+        }
+        Map<String, Set<PartitionState>> states = new HashMap<>();
+        for (PartitionOffsets partition : application.offsets().partitions()) {
+            partition
+                    .member()
+                    .ifPresent(id -> states.computeIfAbsent(id, first -> EnumSet.noneOf(PartitionState.class))
+                            .add(partition.state()));
+        }
+        Map<List<String>, List<Member>> members = application.membership().members().stream()
+                .collect(Collectors.groupingBy(member -> List.of(member.clientId(), member.address())));
+        Map<String, ThreadWaits> ofMember = new HashMap<>();
+        List<ThreadAssessment> others = new ArrayList<>();
+        for (ThreadWaits waits : measured) {
+            List<Member> namesakes = members.getOrDefault(List.of(waits.clientId(), waits.address()), List.of());
+            if (namesakes.isEmpty()) {
+                String instance = application.instances().nameOf(waits.instance());
+                others.add(new ThreadAssessment(
+                        application,
+                        instance,
+                        nameOf(waits.clientId()),
+                        Optional.empty(),
+                        Optional.of(waits),
+                        Set.of()));
+            }
+            ownerOf(waits, namesakes, application).ifPresent(owner -> ofMember.put(owner.id(), waits));
+        }
+        List<ThreadAssessment> all = new ArrayList<>();
+        for (Restore load : application.restores().of(Role.GLOBAL)) {
+            all.add(new ThreadAssessment(
+                    application, load.instance(), GLOBAL_THREAD, Optional.empty(), Optional.empty(), Set.of()));
+        }
+        application.membership().members().stream()
+                .sorted(Comparator.comparing(Member::lastSeen).reversed())
+                .forEach(member -> all.add(new ThreadAssessment(
+                        application,
+                        member.instance(),
+                        nameOf(member.clientId()),
+                        Optional.of(member),
+                        Optional.ofNullable(ofMember.get(member.id())),
+                        states.getOrDefault(member.id(), Set.of()))));
+        all.addAll(others);
+        Map<List<String>, ThreadAssessment> distinct = new LinkedHashMap<>();
+        all.forEach(thread -> distinct.putIfAbsent(List.of(thread.instance, thread.name), thread));
+        return List.copyOf(distinct.values());
+    }
+
+    /** Members share a client id and an address behind sidecars, or while a process that has crashed is still listed. */
+    private static Optional<Member> ownerOf(ThreadWaits waits, List<Member> namesakes, Application application) {
+        List<Member> candidates = namesakes;
+        if (candidates.size() > 1) {
+            candidates = namesakes.stream()
+                    .filter(member -> application.stateOf(member).isAlive())
+                    .toList();
+        }
+        if (candidates.size() > 1) {
+            String instance = application.instances().nameOf(waits.instance());
+            candidates = candidates.stream()
+                    .filter(member -> member.instance().equals(instance))
+                    .toList();
+        }
+        return candidates.size() == 1 ? Optional.of(candidates.get(0)) : Optional.empty();
+    }
+
+    private static String nameOf(String clientId) {
+        OptionalInt number = Member.thread(clientId);
+        String other = clientId.endsWith(GLOBAL_CONSUMER) ? GLOBAL_THREAD : clientId;
+        return number.isPresent() ? "StreamThread-" + number.getAsInt() : other;
+    }
+
+    Optional<String> memberId() {
+        return member.map(Member::id);
+    }
+
+    boolean isConnected() {
+        return waits.map(ThreadWaits::connected).orElseGet(() -> state().isAlive());
+    }
+
+    Verdict verdict() {
+        boolean isBehind = partitions.contains(PartitionState.BEHIND) || partitions.contains(PartitionState.BLOCKED);
+        Verdict measured = waits.map(each -> each.judge(isBehind)).orElse(Verdict.of(Activity.UNKNOWN));
+        if (measured.activity() == Activity.REBALANCING) {
+            return measured;
+        } else if (restores(Role.ACTIVE, restore -> restore.member().equals(memberId()))) {
+            return Verdict.of(Activity.RESTORING);
+        } else if (name.equals(GLOBAL_THREAD)
+                && restores(Role.GLOBAL, load -> load.instance().equals(instance))) {
+            return Verdict.of(Activity.LOADING_GLOBAL_TABLE);
+        }
+        // Silence only means work if the thread lives, and has something to read.
+        if (measured.activity() != Activity.PROCESSING && measured.activity() != Activity.UNKNOWN) {
+            return measured;
+        }
+        // A client that waits for a broker that is down does not even try to connect.
+        if (!application.obstacles().outages().isEmpty()
+                && waits.filter(ThreadWaits::isSilent).isPresent()) {
+            return Verdict.of(Activity.UNKNOWN);
+        }
+        return switch (state()) {
+            case SILENT -> Verdict.of(Activity.UNKNOWN);
+            case GONE -> measured;
+            case JOINING -> measured.activity() == Activity.UNKNOWN ? Verdict.of(Activity.REBALANCING) : measured;
+            case RUNNING -> member.orElseThrow().hasNothingToRead() ? Verdict.of(whileUnassigned()) : measured;
+        };
+    }
+
+    private boolean restores(Role role, Predicate<Restore> isOwn) {
+        return application.restores().of(role).stream().anyMatch(isOwn);
+    }
+
+    private MemberState state() {
+        return member.map(application::stateOf).orElse(MemberState.GONE);
+    }
+
+    private Activity whileUnassigned() {
+        boolean isMoving = application.interruptions().anyMatch(interruption -> interruption.reason() == Reason.MOVED);
+        return isMoving ? Activity.REBALANCING : Activity.IDLE;
+    }
+}

@@ -1,0 +1,61 @@
+package dev.topoxy.monitor.model.application;
+
+import dev.topoxy.monitor.observe.group.Membership;
+import dev.topoxy.monitor.observe.traffic.GroupErrors;
+import dev.topoxy.monitor.observe.traffic.RejectedClient;
+import dev.topoxy.monitor.observe.traffic.TopicUse;
+import dev.topoxy.monitor.observe.traffic.Traffic;
+import dev.topoxy.monitor.share.fleet.Fleet;
+import dev.topoxy.monitor.share.fleet.Shared;
+import java.util.List;
+
+/** The traffic of applications, as this proxy and the others of its fleet have seen it. Thread-safe; does not block. */
+public final class TrafficSource {
+
+    private final Traffic traffic;
+    private final Fleet fleet;
+    private final Shared<TopicUse> topics;
+    private final Shared<GroupErrors> errors;
+
+    /** Shares what this proxy sees with a fleet. */
+    public TrafficSource(Traffic traffic, Fleet fleet) {
+        this.traffic = traffic;
+        this.fleet = fleet;
+        topics = fleet.share(
+                "topics", TopicUse.class, new Shared.Source<>(traffic::groupIds, traffic::isActive, traffic::topicUse));
+        errors = fleet.share("errors", GroupErrors.class, new Shared.Source<>(traffic::errors));
+    }
+
+    public TopicUse topicUse(String groupId) {
+        return TopicUse.of(Shared.both(traffic.topicUse(groupId), topics.all(groupId)));
+    }
+
+    public GroupErrors errors(String groupId) {
+        return GroupErrors.of(Shared.both(traffic.errors(groupId), errors.all(groupId)));
+    }
+
+    /** Returns the latest clients that brokers have kept out at this proxy, and that belong to no known application. */
+    public List<RejectedClient> rejectedClients() {
+        return traffic.rejectedClients();
+    }
+
+    /** Lets this proxy recognize the clients of an application whose members use other proxies. Call it regularly. */
+    public void learnMembers(String groupId, Membership membership) {
+        List<GroupErrors> others = errors.all(groupId);
+        if (others.isEmpty()) {
+            return;
+        }
+        GroupErrors elsewhere = GroupErrors.of(others);
+        if (fleet.readsAllGroups() && membership.equals(Membership.NONE)) {
+            traffic.learnReaders(groupId, elsewhere);
+        }
+        // A producer keeps its id when its proxy has gone.
+        traffic.learnProducers(groupId, elsewhere.transactions().producers());
+        List<GroupErrors> current = errors.current(groupId);
+        traffic.learn(
+                groupId,
+                current.equals(others) ? elsewhere : GroupErrors.of(current),
+                TopicUse.of(topics.current(groupId)),
+                fleet.readsAllGroups());
+    }
+}

@@ -1,0 +1,20 @@
+package dev.topoxy.monitor.model.application;
+
+import dev.topoxy.monitor.model.restore.GroupReaders;
+import dev.topoxy.monitor.observe.activity.GroupWaits;
+import dev.topoxy.monitor.observe.broker.Obstacles;
+import java.util.List;
+
+/** What holds up the threads of applications, as all proxies have seen it. Thread-safe; does not block. */
+public interface WaitSource {
+
+    /** Returns what the connections of an application have spent the last seconds on. */
+    GroupWaits waits(String groupId);
+
+    Obstacles obstacles(String groupId);
+
+    GroupReaders readers(String groupId);
+
+    /** Returns the groups whose instances have not finished loading a global table at this proxy. */
+    List<String> loadingGroupIds();
+}

@@ -1,0 +1,108 @@
+package dev.topoxy.monitor.model.discovery;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.ApiVersions;
+import org.apache.kafka.clients.BootstrapConfiguration;
+import org.apache.kafka.clients.ClientDnsLookup;
+import org.apache.kafka.clients.ClientUtils;
+import org.apache.kafka.clients.ManualMetadataUpdater;
+import org.apache.kafka.clients.MetadataRecoveryStrategy;
+import org.apache.kafka.clients.NetworkClient;
+import org.apache.kafka.clients.NetworkClientUtils;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.Cluster;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.network.Selectable;
+import org.apache.kafka.common.network.Selector;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.internals.LogContext;
+
+/**
+ * The network layer of Kafka's clients, with their TLS and SASL. The admin client on top of it drops the user data of
+ * classic members, which has their tasks, and accepts responses of any size.
+ */
+final class BrokerClient implements Brokers {
+
+    private static final String CLIENT_ID = "topoxy-discovery";
+    private static final int CONNECT_TIMEOUT_MS = 10_000;
+    private static final int RECONNECT_MS = 1_000;
+    private static final int IDLE_MS = 300_000;
+
+    private final List<Node> bootstrapServers;
+    private final Metrics metrics;
+    private final NetworkClient client;
+
+    /** Creates a client that connects to a broker when it first asks it. */
+    BrokerClient(AdminClientConfig config, Duration timeout, int maxResponseBytes) {
+        List<InetSocketAddress> addresses = ClientUtils.parseAndValidateAddresses(
+                config.getList(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG), ClientDnsLookup.USE_ALL_DNS_IPS);
+        bootstrapServers = Cluster.bootstrap(addresses).nodes();
+        LogContext logContext = new LogContext("[" + CLIENT_ID + "] ");
+        var channels = ClientUtils.createChannelBuilder(config, Time.SYSTEM, logContext);
+        metrics = new Metrics();
+        client = new NetworkClient(
+                new Selector(
+                        maxResponseBytes,
+                        IDLE_MS,
+                        metrics,
+                        Time.SYSTEM,
+                        CLIENT_ID,
+                        Map.of(),
+                        false,
+                        channels,
+                        logContext),
+                new ManualMetadataUpdater(),
+                CLIENT_ID,
+                /* maxInFlightRequestsPerConnection= */ 1,
+                RECONNECT_MS,
+                RECONNECT_MS,
+                Selectable.USE_DEFAULT_BUFFER_SIZE,
+                Selectable.USE_DEFAULT_BUFFER_SIZE,
+                (int) timeout.toMillis(),
+                CONNECT_TIMEOUT_MS,
+                CONNECT_TIMEOUT_MS,
+                Time.SYSTEM,
+                /* discoverBrokerVersions= */ true,
+                new ApiVersions(),
+                logContext,
+                MetadataRecoveryStrategy.NONE,
+                BootstrapConfiguration.DISABLED,
+                /* metadataClusterCheckEnable= */ false);
+    }
+
+    @Override
+    public List<Node> bootstrapServers() {
+        return bootstrapServers;
+    }
+
+    @Override
+    public <R extends ApiMessage> R ask(Node broker, AbstractRequest.Builder<?> request, Class<R> type)
+            throws IOException {
+        try {
+            if (!NetworkClientUtils.awaitReady(client, broker, Time.SYSTEM, CONNECT_TIMEOUT_MS)) {
+                throw new IOException("Cannot connect to " + broker.host() + ":" + broker.port());
+            }
+            var sent = client.newClientRequest(broker.idString(), request, Time.SYSTEM.milliseconds(), true);
+            return type.cast(NetworkClientUtils.sendAndReceive(client, sent, Time.SYSTEM)
+                    .responseBody()
+                    .data());
+        } catch (IOException e) {
+            // Otherwise the client remembers the failure, and fails the next request during its backoff.
+            client.close(broker.idString());
+            throw e;
+        }
+    }
+
+    @Override
+    public void close() {
+        client.close();
+        metrics.close();
+    }
+}

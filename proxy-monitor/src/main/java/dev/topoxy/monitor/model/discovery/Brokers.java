@@ -1,0 +1,34 @@
+package dev.topoxy.monitor.model.discovery;
+
+import java.io.IOException;
+import java.util.List;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.AbstractRequest;
+
+/** Sends requests to single brokers, one at a time. Not thread-safe. */
+public interface Brokers extends AutoCloseable {
+
+    /** The way to the brokers. Equal connectors lead to the same brokers, with the same rights. */
+    interface Connector {
+
+        /** Creates a client, which reads the credentials and resolves the addresses anew. */
+        Brokers open(int maxResponseBytes);
+
+        boolean hasCredentials();
+    }
+
+    /** Returns the addresses at which the brokers can be found. */
+    List<Node> bootstrapServers();
+
+    /**
+     * Sends a request, and blocks until the response has arrived.
+     *
+     * @throws IOException if the broker does not respond in time, or its response is too large
+     * @throws org.apache.kafka.common.KafkaException if the broker rejects the login, or does not support the request
+     */
+    <R extends ApiMessage> R ask(Node broker, AbstractRequest.Builder<?> request, Class<R> type) throws IOException;
+
+    @Override
+    void close();
+}

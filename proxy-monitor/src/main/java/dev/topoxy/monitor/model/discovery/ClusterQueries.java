@@ -1,0 +1,191 @@
+package dev.topoxy.monitor.model.discovery;
+
+import dev.topoxy.filters.group.Protocol;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
+import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.acl.AccessControlEntryFilter;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.message.DescribeAclsResponseData;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
+import org.apache.kafka.common.message.DescribeClusterResponseData;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.DescribeAclsRequest;
+import org.apache.kafka.common.requests.DescribeClusterRequest;
+import org.apache.kafka.common.requests.DescribeGroupsRequest;
+import org.apache.kafka.common.requests.ListGroupsRequest;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.StreamsGroupDescribeRequest;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.utils.Utils;
+
+/** The questions of one round. Each is one request, which changes nothing, and fails like {@link Brokers#ask}. */
+final class ClusterQueries {
+
+    private final Brokers brokers;
+
+    /** A broker that has just responded. */
+    private final Node any;
+
+    private final List<Node> nodes;
+
+    private int requests = 1;
+
+    private ClusterQueries(Brokers brokers, Node any, List<Node> nodes) {
+        this.brokers = brokers;
+        this.any = any;
+        this.nodes = nodes;
+    }
+
+    /** Asks the first of these addresses that responds for the brokers of the cluster. */
+    static ClusterQueries start(Brokers brokers, List<Node> addresses) throws IOException {
+        IOException failure = new IOException("No address of a broker is known");
+        for (Node address : addresses) {
+            try {
+                var metadata =
+                        brokers.ask(address, new MetadataRequest.Builder(List.of(), false), MetadataResponseData.class);
+                return new ClusterQueries(
+                        brokers,
+                        address,
+                        metadata.brokers().stream()
+                                .map(each -> new Node(each.nodeId(), each.host(), each.port()))
+                                .toList());
+            } catch (IOException e) {
+                failure = e;
+            }
+        }
+        throw failure;
+    }
+
+    List<Node> nodes() {
+        return nodes;
+    }
+
+    /** Returns the cost of this round so far. One request to each broker is one query. */
+    int queries() {
+        return (int) Math.ceil((double) requests / Math.max(1, nodes.size()));
+    }
+
+    private <R extends ApiMessage> R ask(Node broker, AbstractRequest.Builder<?> request, Class<R> type)
+            throws IOException {
+        requests++;
+        return brokers.ask(broker, request, type);
+    }
+
+    /**
+     * Passes on the groups of a coordinator that can be Streams applications.
+     *
+     * @return the number of all its groups that Topoxy may see
+     */
+    int listGroups(Node broker, BiConsumer<String, ListedGroup.Listing> listed) throws IOException {
+        var response =
+                ask(broker, new ListGroupsRequest.Builder(new ListGroupsRequestData()), ListGroupsResponseData.class);
+        if (response.errorCode() != Errors.NONE.code()) {
+            throw new IOException(Errors.forCode(response.errorCode()).message());
+        }
+        response.groups()
+                .forEach(group -> protocol(group)
+                        .ifPresent(protocol -> listed.accept(
+                                group.groupId(),
+                                new ListedGroup.Listing(
+                                        broker.id(),
+                                        protocol,
+                                        GroupState.parse(group.groupState()) != GroupState.EMPTY))));
+        return response.groups().size();
+    }
+
+    /** Brokers before 3.8 name no type. A group whose offsets were only set by a tool has no protocol type. */
+    private static Optional<Protocol> protocol(ListGroupsResponseData.ListedGroup group) {
+        GroupType type = group.groupType().isEmpty() ? GroupType.CLASSIC : GroupType.parse(group.groupType());
+        if (type == GroupType.STREAMS) {
+            return Optional.of(Protocol.STREAMS);
+        }
+        boolean consumes =
+                group.protocolType().isEmpty() || group.protocolType().equals(ConsumerProtocol.PROTOCOL_TYPE);
+        return type == GroupType.CLASSIC && consumes ? Optional.of(Protocol.CLASSIC) : Optional.empty();
+    }
+
+    List<DescribeGroupsResponseData.DescribedGroup> describeClassic(Node coordinator, List<String> groups)
+            throws IOException {
+        var request = new DescribeGroupsRequest.Builder(new DescribeGroupsRequestData().setGroups(groups));
+        return ask(coordinator, request, DescribeGroupsResponseData.class).groups();
+    }
+
+    List<StreamsGroupDescribeResponseData.DescribedGroup> describeStreams(Node coordinator, List<String> groups)
+            throws IOException {
+        var request =
+                new StreamsGroupDescribeRequest.Builder(new StreamsGroupDescribeRequestData().setGroupIds(groups));
+        return ask(coordinator, request, StreamsGroupDescribeResponseData.class).groups();
+    }
+
+    /**
+     * Returns whether the brokers list every group for Topoxy. They leave out the others without an error, and only the
+     * right to describe the cluster rules that out. Access to an unused group proves nothing, because brokers may allow
+     * everything that has no ACL.
+     */
+    boolean listsAllGroups() throws IOException {
+        var request = new DescribeClusterRequest.Builder(
+                new DescribeClusterRequestData().setIncludeClusterAuthorizedOperations(true));
+        try {
+            int rights = ask(any, request, DescribeClusterResponseData.class).clusterAuthorizedOperations();
+            return Utils.from32BitField(rights).contains(AclOperation.DESCRIBE.code());
+        } catch (UnsupportedVersionException e) {
+            return false;
+        }
+    }
+
+    /** Returns the names and prefixes of the topics that have ACLs, or none if the brokers do not show them. */
+    Set<String> topicsWithAcls() throws IOException {
+        var topics = new ResourcePatternFilter(ResourceType.TOPIC, null, PatternType.ANY);
+        var request = new DescribeAclsRequest.Builder(new AclBindingFilter(topics, AccessControlEntryFilter.ANY));
+        try {
+            return ask(any, request, DescribeAclsResponseData.class).resources().stream()
+                    .map(DescribeAclsResponseData.DescribeAclsResource::resourceName)
+                    .collect(Collectors.toSet());
+        } catch (UnsupportedVersionException e) {
+            return Set.of();
+        }
+    }
+
+    /** Returns the partition counts of all topics that Topoxy may describe. */
+    Map<String, Integer> allTopics() throws IOException {
+        return partitions(MetadataRequest.Builder.allTopics());
+    }
+
+    /** Returns the partition counts of topics. It is 0 if a topic does not exist, and missing if access is denied. */
+    Map<String, Integer> partitions(Collection<String> topics) throws IOException {
+        return topics.isEmpty() ? Map.of() : partitions(new MetadataRequest.Builder(List.copyOf(topics), false));
+    }
+
+    private Map<String, Integer> partitions(MetadataRequest.Builder request) throws IOException {
+        Map<String, Integer> partitions = new HashMap<>();
+        ask(any, request, MetadataResponseData.class).topics().stream()
+                .filter(topic -> topic.errorCode() != Errors.TOPIC_AUTHORIZATION_FAILED.code())
+                .forEach(
+                        topic -> partitions.put(topic.name(), topic.partitions().size()));
+        return partitions;
+    }
+}

@@ -1,0 +1,189 @@
+package dev.topoxy.monitor.model.discovery;
+
+import dev.topoxy.core.limit.HeapPart;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.Rebalance;
+import dev.topoxy.filters.support.Backoff;
+import dev.topoxy.filters.support.FeatureLoggers;
+import dev.topoxy.filters.support.TaskQueue;
+import dev.topoxy.filters.support.TaskRunner;
+import dev.topoxy.monitor.observe.group.Membership;
+import dev.topoxy.monitor.observe.offset.BrokerQueries;
+import dev.topoxy.monitor.observe.offset.GroupFacts;
+import dev.topoxy.monitor.observe.offset.QueryBudget;
+import dev.topoxy.monitor.share.fleet.Fleet;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.security.auth.login.LoginException;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The Streams applications of a cluster that use no proxy of this fleet, as its brokers describe them. They are not
+ * shared with other proxies. Thread-safe; only {@link #round} blocks.
+ */
+public final class Discovery implements DiscoveredGroups, AutoCloseable {
+
+    private static final Logger log = FeatureLoggers.of(Discovery.class);
+
+    private static final long ROUND_MS = 5_000;
+
+    /** Brokers log each failed login. */
+    private static final Backoff AFTER_FAILURE = Backoff.of(ROUND_MS, 120_000, 0.2);
+
+    /** A response may take the heap share divided by this number. It is several times larger when it is decoded. */
+    private static final int RESPONSE_DIVISOR = 8;
+
+    private static final int MAX_CAUSES = 10;
+
+    private final String cluster;
+    private final Fleet fleet;
+    private final Supplier<Brokers> connector;
+    private final Gap whenUnreachable;
+    private final GroupScan scan;
+    private final QueryBudget budget;
+    private final TaskQueue queue;
+
+    private volatile Set<Gap> gaps = Set.of(Gap.STARTING);
+
+    private @Nullable Brokers brokers;
+    private List<Node> nodes = List.of();
+    private int failures;
+
+    /**
+     * Creates a discovery that does nothing until it is started.
+     *
+     * @param share the heap share for groups, of which discovered ones may fill a part
+     */
+    public Discovery(
+            String cluster,
+            Fleet fleet,
+            Brokers.Connector connector,
+            BrokerQueries queries,
+            HeapShare share,
+            TaskRunner runner) {
+        int maxResponseBytes = (int) Math.min(Integer.MAX_VALUE, share.capacity() / RESPONSE_DIVISOR);
+        this.cluster = cluster;
+        this.fleet = fleet;
+        this.budget = queries.budget();
+        this.connector = () -> connector.open(maxResponseBytes);
+        this.whenUnreachable = connector.hasCredentials() ? Gap.UNREACHABLE : Gap.NO_CREDENTIALS;
+        this.scan = new GroupScan(queries, fleet::membership, share.part(HeapPart.DISCOVERY), runner.clock());
+        this.queue = runner.newQueue("discovery-" + cluster);
+    }
+
+    /** Starts to look for applications in the background. */
+    public void start() {
+        queue.execute(() -> {
+            round();
+            queue.repeat(this::pause, this::round);
+        });
+    }
+
+    private Duration pause() {
+        return Duration.ofMillis(failures == 0 ? ROUND_MS : AFTER_FAILURE.delayMs(failures - 1));
+    }
+
+    /** Asks the brokers once, if the budget allows it. Only one thread calls this. */
+    void round() {
+        // A sidecar would otherwise not know which applications use other proxies.
+        fleet.demandAll();
+        if (!budget.allows(QueryBudget.Priority.OTHER)) {
+            return;
+        }
+        try {
+            if (brokers == null) {
+                brokers = connector.get();
+            }
+            List<Node> addresses = new ArrayList<>(nodes);
+            addresses.addAll(brokers.bootstrapServers());
+            ClusterQueries queries = ClusterQueries.start(brokers, addresses);
+            nodes = queries.nodes();
+            report(scan.run(queries), "");
+            budget.spend(queries.queries());
+            failures = 0;
+        } catch (IOException | RuntimeException e) {
+            // The next client reads the credentials and resolves the addresses again.
+            disconnect();
+            failures++;
+            if (!queue.isClosed()) {
+                report(Set.of(isOfLogin(e) ? Gap.LOGIN_FAILED : whenUnreachable), " Cause: " + e);
+            }
+        }
+    }
+
+    /** A client gets its token or ticket while it is created, and wraps that failure. */
+    private static boolean isOfLogin(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .anyMatch(cause -> cause instanceof AuthenticationException || cause instanceof LoginException);
+    }
+
+    private void report(Set<Gap> next, String cause) {
+        next.stream()
+                .filter(gap -> gap != Gap.NO_GROUPS && !gaps.contains(gap))
+                .forEach(gap -> log.warn("Cluster {}: {}{}", cluster, gap.text(), cause));
+        gaps = Set.copyOf(next);
+    }
+
+    private void disconnect() {
+        if (brokers != null) {
+            brokers.close();
+            brokers = null;
+        }
+        nodes = List.of();
+    }
+
+    @Override
+    public List<String> ids() {
+        return scan.ids().stream().filter(id -> find(id).isPresent()).toList();
+    }
+
+    @Override
+    public Optional<DiscoveredGroup> find(String groupId) {
+        return scan.find(groupId).filter(found -> isNewerThan(fleet.membership(groupId), found));
+    }
+
+    /** What proxies have seen is richer. It only gives way if the application has run without them since. */
+    private static boolean isNewerThan(Membership proxied, DiscoveredGroup found) {
+        Instant lastChange = proxied.rebalances().stream()
+                .map(Rebalance::time)
+                .max(Instant::compareTo)
+                .orElse(Instant.EPOCH);
+        return proxied.equals(Membership.NONE)
+                || (proxied.members().isEmpty()
+                        && found.lastRunning()
+                                .filter(lastChange.plus(Member.ASSUMED_SESSION_TIMEOUT)::isBefore)
+                                .isPresent());
+    }
+
+    @Override
+    public GroupFacts offsets(String groupId) {
+        return scan.offsets().find(groupId);
+    }
+
+    @Override
+    public List<String> gaps() {
+        return gaps.stream().sorted().map(Gap::text).toList();
+    }
+
+    /** Stops asking. Closes the connections and releases the heap share in the background. */
+    @Override
+    public void close() {
+        queue.closeWith(() -> {
+            disconnect();
+            scan.clear();
+        });
+    }
+}

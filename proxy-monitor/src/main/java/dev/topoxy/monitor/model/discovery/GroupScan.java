@@ -1,0 +1,366 @@
+package dev.topoxy.monitor.model.discovery;
+
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.monitor.model.discovery.ListedGroup.Listing;
+import dev.topoxy.monitor.model.discovery.ListedGroup.Result;
+import dev.topoxy.monitor.observe.group.Membership;
+import dev.topoxy.monitor.observe.offset.BrokerQueries;
+import dev.topoxy.monitor.observe.offset.PolledOffsets;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Finds applications among the groups of a cluster, round by round. The lists of groups and topics are read rarely.
+ * Applications are described in every other round, and plain consumers only until they are recognized. With more to ask
+ * than fits into a round, groups take turns. One thread runs the rounds; {@link #find} and {@link #ids} are thread-safe.
+ */
+final class GroupScan {
+
+    static final int MAX_GROUPS_PER_ROUND = 500;
+    static final int GROUPS_PER_REQUEST = 50;
+
+    private static final Duration LIST_GROUPS = Duration.ofSeconds(30);
+    private static final Duration LIST_TOPICS = Duration.ofMinutes(5);
+
+    /** The id of an application is the prefix of topic names. */
+    private static final int MAX_ID_CHARS = 249;
+
+    private final BoundedMap<String, ListedGroup> groups;
+    private final PolledOffsets offsets;
+    private final Function<String, Membership> proxied;
+    private final ModelClock clock;
+
+    private final EnumSet<Gap> listingGaps = EnumSet.noneOf(Gap.class);
+    private long groupsDueAt;
+    private long topicsDueAt;
+    private long topicsListedAt;
+    private boolean hasTopics = true;
+    private boolean hasPartitions = true;
+
+    /**
+     * Creates a scan that knows no groups yet.
+     *
+     * @param proxied returns what proxies have seen of a group
+     */
+    GroupScan(BrokerQueries queries, Function<String, Membership> proxied, HeapShare share, ModelClock clock) {
+        this.groups = new BoundedMap<>(share);
+        this.offsets = new PolledOffsets(queries, share, clock::nanoTime, clock);
+        this.proxied = proxied;
+        this.clock = clock;
+        groupsDueAt = clock.nanoTime();
+        topicsDueAt = groupsDueAt;
+        topicsListedAt = groupsDueAt - LIST_GROUPS.toNanos();
+    }
+
+    Optional<DiscoveredGroup> find(String id) {
+        return Optional.ofNullable(groups.get(id)).flatMap(ListedGroup::application);
+    }
+
+    List<String> ids() {
+        return all().filter(group -> group.application().isPresent())
+                .map(ListedGroup::id)
+                .toList();
+    }
+
+    PolledOffsets offsets() {
+        return offsets;
+    }
+
+    void clear() {
+        groups.clear();
+        offsets.clear();
+    }
+
+    private Stream<ListedGroup> all() {
+        return groups.entries().stream().map(Map.Entry::getValue);
+    }
+
+    /** Runs a round, and returns what may be missing from the results. Blocks. */
+    Set<Gap> run(ClusterQueries cluster) {
+        if (clock.nanoTime() - groupsDueAt >= 0) {
+            listGroups(cluster);
+        }
+        List<ListedGroup> described = due();
+        describe(cluster, described);
+        if (clock.nanoTime() - topicsDueAt >= 0) {
+            listTopics(cluster);
+        }
+        described.forEach(this::measure);
+        poll(cluster, described);
+        Set<Gap> gaps = EnumSet.copyOf(listingGaps);
+        all().forEach(group -> Gap.of(group.result()).ifPresent(gaps::add));
+        if (!hasTopics) {
+            gaps.add(Gap.NO_TOPICS);
+        }
+        if (!hasPartitions) {
+            gaps.add(Gap.UNANSWERED);
+        }
+        return gaps;
+    }
+
+    /**
+     * Looks at every group and at no offsets, instead of running rounds. Blocks.
+     *
+     * @param matters the groups of which it is a gap that they could not be described
+     * @return what may be missing from the results
+     */
+    Set<Gap> runOnce(ClusterQueries cluster, Predicate<String> matters) {
+        listGroups(cluster);
+        describeAll(cluster, all().toList());
+        if (listingGaps.contains(Gap.UNANSWERED) || all().anyMatch(GroupScan::isUnanswered)) {
+            listGroups(cluster);
+            describeAll(
+                    cluster,
+                    all().filter(group -> group.result() == Result.NONE || isUnanswered(group))
+                            .toList());
+        }
+        listTopics(cluster);
+        Set<Gap> gaps = EnumSet.copyOf(listingGaps);
+        all().filter(group -> matters.test(group.id()))
+                .flatMap(group -> isUnanswered(group) ? Stream.of(Gap.UNANSWERED) : Gap.of(group.result()).stream())
+                .forEach(gaps::add);
+        if (!hasTopics) {
+            gaps.add(Gap.NO_TOPICS);
+        }
+        return gaps;
+    }
+
+    private static boolean isUnanswered(ListedGroup group) {
+        return group.result() == Result.MOVED || group.result() == Result.FAILED;
+    }
+
+    private void describeAll(ClusterQueries cluster, List<ListedGroup> wanted) {
+        for (int from = 0; from < wanted.size(); from += MAX_GROUPS_PER_ROUND) {
+            describe(cluster, wanted.subList(from, Math.min(wanted.size(), from + MAX_GROUPS_PER_ROUND)));
+        }
+    }
+
+    private void listGroups(ClusterQueries cluster) {
+        long now = clock.nanoTime();
+        groupsDueAt = now + LIST_GROUPS.toNanos();
+        listingGaps.clear();
+        Set<String> gone = new HashSet<>(groups.keys());
+        int visible = 0;
+        for (Node broker : cluster.nodes()) {
+            try {
+                visible += cluster.listGroups(broker, (id, listing) -> {
+                    gone.remove(id);
+                    listed(id, listing, now);
+                });
+            } catch (IOException e) {
+                listingGaps.add(Gap.UNANSWERED);
+            }
+        }
+        // A group of a broker that does not respond may still exist.
+        if (!listingGaps.contains(Gap.UNANSWERED)) {
+            gone.forEach(this::remove);
+            if (visible == 0) {
+                listingGaps.add(Gap.NO_GROUPS);
+            }
+        }
+    }
+
+    private void listed(String id, Listing listing, long now) {
+        ListedGroup known = groups.get(id);
+        if (known != null) {
+            known.listed(listing, now);
+        } else if (id.length() <= MAX_ID_CHARS && !groups.tryPut(id, new ListedGroup(id, listing, now))) {
+            listingGaps.add(Gap.NO_MEMORY);
+        }
+    }
+
+    private void remove(String id) {
+        groups.remove(id);
+        offsets.remove(id);
+    }
+
+    /** Charges the heap share for what was learned about a group, without evicting others. */
+    private void measure(ListedGroup group) {
+        if (!groups.tryPut(group.id(), group)) {
+            listingGaps.add(Gap.NO_MEMORY);
+            remove(group.id());
+        }
+    }
+
+    /** Returns the groups that have waited longest. */
+    private List<ListedGroup> due() {
+        long now = clock.nanoTime();
+        return all().filter(group -> group.isDue(now) && !leaveToProxies(group))
+                .sorted(Comparator.comparingLong(group -> group.dueAt() - now))
+                .limit(MAX_GROUPS_PER_ROUND)
+                .toList();
+    }
+
+    private void describe(ClusterQueries cluster, List<ListedGroup> due) {
+        long now = clock.nanoTime();
+        Set<ListedGroup> known =
+                due.stream().filter(group -> group.application().isPresent()).collect(Collectors.toSet());
+        Map<String, ListedGroup> undecided = new HashMap<>();
+        Set<ListedGroup> unasked = new HashSet<>(due);
+        for (Node broker : cluster.nodes()) {
+            for (List<ListedGroup> batch : batches(due, broker)) {
+                batch.forEach(unasked::remove);
+                if (!describe(cluster, broker, batch, undecided)) {
+                    break;
+                }
+            }
+        }
+        // The coordinator of the others is gone, or has not responded.
+        unasked.forEach(group -> group.failed(now));
+        Map<String, Optional<Set<String>>> committed = offsets.topicsOfApplications(undecided.keySet());
+        undecided.forEach((id, group) -> Optional.ofNullable(committed.get(id))
+                .ifPresentOrElse(topics -> group.committed(topics, time(), now), () -> group.failed(now)));
+        if (due.stream()
+                .anyMatch(group -> group.application().isPresent()
+                        && !known.contains(group)
+                        && group.listing().hasMembers())) {
+            // A new application has new topics.
+            topicsDueAt = topicsListedAt + LIST_GROUPS.toNanos();
+        }
+    }
+
+    /** Returns whether proxies know more about a group than its coordinator does. What was found is then dropped. */
+    private boolean leaveToProxies(ListedGroup group) {
+        Membership seen = proxied.apply(group.id());
+        if (!seen.members().isEmpty()) {
+            group.forget();
+            offsets.remove(group.id());
+            return true;
+        }
+        return !seen.equals(Membership.NONE)
+                && !group.listing().hasMembers()
+                && group.application().isEmpty();
+    }
+
+    /** A group whose last request has failed gets one of its own, because its description may be too large. */
+    private static List<List<ListedGroup>> batches(List<ListedGroup> due, Node broker) {
+        List<List<ListedGroup>> batches = new ArrayList<>();
+        List<List<ListedGroup>> singles = new ArrayList<>();
+        Map<Protocol, List<ListedGroup>> open = new LinkedHashMap<>();
+        for (ListedGroup group : due) {
+            if (group.listing().broker() != broker.id()) {
+                continue;
+            }
+            List<ListedGroup> batch = open.get(group.listing().protocol());
+            if (group.result() == Result.FAILED) {
+                singles.add(List.of(group));
+            } else if (batch != null && batch.size() < GROUPS_PER_REQUEST) {
+                batch.add(group);
+            } else {
+                batch = new ArrayList<>(List.of(group));
+                open.put(group.listing().protocol(), batch);
+                batches.add(batch);
+            }
+        }
+        batches.addAll(singles);
+        return batches;
+    }
+
+    /**
+     * Describes groups with the same coordinator and protocol. Returns false if it does not respond.
+     *
+     * @param undecided gets the classic groups of which only the commits can tell whether they are applications, and what they read
+     */
+    private boolean describe(
+            ClusterQueries cluster, Node broker, List<ListedGroup> batch, Map<String, ListedGroup> undecided) {
+        List<String> ids = batch.stream().map(ListedGroup::id).toList();
+        try {
+            if (batch.get(0).listing().protocol() == Protocol.STREAMS) {
+                cluster.describeStreams(broker, ids)
+                        .forEach(each -> answered(each.groupId(), each.errorCode())
+                                .ifPresent(group -> group.described(each, time(), clock.nanoTime())));
+            } else {
+                cluster.describeClassic(broker, ids)
+                        .forEach(each -> answered(each.groupId(), each.errorCode())
+                                .filter(group -> !group.described(each, time(), clock.nanoTime()))
+                                .ifPresent(group -> undecided.put(group.id(), group)));
+            }
+            return true;
+        } catch (IOException e) {
+            batch.forEach(group -> group.failed(clock.nanoTime()));
+            return false;
+        }
+    }
+
+    /** Returns the group if the broker has described it, and otherwise records the error. */
+    private Optional<ListedGroup> answered(String id, short errorCode) {
+        Optional<ListedGroup> group = Optional.ofNullable(groups.get(id));
+        long now = clock.nanoTime();
+        switch (Errors.forCode(errorCode)) {
+            case NONE -> {
+                return group;
+            }
+            case GROUP_AUTHORIZATION_FAILED, TOPIC_AUTHORIZATION_FAILED -> group.ifPresent(each -> each.denied(now));
+            // It was deleted, or has another protocol or coordinator. The next list tells.
+            case GROUP_ID_NOT_FOUND, NOT_COORDINATOR -> group.ifPresent(each -> each.moved(now));
+            default -> group.ifPresent(each -> each.failed(now));
+        }
+        return Optional.empty();
+    }
+
+    private void listTopics(ClusterQueries cluster) {
+        topicsListedAt = clock.nanoTime();
+        topicsDueAt = topicsListedAt + LIST_TOPICS.toNanos();
+        try {
+            Set<String> owners =
+                    all().filter(ListedGroup::mayOwnTopics).map(ListedGroup::id).collect(Collectors.toSet());
+            Map<String, Map<String, Integer>> owned = InternalTopicOwners.of(cluster.allTopics(), owners);
+            all().forEach(group -> group.owns(owned.getOrDefault(group.id(), Map.of())));
+            all().filter(group -> owned.containsKey(group.id())).forEach(this::measure);
+            hasTopics = true;
+        } catch (IOException e) {
+            hasTopics = false;
+        }
+    }
+
+    private void poll(ClusterQueries cluster, List<ListedGroup> described) {
+        Map<String, DiscoveredGroup> found = new LinkedHashMap<>();
+        for (ListedGroup group : described) {
+            if (group.result() == Result.APPLICATION) {
+                find(group.id()).ifPresent(application -> found.put(group.id(), application));
+            } else if (group.application().isEmpty()) {
+                offsets.remove(group.id());
+            }
+        }
+        if (found.isEmpty()) {
+            hasPartitions |= ids().isEmpty();
+            return;
+        }
+        try {
+            Map<String, Integer> partitions = cluster.partitions(found.values().stream()
+                    .flatMap(group -> group.topics().stream())
+                    .collect(Collectors.toSet()));
+            hasPartitions = true;
+            offsets.poll(
+                    found.keySet(), id -> Objects.requireNonNull(found.get(id)).reading(id, partitions));
+        } catch (IOException e) {
+            hasPartitions = false;
+        }
+    }
+
+    private Instant time() {
+        return clock.instant().truncatedTo(ChronoUnit.MILLIS);
+    }
+}

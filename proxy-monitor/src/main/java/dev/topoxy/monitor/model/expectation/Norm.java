@@ -1,0 +1,38 @@
+package dev.topoxy.monitor.model.expectation;
+
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What an operator has declared normal for one application.
+ *
+ * @param maxDelay how long its records may wait while it runs
+ * @param maxStopped how long it may be stopped while records wait
+ * @param ignored kinds of problems and risks that raise no alarm, in lower case
+ */
+public record Norm(Optional<Duration> maxDelay, Optional<Duration> maxStopped, Set<String> ignored) {
+
+    /** Leaves all to what Topoxy learns. */
+    public static final Norm NONE = new Norm(Optional.empty(), Optional.empty(), Set.of());
+
+    public Norm {
+        ignored = Set.copyOf(ignored);
+    }
+
+    /** Returns whether a kind of problem or risk raises no alarm. */
+    public boolean ignores(Enum<?> kind) {
+        return ignored.contains(kind.name().toLowerCase(Locale.ROOT));
+    }
+
+    /** Returns this norm with the durations that another one sets, and with the ignored kinds of both. */
+    Norm refinedBy(Norm other) {
+        return new Norm(
+                other.maxDelay.or(() -> maxDelay),
+                other.maxStopped.or(() -> maxStopped),
+                Stream.concat(ignored.stream(), other.ignored.stream()).collect(Collectors.toSet()));
+    }
+}

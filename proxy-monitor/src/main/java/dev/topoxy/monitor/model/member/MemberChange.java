@@ -1,0 +1,30 @@
+package dev.topoxy.monitor.model.member;
+
+import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.monitor.model.member.MemberHistory.Client;
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * One join or leave, as one proxy has seen it. Proxies share these records, so their names must stay.
+ *
+ * @param leavesOnClose whether the client tells the coordinator when it is closed
+ * @param maxPollInterval zero unless the client has stated it in a join
+ */
+record MemberChange(
+        Type type,
+        Trigger trigger,
+        Client client,
+        String member,
+        Instant time,
+        boolean leavesOnClose,
+        Duration maxPollInterval) {
+
+    /** What has happened. */
+    enum Type {
+        LEFT,
+        /** The member has learned that the coordinator has removed it. */
+        FENCED,
+        JOINED
+    }
+}

@@ -1,0 +1,99 @@
+package dev.topoxy.monitor.model.member;
+
+import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.monitor.model.member.MemberHistory.Rejoin;
+import dev.topoxy.monitor.model.member.MemberHistory.Run;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Puts joins and leaves together into the runs of clients, whichever proxies they have passed. */
+final class MemberHistoryBuilder {
+
+    /** A client that was fenced leaves and joins again within this time. A slow one first finishes its records. */
+    private static final Duration AT_ONCE = Duration.ofSeconds(1);
+
+    private final List<Run> runs = new ArrayList<>();
+    private final List<Rejoin> rejoins = new ArrayList<>();
+
+    private MemberHistoryBuilder() {}
+
+    /** Returns the history that the facts tell, with the rejoins of proxies that send no facts. */
+    static MemberHistory of(MemberFacts facts, List<Rejoin> more) {
+        MemberHistoryBuilder history = new MemberHistoryBuilder();
+        facts.changes().forEach(history::add);
+        return new MemberHistory(
+                history.runs.stream()
+                        .map(run -> extended(run, facts.lastSeen().getOrDefault(run.member(), run.end())))
+                        .toList(),
+                Stream.concat(history.rejoins.stream(), more.stream())
+                        .distinct()
+                        .toList());
+    }
+
+    /** Heartbeats after a leave show that the next join was lost, or that the clocks of two proxies differ. */
+    private static Run extended(Run run, Instant lastSeen) {
+        Instant end = run.left().isPresent() ? run.end().plus(AT_ONCE) : run.end();
+        return lastSeen.isAfter(end) ? run.until(lastSeen, Optional.empty()) : run;
+    }
+
+    private void add(MemberChange change) {
+        Optional<Run> earlier = last(run -> run.member().equals(change.member()));
+        if (change.type() != MemberChange.Type.JOINED) {
+            left(change, earlier);
+        } else if (change.trigger() == Trigger.RETURNED) {
+            // With the classic protocol, a client returns under a new member id.
+            returned(change, earlier.or(() -> last(run -> run.client().isSameAs(change.client()))));
+        } else if (change.trigger() != Trigger.STARTED) {
+            rejoins.add(new Rejoin(change.client(), change.trigger(), change.time()));
+        } else if (earlier.isPresent()) {
+            returned(change, earlier);
+        } else {
+            runs.add(Run.of(change, change.time()));
+        }
+    }
+
+    private void returned(MemberChange join, Optional<Run> earlier) {
+        earlier.ifPresent(run -> replace(earlier, run.rejoined(join.member(), join.time())));
+        if (earlier.flatMap(Run::left).equals(Optional.of(Trigger.POLL_TIMEOUT))) {
+            return;
+        }
+        rejoins.add(earlier.filter(run -> wasTooSlow(run, join))
+                .map(run -> new Rejoin(join.client(), Trigger.POLL_TIMEOUT, run.end()))
+                .orElseGet(() -> new Rejoin(join.client(), Trigger.RETURNED, join.time())));
+    }
+
+    /** Returns whether a client that has left without a reason, and now returns, has exceeded its time between polls. */
+    private static boolean wasTooSlow(Run run, MemberChange join) {
+        return run.left().equals(Optional.of(Trigger.UNKNOWN))
+                && run.end().plus(AT_ONCE).isBefore(join.time())
+                // The client's timer started shortly before the coordinator accepted it.
+                && run.joined().plus(join.maxPollInterval().dividedBy(2)).isBefore(run.end());
+    }
+
+    /** A slow member that does not release its tasks is fenced after {@code max.poll.interval.ms}, before it can leave. */
+    private void left(MemberChange leave, Optional<Run> earlier) {
+        if (earlier.flatMap(Run::left).isPresent()) {
+            return;
+        }
+        Run run = earlier.orElseGet(() -> Run.of(leave, Instant.EPOCH));
+        replace(earlier, run.until(leave.time(), Optional.of(leave.trigger())));
+        if (leave.trigger() == Trigger.POLL_TIMEOUT) {
+            rejoins.add(new Rejoin(run.client(), leave.trigger(), leave.time()));
+        }
+    }
+
+    private Optional<Run> last(Predicate<Run> condition) {
+        return runs.stream().filter(condition).max(Comparator.comparing(Run::end));
+    }
+
+    private void replace(Optional<Run> earlier, Run run) {
+        earlier.ifPresent(runs::remove);
+        runs.add(run);
+    }
+}

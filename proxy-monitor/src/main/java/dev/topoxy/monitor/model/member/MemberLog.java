@@ -1,0 +1,212 @@
+package dev.topoxy.monitor.model.member;
+
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapPart;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.group.GroupKind;
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.MemberEvent;
+import dev.topoxy.filters.group.MemberEvent.Join;
+import dev.topoxy.filters.group.MemberEvent.Origin;
+import dev.topoxy.filters.group.MemberEvent.Profile;
+import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.monitor.model.member.MemberHistory.Client;
+import dev.topoxy.monitor.model.member.MemberHistory.Rejoin;
+import dev.topoxy.monitor.model.member.MemberHistory.Run;
+import dev.topoxy.monitor.observe.group.Membership;
+import dev.topoxy.monitor.observe.group.Retention;
+import dev.topoxy.monitor.share.fleet.Fleet;
+import dev.topoxy.monitor.share.fleet.Shared;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Records the joins and leaves of each group, and shares them with other proxies. Thread-safe. */
+public final class MemberLog {
+
+    /** The threads of an instance join within this time. Two of them stand for all. */
+    private static final Duration TOGETHER = Duration.ofSeconds(2);
+
+    private static final int MAX_CHARS = 200;
+
+    /**
+     * What a proxy shares.
+     *
+     * @param runs for older proxies, which send no facts. The same holds for the rejoins.
+     * @param settled older proxies cannot read a section without it
+     */
+    record Section(Optional<MemberFacts> facts, List<Run> runs, List<Rejoin> rejoins, Instant settled) {}
+
+    private final BoundedMap<String, MemberFacts> groups;
+    private final Shared<Section> elsewhere;
+    private final InstantSource clock;
+
+    /** Creates a log that listens to the groups of a fleet. */
+    public MemberLog(Fleet fleet, HeapShare groupsShare, ModelClock clock) {
+        this.groups = new BoundedMap<>(groupsShare.part(HeapPart.RESTARTS), Retention.RECENT, clock::nanoTime);
+        this.clock = clock;
+        this.elsewhere = fleet.share("turnover", Section.class, new Shared.Source<>(this::section));
+        fleet.groups().subscribe(this::record);
+    }
+
+    private MemberFacts facts(String group, List<Section> sections) {
+        Stream<MemberFacts> others =
+                sections.stream().map(section -> section.facts.orElseGet(() -> MemberFacts.ofRuns(section.runs)));
+        return MemberFacts.of(
+                Stream.concat(Stream.ofNullable(groups.get(group)), others).toList());
+    }
+
+    private Optional<Section> section(String group) {
+        return Optional.ofNullable(groups.get(group)).map(facts -> {
+            MemberHistory history = MemberHistoryBuilder.of(facts, List.of());
+            return new Section(Optional.of(facts), history.runs(), history.rejoins(), Instant.EPOCH);
+        });
+    }
+
+    private void record(MemberEvent event) {
+        Origin origin = event.origin();
+        if (origin.memberId().length() > MAX_CHARS) {
+            return;
+        }
+        if (event instanceof MemberEvent.Left left && left.trigger() != Trigger.REMOVED) {
+            add(origin, departure(origin, MemberChange.Type.LEFT, left.trigger()));
+        } else if (event instanceof MemberEvent.Rejected rejected
+                && rejected.error() == Errors.UNKNOWN_MEMBER_ID
+                && origin.protocol() != Protocol.CLASSIC) {
+            add(origin, departure(origin, MemberChange.Type.FENCED, Trigger.UNKNOWN));
+        } else if (event instanceof MemberEvent.Accepted accepted) {
+            accepted.join().filter(MemberLog::matters).ifPresent(join -> add(origin, arrival(origin, join)));
+        }
+    }
+
+    private static boolean matters(Join join) {
+        return join.trigger().isArrival()
+                || join.trigger() == Trigger.PROBING
+                || join.trigger() == Trigger.TASKS_CORRUPTED;
+    }
+
+    private MemberChange arrival(Origin origin, Join join) {
+        boolean leavesOnClose = origin.protocol() != Protocol.CLASSIC
+                || (join.kind() != GroupKind.STREAMS
+                        && join.profile().instanceId().isEmpty());
+        return new MemberChange(
+                MemberChange.Type.JOINED,
+                join.trigger(),
+                client(origin, join.profile()),
+                origin.memberId(),
+                clock.instant(),
+                leavesOnClose,
+                join.rebalanceTimeout().orElse(Duration.ZERO));
+    }
+
+    private MemberChange departure(Origin origin, MemberChange.Type type, Trigger trigger) {
+        return new MemberChange(
+                type,
+                trigger,
+                client(origin, Profile.UNKNOWN),
+                origin.memberId(),
+                clock.instant(),
+                true,
+                Duration.ZERO);
+    }
+
+    private void add(Origin origin, MemberChange change) {
+        // Any client can name any member in a request that fails. Its join may have passed another proxy.
+        if (change.type() == MemberChange.Type.FENCED && !mayBeMember(origin)) {
+            return;
+        }
+        change(origin.groupId(), known -> isRedundant(known, change) ? known : known.with(change));
+    }
+
+    private boolean mayBeMember(Origin origin) {
+        Stream<MemberFacts> others =
+                elsewhere.all(origin.groupId()).stream().flatMap(section -> section.facts.stream());
+        return Stream.concat(Stream.ofNullable(groups.get(origin.groupId())), others)
+                .flatMap(facts -> facts.lastOf(origin.memberId()).stream())
+                .max(Comparator.comparing(MemberChange::time))
+                .filter(last -> last.type() == MemberChange.Type.JOINED)
+                .isPresent();
+    }
+
+    private static boolean isRedundant(MemberFacts known, MemberChange change) {
+        if (change.trigger() != Trigger.STARTED || known.lastOf(change.member()).isPresent()) {
+            return false;
+        }
+        long siblings = known.changes().stream()
+                .filter(each -> each.trigger() == Trigger.STARTED
+                        && each.time().plus(TOGETHER).isAfter(change.time()))
+                .filter(each -> each.client().isInProcessOf(change.client())
+                        && known.lastOf(each.member()).equals(Optional.of(each)))
+                .count();
+        return siblings >= 2;
+    }
+
+    private static Client client(Origin origin, Profile profile) {
+        String id = shortened(origin.client().id());
+        return new Client(
+                id,
+                origin.client().address().getHostAddress(),
+                Member.instance(origin.client(), profile),
+                profile.processId().map(MemberLog::shortened),
+                Member.thread(id));
+    }
+
+    private static String shortened(String name) {
+        return name.substring(0, Math.min(name.length(), MAX_CHARS));
+    }
+
+    /** Adds the present members, and returns what all proxies have seen, including sidecars that have ended. */
+    public MemberHistory update(String group, Membership membership) {
+        List<Section> sections = elsewhere.all(group);
+        if (sections.isEmpty() && groups.get(group) == null) {
+            return MemberHistory.NONE;
+        }
+        noteHeartbeats(group, facts(group, sections), membership);
+        List<Rejoin> ofOlderProxies = sections.stream()
+                .filter(section -> section.facts.isEmpty())
+                .flatMap(section -> section.rejoins.stream())
+                .toList();
+        return MemberHistoryBuilder.of(facts(group, sections), ofOlderProxies);
+    }
+
+    /** Notes the last heartbeats of the members that have joined lately, and forgets what is too old to be part of a loop. */
+    private void noteHeartbeats(String group, MemberFacts all, Membership membership) {
+        Set<String> members = all.changes().stream().map(MemberChange::member).collect(Collectors.toSet());
+        Map<String, Instant> seen = membership.members().stream()
+                .collect(Collectors.toMap(Member::id, Member::lastSeen, (one, other) -> one));
+        Instant now = clock.instant();
+        Predicate<Instant> isKept =
+                time -> time.isAfter(now.minus(Retention.RECENT)) && !time.isAfter(now.plus(TOGETHER));
+        change(group, known -> {
+            Map<String, Instant> lastSeen = new HashMap<>(known.lastSeen());
+            lastSeen.putAll(seen);
+            lastSeen.keySet().retainAll(members);
+            return new MemberFacts(
+                    known.changes().stream()
+                            .filter(each -> isKept.test(each.time()))
+                            .toList(),
+                    lastSeen);
+        });
+    }
+
+    private void change(String group, UnaryOperator<MemberFacts> change) {
+        groups.compute(group, known -> {
+            MemberFacts next = change.apply(Objects.requireNonNullElse(known, MemberFacts.NONE));
+            return next.equals(MemberFacts.NONE) ? null : next;
+        });
+    }
+}

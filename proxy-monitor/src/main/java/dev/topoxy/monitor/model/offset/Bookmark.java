@@ -1,0 +1,65 @@
+package dev.topoxy.monitor.model.offset;
+
+import dev.topoxy.monitor.observe.offset.OfPartition;
+import dev.topoxy.monitor.observe.offset.Trail.Point;
+import java.time.Instant;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * How far an application has got in one input or changelog partition. Unknown offsets are negative. Stores keep these
+ * records, so their names must stay.
+ *
+ * @param topicId the topic that the offsets belong to; empty if that is unknown
+ * @param recreatedAt when the topic was last found to have a new id, or {@link Instant#EPOCH}
+ * @param reached the committed offset of an input, or the end of a changelog
+ * @param former what had been reached before a commit that did not follow from it. News of the beginning may come later.
+ * @param formerUntil the time of that commit
+ * @param fetched how far a consumer has fetched without a commit
+ * @param emptyTo the offsets from the committed one up to this one hold no records
+ * @param deletedTo the deleted records up to this offset have been accounted for
+ * @param end the last known end of an input
+ * @param recordShare the part of the recent offsets that held records
+ * @param judged the ids of the recent beginnings that have been accounted for
+ */
+public record Bookmark(
+        String topic,
+        int partition,
+        String topicId,
+        Instant recreatedAt,
+        Point reached,
+        Point former,
+        Instant formerUntil,
+        Point fetched,
+        long emptyTo,
+        long deletedTo,
+        long end,
+        double recordShare,
+        Set<Long> judged,
+        PartitionTime time)
+        implements OfPartition {
+
+    public Bookmark {
+        OfPartition.check(topic, partition);
+        judged = Set.copyOf(judged);
+    }
+
+    /** Returns the bookmark of a partition of which nothing is known. */
+    public static Bookmark blank(TopicPartition name) {
+        return new Bookmark(
+                name.topic(),
+                name.partition(),
+                "",
+                Instant.EPOCH,
+                Point.NONE,
+                Point.NONE,
+                Instant.EPOCH,
+                Point.NONE,
+                -1,
+                -1,
+                -1,
+                1,
+                Set.of(),
+                PartitionTime.UNKNOWN);
+    }
+}

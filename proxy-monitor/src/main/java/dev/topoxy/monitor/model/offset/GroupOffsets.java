@@ -1,0 +1,254 @@
+package dev.topoxy.monitor.model.offset;
+
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.observe.offset.GroupFacts.Output;
+import dev.topoxy.monitor.observe.offset.OfPartition;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The progress of one group in the partitions that it reads. A sum is empty if one of its parts is unknown.
+ *
+ * @param partitions sorted by topic and number
+ * @param outputs the partitions that the group has written to recently
+ * @param lastCommit last time at which the group committed through a proxy, whether or not an offset changed
+ * @param withoutMembers present if its consumers assign their partitions themselves
+ * @param isShareGroup whether its members share partitions. The end minus its lag then stands for the committed offset.
+ * @param commitInterval the time within which it usually commits; at least 30 s
+ * @param usualPause how long it stays away after a run, if it is a job that has finished its latest one
+ * @param learned sentences about what Topoxy has learned to be normal for it
+ * @param lastStall the latest period that is over in which records waited for longer than a commit interval
+ * @param lastReset last time at which a tool set its offsets
+ * @param runsElsewhere whether the brokers show members or commits, although no live member uses a proxy
+ * @param isEmptyAtBrokers whether the brokers have said that it has no members, since it last read
+ * @param incomplete whether partitions are missing for lack of memory or rights
+ * @param whyUnknown why the lag stays unknown, and how to change that; empty while it is known, or about to be
+ */
+public record GroupOffsets(
+        List<PartitionOffsets> partitions,
+        List<Output> outputs,
+        Optional<Instant> lastCommit,
+        Optional<WithoutMembers> withoutMembers,
+        boolean isShareGroup,
+        Duration commitInterval,
+        Optional<Duration> usualPause,
+        List<String> learned,
+        Optional<Stalled> lastStall,
+        Optional<Instant> lastReset,
+        boolean runsElsewhere,
+        boolean isEmptyAtBrokers,
+        boolean incomplete,
+        Optional<String> whyUnknown) {
+
+    /** A group of which no offsets are known. */
+    public static final GroupOffsets NONE = new GroupOffsets(
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            Optional.empty(),
+            false,
+            Duration.ZERO,
+            Optional.empty(),
+            List.of(),
+            Optional.empty(),
+            Optional.empty(),
+            false,
+            false,
+            false,
+            Optional.empty());
+
+    /**
+     * The signs of life of a group that has no members.
+     *
+     * @param lastFetch empty unless a running proxy has recognized its consumers, which takes a commit
+     * @param commitsWithin the time after which a missing commit shows that it no longer works
+     */
+    public record WithoutMembers(Optional<Instant> lastFetch, Duration commitsWithin) {}
+
+    /** A time during which records waited in a partition without a commit. */
+    public record Stalled(Instant from, Instant to) {}
+
+    public GroupOffsets {
+        partitions = partitions.stream().sorted(OfPartition.BY_NAME).toList();
+        outputs = List.copyOf(outputs);
+    }
+
+    /** Returns the same group with only some of its partitions. */
+    public GroupOffsets only(Predicate<PartitionOffsets> condition) {
+        List<PartitionOffsets> matching = new ArrayList<>(partitions);
+        if (!matching.removeIf(condition.negate())) {
+            return this;
+        }
+        return new GroupOffsets(
+                matching,
+                outputs,
+                lastCommit,
+                withoutMembers,
+                isShareGroup,
+                commitInterval,
+                usualPause,
+                learned,
+                lastStall,
+                lastReset,
+                runsElsewhere,
+                isEmptyAtBrokers,
+                incomplete,
+                whyUnknown);
+    }
+
+    /** Returns the partitions in one state. */
+    public List<PartitionOffsets> in(PartitionState state) {
+        return partitions.stream().filter(each -> each.state() == state).toList();
+    }
+
+    /** Returns the partitions of each state that occurs. */
+    public SortedMap<PartitionState, List<PartitionOffsets>> byState() {
+        return partitions.stream()
+                .collect(Collectors.groupingBy(PartitionOffsets::state, TreeMap::new, Collectors.toList()));
+    }
+
+    /** Returns the records that wait. */
+    public OptionalLong lag() {
+        return sumOfBacklogs(PartitionOffsets.Backlog::records);
+    }
+
+    /** Returns the waiting records that should have been committed by now. */
+    public OptionalLong overdue() {
+        return sumOfBacklogs(PartitionOffsets.Backlog::overdue);
+    }
+
+    private OptionalLong sumOfBacklogs(ToLongFunction<PartitionOffsets.Backlog> figure) {
+        if (!isLagKnown()) {
+            return OptionalLong.empty();
+        }
+        long sum = 0;
+        for (PartitionOffsets each : partitions) {
+            sum += figure.applyAsLong(each.backlog().orElseThrow());
+        }
+        return OptionalLong.of(sum);
+    }
+
+    /** Returns the time for which the oldest record has waited at least. */
+    public Optional<Duration> age() {
+        return withKnownLag().map(each -> each.backlog().orElseThrow().age()).max(Comparator.naturalOrder());
+    }
+
+    /** Returns the longest delay in event time. Only Kafka Streams reveals it. */
+    public Optional<Duration> eventDelay() {
+        return withKnownLag().flatMap(each -> each.eventDelay().stream()).max(Comparator.naturalOrder());
+    }
+
+    private boolean isLagKnown() {
+        return isKnown(each -> each.backlog().isPresent());
+    }
+
+    /** Returns all partitions, or none if the backlog of one is unknown. */
+    private Stream<PartitionOffsets> withKnownLag() {
+        return isLagKnown() ? partitions.stream() : Stream.empty();
+    }
+
+    public OptionalDouble consumedPerSecond() {
+        return sum(PartitionOffsets::consumedPerSecond);
+    }
+
+    public OptionalDouble arrivingPerSecond() {
+        return sum(PartitionOffsets::arrivingPerSecond);
+    }
+
+    private OptionalDouble sum(Function<PartitionOffsets, OptionalDouble> rate) {
+        return isKnown(each -> rate.apply(each).isPresent())
+                ? OptionalDouble.of(partitions.stream()
+                        .mapToDouble(each -> rate.apply(each).orElseThrow())
+                        .sum())
+                : OptionalDouble.empty();
+    }
+
+    private boolean isKnown(Predicate<PartitionOffsets> value) {
+        for (PartitionOffsets each : partitions) {
+            if (!value.test(each)) {
+                return false;
+            }
+        }
+        return !incomplete && !partitions.isEmpty();
+    }
+
+    /** Returns the last fetch of its consumers, if they assign their partitions themselves. */
+    public Optional<Instant> lastFetchWithoutMember() {
+        return withoutMembers.flatMap(WithoutMembers::lastFetch);
+    }
+
+    /** Returns the last time at which the lag was known, if it no longer is. */
+    public Optional<Instant> unknownSince() {
+        return partitions.stream().flatMap(each -> each.unknownSince().stream()).min(Comparator.naturalOrder());
+    }
+
+    /** Returns the last time at which a committed offset advanced, if a proxy has seen that. */
+    public Optional<Instant> lastProgress() {
+        return partitions.stream()
+                .flatMap(each -> each.commit().stream())
+                .filter(PartitionOffsets.Commit::advanced)
+                .map(PartitionOffsets.Commit::since)
+                .max(Comparator.naturalOrder());
+    }
+
+    /**
+     * Returns how long the group needs to catch up at its recent rates, which is the time of its slowest member. Empty
+     * unless it is behind, all other partitions are current, and each member that is behind gains on its input.
+     */
+    public Optional<Duration> timeToCatchUp() {
+        if (!isCurrentOrBehind()) {
+            return Optional.empty();
+        }
+        List<Optional<Duration>> ofMembers = in(PartitionState.BEHIND).stream()
+                .collect(Collectors.groupingBy(PartitionOffsets::member))
+                .values()
+                .stream()
+                .map(GroupOffsets::timeToWorkOff)
+                .toList();
+        return ofMembers.contains(Optional.<Duration>empty())
+                ? Optional.empty()
+                : ofMembers.stream().flatMap(Optional::stream).max(Comparator.naturalOrder());
+    }
+
+    /** Records also arrive in the partitions that the member has not begun with, and that have no trend yet. */
+    private static Optional<Duration> timeToWorkOff(List<PartitionOffsets> ofMember) {
+        long records = ofMember.stream().mapToLong(PartitionOffsets::leastLag).sum();
+        double arrivingInOthers = ofMember.stream()
+                .filter(each -> each.trend().isEmpty())
+                .flatMapToDouble(each -> each.arrivingPerSecond().stream())
+                .sum();
+        return PartitionOffsets.Trend.sum(ofMember)
+                .map(trend -> new PartitionOffsets.Trend(
+                        trend.behind(), trend.arrivingPerSecond() + arrivingInOthers, trend.consumedPerSecond()))
+                .filter(PartitionOffsets.Trend::shrinks)
+                .map(trend -> Duration.ofSeconds(
+                        (long) Math.ceil(records / (trend.consumedPerSecond() - trend.arrivingPerSecond()))));
+    }
+
+    private boolean isCurrentOrBehind() {
+        return isKnown(each -> each.state() == PartitionState.CURRENT || each.state() == PartitionState.BEHIND);
+    }
+
+    /** Returns the time without a commit after which a member that has records is blocked. */
+    public Duration blockedAfter() {
+        return Patience.BLOCKED.orLonger(commitInterval.multipliedBy(2));
+    }
+
+    /** Returns whether all partitions are current, catch up, or have their normal delay. */
+    public boolean isKeepingUp() {
+        return isKnown(PartitionOffsets::isKeepingUp);
+    }
+}

@@ -1,0 +1,73 @@
+package dev.topoxy.monitor.model.offset;
+
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.observe.offset.PartitionFacts.Commit;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The highest timestamp that Kafka Streams has processed in one partition, according to its commits. Stores keep these
+ * records, so their names must stay.
+ *
+ * @param millis the timestamp, or a negative number
+ * @param since when it was first committed
+ * @param jump its last jump into the future
+ */
+public record PartitionTime(long millis, Instant since, Optional<Jump> jump) {
+
+    public static final PartitionTime UNKNOWN = new PartitionTime(-1, Instant.EPOCH, Optional.empty());
+
+    /**
+     * A record whose timestamp lay in the future. It is among the offsets from {@code from} up to {@code to}.
+     *
+     * @param millis its timestamp
+     * @param wasSeen false if the time was ahead from the first known commit on, so that it may always be
+     */
+    public record Jump(long from, long to, long millis, Instant at, boolean wasSeen) {
+
+        /** Returns for how long the timestamp stays in the future. */
+        public Duration lead(Instant now) {
+            return Duration.ofMillis(millis - now.toEpochMilli());
+        }
+    }
+
+    public boolean isKnown() {
+        return millis >= 0;
+    }
+
+    /**
+     * Returns the time after a commit.
+     *
+     * @param previous the offset of the commit before it
+     * @param start the first offset of the log
+     */
+    public PartitionTime after(Commit commit, long previous, long start) {
+        if (commit.streamTime() == millis) {
+            return this;
+        } else if (commit.streamTime() < 0) {
+            return UNKNOWN;
+        }
+        boolean advances = isKnown() && commit.streamTime() > millis && commit.offset() > previous;
+        long now = commit.since().toEpochMilli();
+        // A clock that is always ahead, at a producer or here, makes no jump.
+        long usualLead = advances ? Math.max(0, millis - Math.min(since.toEpochMilli(), now)) : 0;
+        boolean jumps = Patience.STREAM_TIME.isOverAfter(Duration.ofMillis(commit.streamTime() - now - usualLead));
+        Jump next = new Jump(
+                advances ? previous : Math.min(start, commit.offset()),
+                commit.offset(),
+                commit.streamTime(),
+                commit.since(),
+                advances);
+        return new PartitionTime(
+                commit.streamTime(),
+                commit.since(),
+                jumps ? Optional.of(next) : jump.filter(last -> advances && last.wasSeen && last.millis > now));
+    }
+
+    /** Returns the jump whose timestamp is still in the future. One that nobody saw shows in a time that stands. */
+    public Optional<Jump> jumpAhead(Instant now) {
+        return jump.filter(last -> last.millis > now.toEpochMilli())
+                .filter(last -> last.wasSeen || Patience.STREAM_TIME.hasPassed(since, now));
+    }
+}

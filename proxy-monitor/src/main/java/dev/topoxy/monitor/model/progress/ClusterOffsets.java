@@ -1,0 +1,248 @@
+package dev.topoxy.monitor.model.progress;
+
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapPart;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.offset.GroupOffsets;
+import dev.topoxy.monitor.model.offset.Ledger;
+import dev.topoxy.monitor.model.offset.PartitionOffsets;
+import dev.topoxy.monitor.observe.group.Retention;
+import dev.topoxy.monitor.observe.offset.GroupFacts;
+import dev.topoxy.monitor.observe.offset.OffsetFeature;
+import dev.topoxy.monitor.observe.offset.OffsetQuestions;
+import dev.topoxy.monitor.observe.offset.OffsetTracker;
+import dev.topoxy.monitor.observe.offset.PartitionFacts;
+import dev.topoxy.monitor.observe.offset.Uptime;
+import dev.topoxy.monitor.share.checkpoint.Checkpoints;
+import dev.topoxy.monitor.share.fleet.Fleet;
+import dev.topoxy.monitor.share.fleet.Mode;
+import dev.topoxy.monitor.share.fleet.Shared;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+
+/** The offsets of a cluster's groups, as all proxies together see them. One thread updates them, while others read. */
+public final class ClusterOffsets {
+
+    private static final int SHARE_BYTES_PER_PARTITION = 1_300;
+
+    private final OffsetFeature feature;
+    private final OffsetTracker tracker;
+    private final Fleet fleet;
+    private final Mode mode;
+    private final Shared<GroupFacts> shared;
+    private final Shared<GroupOffsets> sharedByOlder;
+    private final BoundedMap<String, GroupProgress> progress;
+    private final Ledgers ledgers;
+
+    private final GroupRecall recall;
+    private final int maxPartitions;
+    private Map<String, OffsetQuestions> questions = new HashMap<>();
+    private volatile Function<String, Optional<GroupOffsets>> exported = group -> Optional.empty();
+
+    /**
+     * Shares what this proxy sees with a fleet.
+     *
+     * @param groups the share for groups, in whose parts it keeps how the offsets have changed
+     */
+    public ClusterOffsets(OffsetFeature feature, Fleet fleet, Mode mode, HeapShare groups, ModelClock clock) {
+        this.feature = feature;
+        this.tracker = feature.tracker();
+        this.fleet = fleet;
+        this.mode = mode;
+        HeapShare share = groups.part(HeapPart.PROGRESS);
+        this.progress = new BoundedMap<>(share, Retention.RECENT, clock::nanoTime);
+        this.ledgers = new Ledgers(groups.part(HeapPart.LEDGERS), clock);
+
+        this.recall = new GroupRecall(tracker, fleet, mode, share, clock);
+        this.maxPartitions = (int) Math.min(Integer.MAX_VALUE, share.capacity() / SHARE_BYTES_PER_PARTITION);
+        shared = fleet.share(
+                "offset-facts",
+                GroupFacts.class,
+                new Shared.Source<>(tracker::groupIds, tracker::hasOffsets, tracker::find));
+        sharedByOlder = fleet.shareWithOlder(
+                "offsets",
+                GroupOffsets.class,
+                shared,
+                group -> exported.apply(group)
+                        .filter(offsets -> !offsets.partitions().isEmpty()));
+    }
+
+    /** Sets the source of the offsets for older proxies, which expect them to be judged. */
+    public void sendToOlderProxies(Function<String, Optional<GroupOffsets>> offsets) {
+        exported = offsets;
+    }
+
+    public Ledger ledger(String group) {
+        return ledgers.find(group).orElse(Ledger.EMPTY);
+    }
+
+    /** Notes that nobody would get to see the stopped groups that only the brokers know, so that they are not asked for them. */
+    public void doNotListGroups() {
+        recall.doNotListGroups();
+    }
+
+    /** Keeps across a restart which groups have offsets, since when their records wait, and their ledgers. */
+    public void keepIn(Checkpoints checkpoints) {
+        ledgers.keepIn(checkpoints);
+        checkpoints.register("progress", SavedProgress.class, this::toSave, recall::restore);
+    }
+
+    /** A discovered group has no facts from proxies, and is discovered again. */
+    private Optional<SavedProgress> toSave(String group) {
+        if (isDeleted(group)) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(progress.get(group))
+                .filter(any -> !sources(group).merged().partitions().isEmpty())
+                .flatMap(known -> known.toSave(tracker.now()))
+                .or(() -> recall.unused(group));
+    }
+
+    /** Returns the groups of which this proxy itself has seen offsets. */
+    public List<String> groupIds() {
+        return tracker.groupIds();
+    }
+
+    /** Returns the offsets of a discovered application that is looked at only once, so that it has no rates. */
+    public static GroupOffsets withoutHistory(Application known, GroupFacts polled) {
+        Uptime now = new Uptime(0, known.time());
+        return new GroupProgress(now.millis())
+                .update(new GroupSituation(known, polled, now), Mode.VIEWER, Integer.MAX_VALUE)
+                .offsets();
+    }
+
+    /** Returns the partitions that this proxy answers for. Adding up those of all proxies counts each one once. */
+    public GroupOffsets here(Application application, OffsetSources sources) {
+        if (!fleet.follows(application.name())) {
+            return GroupOffsets.NONE;
+        }
+        boolean isAlone = !fleet.isShared() && !sources.hasOthers();
+        boolean hearsOthers = !isAlone && application.observed().whyIncomplete().isEmpty();
+        // A proxy that this one does not hear may export any partition that was not last read here.
+        Predicate<PartitionOffsets> isReadHere = each -> !each.readElsewhere()
+                && (isAlone ? each.readAt().isAfter(Instant.EPOCH) : sources.hasCarried(each.name()));
+        return application
+                .offsets()
+                .only(each -> sources.exports(each.name()) && (hearsOthers || isReadHere.test(each)));
+    }
+
+    /** Returns whether it is certain that no other running proxy exports partitions of a group. */
+    public boolean isUnknownToOthers(String group) {
+        return !fleet.awaitsFirstSummaries()
+                && fleet.whyGroupsAreMissing().isEmpty()
+                && shared.snapshots(group).stream().allMatch(Shared.Snapshot::old)
+                && sharedByOlder.snapshots(group).stream().allMatch(Shared.Snapshot::old);
+    }
+
+    /** Returns what all proxies have seen of the partitions of a group. */
+    public OffsetSources sources(String group) {
+        List<GroupFacts> others = new ArrayList<>();
+        List<GroupFacts> gone = new ArrayList<>();
+        shared.snapshots(group).forEach(each -> (each.old() ? gone : others).add(each.value()));
+        sharedByOlder
+                .snapshots(group)
+                .forEach(each -> (each.old() ? gone : others).add(ReleasedOffsets.factsOf(each.value())));
+        tracker.deletedAt(group)
+                .ifPresent(time -> List.of(others, gone).forEach(all -> all.replaceAll(each -> each.seenAfter(time))));
+        return new OffsetSources(tracker.find(group).orElseGet(tracker::nothingSeen), others, gone);
+    }
+
+    /** Returns whether a group was found in the brokers' list, and has not been seen to use a proxy. */
+    public boolean isOnlyListed(String group) {
+        return tracker.isOnlyListed(group);
+    }
+
+    /** Returns whether a group has been deleted or has expired, and has not been used since. */
+    public boolean isDeleted(String group) {
+        return tracker.deletedAt(group).isPresent()
+                && sources(group).merged().partitions().stream()
+                        .noneMatch(each -> each.committed() >= 0 || each.fetch().isPresent());
+    }
+
+    /**
+     * Returns the present offsets of an application, remembers them, and notes what the brokers must be asked.
+     *
+     * @param known all else that is known about it
+     * @param polled its facts if it was discovered, so that no proxy has any
+     */
+    public GroupOffsets update(Application known, OffsetSources sources, Optional<GroupFacts> polled) {
+        if (polled.isPresent()) {
+            return advance(known, polled.get()).offsets();
+        }
+        String name = known.name();
+        GroupProgress.Result result = advance(known, sources.merged());
+        if (result.isDeleted()) {
+            tracker.deleted(name);
+        } else if (fleet.follows(name)) {
+            questions.put(name, result.questions().apply(sources));
+            recall.askForAges(name, result);
+            forgetUnneeded(name, result.offsets(), sources);
+        }
+        return result.offsets();
+    }
+
+    private GroupProgress.Result advance(Application known, GroupFacts facts) {
+        GroupSituation group = new GroupSituation(known, facts, tracker.now());
+        GroupProgress last = progress.use(known.name());
+        GroupProgress next = last == null ? new GroupProgress(group.now().millis()) : last;
+        int before = next.size();
+        if (!facts.partitions().isEmpty()) {
+            recall.complete(known.name(), next);
+        }
+        GroupProgress.Result result = next.update(group, mode, maxPartitions);
+        if (next.size() == 0 && !group.hasMembers()) {
+            progress.remove(known.name());
+        } else if (last == null || next.size() != before) {
+            progress.put(known.name(), next);
+        }
+        ledgers.update(group, result.offsets());
+        return result;
+    }
+
+    /** Drops this proxy's facts about partitions that the group no longer reads, or that another proxy has taken over. */
+    private void forgetUnneeded(String group, GroupOffsets offsets, OffsetSources sources) {
+        Set<TopicPartition> read =
+                offsets.partitions().stream().map(PartitionOffsets::name).collect(Collectors.toSet());
+        // They must outlast the older facts of other proxies, which would bring such a partition back.
+        Instant unusedSince =
+                tracker.now().wall().minus(sources.hasOthers() ? Retention.RECENT : Patience.OFFSETS.duration());
+        tracker.forget(
+                group,
+                sources.own().stream()
+                        .filter(each -> read.contains(each.name())
+                                ? sources.isSuperseded(each)
+                                : each.lastSeen().isBefore(unusedSince))
+                        .map(PartitionFacts::name)
+                        .collect(Collectors.toSet()));
+    }
+
+    /**
+     * Follows the groups that had stopped before this proxy started.
+     *
+     * @param observed returns the groups that this proxy or another one already follows
+     */
+    public void recall(Checkpoints checkpoints, Supplier<Set<String>> observed) {
+        recall.lookForStoppedGroups(checkpoints, observed);
+    }
+
+    /** Starts to ask the brokers for what the updates since the last call have found missing. Does not block. */
+    public void askBrokers() {
+        tracker.takeToolDeletions(ledgers::deletedByTool);
+        Map<String, OffsetQuestions> open = questions;
+        questions = new HashMap<>();
+        feature.tick(fleet::hasMembers, open);
+    }
+}

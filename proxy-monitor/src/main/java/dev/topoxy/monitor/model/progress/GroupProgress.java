@@ -1,0 +1,351 @@
+package dev.topoxy.monitor.model.progress;
+
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.offset.GroupOffsets;
+import dev.topoxy.monitor.model.offset.PartitionOffsets;
+import dev.topoxy.monitor.model.progress.PartitionProgress.Condition;
+import dev.topoxy.monitor.model.progress.PartitionProgress.Move;
+import dev.topoxy.monitor.observe.offset.GroupFacts;
+import dev.topoxy.monitor.observe.offset.OffsetQuestions;
+import dev.topoxy.monitor.observe.offset.PartitionFacts;
+import dev.topoxy.monitor.observe.offset.Uptime;
+import dev.topoxy.monitor.share.fleet.Mode;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+
+/** How the merged offsets of one group have changed. It turns the latest facts into a snapshot. Thread-safe. */
+final class GroupProgress {
+    private static final String TOO_MANY = "The group reads more partitions than fit into Topoxy's heap. Raise -Xmx.";
+
+    private final long createdAt;
+    private final Map<TopicPartition, PartitionProgress> partitions = new HashMap<>();
+    private final Habits habits = new Habits();
+    private JobSchedule schedule = JobSchedule.NONE;
+
+    /** What waited before this proxy started, until the offsets of its partition are known. */
+    private final Map<TopicPartition, WaitingRecords> earlier = new HashMap<>();
+
+    private boolean hasHadMembers;
+    private boolean isShareGroup;
+    private boolean commits;
+    private boolean committedBeforeStart;
+    private long stalledFrom = Uptime.NEVER;
+    private long stalledTo = Uptime.NEVER;
+    private long resetAt = Uptime.NEVER;
+
+    /**
+     * The result of an update.
+     *
+     * @param isDeleted whether the brokers have dropped the last committed offset of the group
+     * @param undated returns, once for each partition, the offsets of overdue records whose age only the brokers know
+     */
+    record Result(
+            GroupOffsets offsets,
+            Function<OffsetSources, OffsetQuestions> questions,
+            boolean isDeleted,
+            Supplier<Map<TopicPartition, Long>> undated) {}
+
+    /** The milliseconds for which records had waited for a commit, while they were read and while they were fetched. */
+    private record Wait(long whileReading, long whileFetching, boolean wasBlocked) {
+
+        Wait max(Wait other) {
+            return new Wait(
+                    Math.max(whileReading, other.whileReading),
+                    Math.max(whileFetching, other.whileFetching),
+                    wasBlocked || other.wasBlocked);
+        }
+    }
+
+    GroupProgress(long now) {
+        createdAt = now;
+    }
+
+    synchronized int size() {
+        return partitions.size();
+    }
+
+    /** Adds what an earlier run of this proxy has learned. */
+    synchronized void restore(SavedProgress saved, Uptime now) {
+        addPast(saved.waiting());
+        committedBeforeStart = saved.commits();
+        saved.normalDelays()
+                .forEach(
+                        (topic, normal) -> habits.restore(new Habit(Habit.Kind.DELAY, topic, normal, now.wall()), now));
+        saved.habits().forEach(habit -> habits.restore(habit, now));
+        saved.job().ifPresent(job -> schedule = job.schedule(now));
+    }
+
+    /** Adds what is known about the records that waited before this proxy started. */
+    synchronized void addPast(List<WaitingRecords> waiting) {
+        // A checkpoint comes first, and does not rest on the timestamps of records.
+        waiting.forEach(each ->
+                earlier.merge(each.name(), each, (first, later) -> first.includes(later.offset()) ? first : later));
+    }
+
+    /** Returns what a checkpoint must keep, or empty if no offset is known. */
+    synchronized Optional<SavedProgress> toSave(Uptime now) {
+        Map<TopicPartition, WaitingRecords> waiting = new HashMap<>(earlier);
+        partitions.forEach(
+                (name, progress) -> WaitingRecords.of(name, progress, now).ifPresent(each -> waiting.put(name, each)));
+        return partitions.values().stream().anyMatch(each -> each.offset() >= 0)
+                ? Optional.of(new SavedProgress(
+                        hasHadMembers,
+                        isShareGroup,
+                        commits,
+                        List.copyOf(waiting.values()),
+                        Map.of(),
+                        habits.list(now),
+                        SavedProgress.Job.of(schedule, now)))
+                : Optional.empty();
+    }
+
+    /** Adds the latest facts, and judges each partition. */
+    synchronized Result update(GroupSituation seen, Mode mode, int maxPartitions) {
+        Duration followedFor = Duration.ofMillis(seen.now().millis() - createdAt);
+        GroupSituation group =
+                committedBeforeStart && !Patience.BEFORE_START.isOverAfter(followedFor) ? seen.withCommits() : seen;
+        commits = group.commits();
+        hasHadMembers = group.hasHadMembers();
+        isShareGroup = group.isShareGroup();
+        PartitionSelection selection = new PartitionSelection(group, partitions);
+        List<ReadPartition> selected =
+                selection.partitions(mode).limit(maxPartitions + 1L).toList();
+        List<ReadPartition> read = selected.subList(0, Math.min(selected.size(), maxPartitions));
+        partitions.keySet().retainAll(read.stream().map(ReadPartition::name).collect(Collectors.toSet()));
+
+        habits.expire(group.now().millis());
+        CommitRhythm rhythm = habits.rhythm();
+        List<Wait> waits = new ArrayList<>();
+        List<PartitionFigures> figures = read.stream()
+                .map(each -> update(each, group, rhythm, waits::add))
+                .toList();
+        waits.stream()
+                .reduce(Wait::max)
+                .ifPresent(wait -> habits.committed(
+                        wait.whileReading, wait.whileFetching, wait.wasBlocked, group.observedUntil()));
+        // A Streams application is meant to run all the time, unless its operator says otherwise.
+        schedule = group.isStreams()
+                ? JobSchedule.NONE
+                : schedule.after(
+                        read.stream().mapToLong(ReadPartition::readAt).max().orElse(Uptime.NEVER),
+                        group.observedUntil(),
+                        // What had waited at the start of the first run is unknown.
+                        start -> group.hasEndedCleanly()
+                                && (start <= createdAt
+                                        || figures.stream().allMatch(each -> each.isProcessedUntil(start))));
+
+        boolean mayWait = earlier.isEmpty() && !Patience.OFFSETS.isOverAfter(followedFor);
+        return new Result(
+                snapshot(figures, group, rhythm, read.size() < selected.size()),
+                sources -> new MissingOffsets(group, rhythm, sources).questions(figures, mayWait),
+                read.isEmpty() && !group.hasMembers() && selection.hasLostCommits(),
+                () -> takeUndated(figures));
+    }
+
+    private synchronized Map<TopicPartition, Long> takeUndated(List<PartitionFigures> figures) {
+        Map<TopicPartition, Long> undated = new HashMap<>();
+        for (PartitionFigures each : figures) {
+            PartitionProgress progress = each.progress();
+            // A group that keeps up has passed the first records with its next commit.
+            boolean isOverdue = each.minimumBacklog()
+                    .filter(backlog -> backlog.overdue() > 0
+                            && Patience.COMMIT.isOverAfter(backlog.age().minus(Application.INTERVAL)))
+                    .isPresent();
+            if (isOverdue && progress.isAmongFirstRecords() && !progress.isDated()) {
+                progress.markDated();
+                undated.put(each.partition().name(), progress.offset());
+            }
+        }
+        return undated;
+    }
+
+    /** Updates one partition. If its member has committed, adds for how long it had let the records wait. */
+    private PartitionFigures update(
+            ReadPartition partition, GroupSituation group, CommitRhythm rhythm, Consumer<Wait> waits) {
+        PartitionProgress progress = partitions.computeIfAbsent(partition.name(), first -> new PartitionProgress());
+        Position position = Position.of(partition.facts(), group.commits());
+        long waitingSince = progress.since(Condition.WAITING);
+        long unprocessedSince = progress.since(Condition.WAITING, Condition.READING);
+        long fetchedSince = progress.since(Condition.WAITING, Condition.FETCHED);
+        long uncommittedSince = progress.since(Condition.BEFORE_FIRST_COMMIT);
+        // The first wait after a restart is only seen in part, and must not shorten a long rhythm.
+        boolean isSeenInPart =
+                Patience.BLOCKED.isOverAfter(rhythm.usualWait()) && progress.advancedAt() == Uptime.NEVER;
+        Move move = progress.move(partition, position, group);
+        if (uncommittedSince != Uptime.NEVER
+                && group.lastCommitOfReader(partition.facts()).isPresent()) {
+            // Until now, its fetches have counted as progress.
+            waits.accept(new Wait(Math.max(0, group.observedUntil() - uncommittedSince), 0, false));
+        }
+        if (move == Move.ADVANCED) {
+            long patience = rhythm.blockedAfter(fetchedSince != Uptime.NEVER).toMillis();
+            if (position.isCommit() && group.application().observed().isComplete()) {
+                long unprocessed = untilMove(progress, unprocessedSince);
+                long fetched = untilMove(progress, fetchedSince);
+                if (!isSeenInPart || unprocessed > rhythm.usualWait().toMillis()) {
+                    waits.accept(new Wait(unprocessed, fetched, unprocessed >= patience));
+                }
+            }
+            Duration waited = Duration.ofMillis(waitingSince == Uptime.NEVER ? 0 : progress.movedAt() - waitingSince);
+            if (waited.compareTo(rhythm.interval()) > 0) {
+                stalledFrom = waitingSince < stalledTo ? Math.min(stalledFrom, waitingSince) : waitingSince;
+                stalledTo = Math.max(stalledTo, progress.movedAt());
+            }
+            long stood = untilMove(progress, waitingSince);
+            if (stood >= patience) {
+                progress.resume();
+            } else if (stood >= rhythm.blockedAfter(false).toMillis()) {
+                // It may only commit rarely, so what its fetches show stays true.
+                progress.positions().clear();
+            }
+        } else if (move == Move.RESET) {
+            resetAt = Math.max(resetAt, progress.movedAt());
+        }
+        // The next sample of the log forgets when the processed records have arrived.
+        OptionalLong delay =
+                move == Move.ADVANCED && position.isCommit() ? progress.waitOfLastRecord() : OptionalLong.empty();
+        PartitionFigures figures = new PartitionFigures(partition, position, progress, group, rhythm, habits);
+        String topic = partition.facts().topic();
+        PartitionConditions.note(figures, position, move, group);
+        if (delay.isPresent()
+                && figures.trend().filter(PartitionOffsets.Trend::grows).isEmpty()) {
+            habits.processed(topic, delay.getAsLong(), progress.movedAt());
+        }
+        partition
+                .facts()
+                .fetch()
+                .flatMap(progress::takeCommittedTransaction)
+                .ifPresent(ended -> habits.transactionCommitted(topic, ended.from(), ended.to()));
+        if (figures.isKnown()) {
+            Optional.ofNullable(earlier.remove(partition.name())).ifPresent(waiting -> waiting.extend(progress, group));
+        }
+        return figures;
+    }
+
+    /** Returns for how long a condition had held before a move, while the member made no progress elsewhere either. */
+    private static long untilMove(PartitionProgress progress, long since) {
+        return since == Uptime.NEVER
+                ? 0
+                : Math.max(0, progress.movedAt() - Math.max(since, progress.memberAdvancedAt()));
+    }
+
+    private List<PartitionAssessment> assess(
+            List<PartitionFigures> all, GroupSituation group, CommitRhythm rhythm, boolean runsElsewhere) {
+        TimelinessAssessment timeliness = new TimelinessAssessment(group, rhythm, schedule.usualPause());
+        List<PartitionAssessment> judged = new ArrayList<>();
+        all.stream()
+                .collect(Collectors.groupingBy(each -> each.partition().memberId()))
+                .forEach((member, own) -> {
+                    long advancedAt = own.stream()
+                            .mapToLong(each -> each.progress().advancedAt())
+                            .max()
+                            .orElseThrow();
+                    own.stream()
+                            .map(PartitionFigures::progress)
+                            .forEach(each -> each.memberAdvanced(member.isEmpty() ? each.advancedAt() : advancedAt));
+                    timeliness
+                            .of(own)
+                            .forEach((each, present) -> judged.add(new PartitionAssessment(
+                                    each,
+                                    group,
+                                    rhythm,
+                                    runsElsewhere,
+                                    each.progress().count(present, group))));
+                });
+        return judged;
+    }
+
+    private List<String> learned(Uptime now) {
+        Optional<String> job = schedule.usualPause()
+                .map(pause -> "It is a job that pauses for about " + HumanReadable.duration(pause) + ".");
+        return Stream.concat(
+                        job.stream(),
+                        habits.list(now).stream().filter(Habit::isUnusual).map(Habit::sentence))
+                .toList();
+    }
+
+    private GroupOffsets snapshot(
+            List<PartitionFigures> all, GroupSituation group, CommitRhythm rhythm, boolean isCut) {
+
+        boolean runsElsewhere = runsElsewhere(all, group, rhythm);
+        List<PartitionAssessment> judged = assess(all, group, rhythm, runsElsewhere);
+        GroupFacts facts = group.facts();
+        Uptime now = group.now();
+        Optional<String> whyIncomplete =
+                isCut ? Optional.of(TOO_MANY) : facts.whyUnknown().filter(any -> facts.incomplete());
+        return new GroupOffsets(
+                judged.stream().map(PartitionAssessment::snapshot).toList(),
+                facts.outputs(),
+                all.stream()
+                        .flatMap(each ->
+                                group.lastCommitOfReader(each.partition().facts()).stream())
+                        .max(Comparator.naturalOrder()),
+                withoutMembers(all, group, rhythm),
+                group.isShareGroup(),
+                rhythm.interval(),
+                schedule.usualPause(),
+                learned(now),
+                now.toOptional(stalledTo).map(to -> new GroupOffsets.Stalled(now.toInstant(stalledFrom), to)),
+                now.toOptional(resetAt),
+                runsElsewhere,
+                isEmptyAtBrokers(all, group),
+                isCut || facts.incomplete(),
+                whyIncomplete.or(() -> judged.isEmpty()
+                        ? group.whyUnknown()
+                        : judged.stream()
+                                .flatMap(each -> each.whyOffsetsStayUnknown().stream())
+                                .findFirst()));
+    }
+
+    private static Optional<GroupOffsets.WithoutMembers> withoutMembers(
+            List<PartitionFigures> all, GroupSituation group, CommitRhythm rhythm) {
+        if (group.hasHadMembers() || all.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<Instant> lastFetch = all.stream()
+                .flatMap(each -> each.partition().facts().fetch().stream())
+                .map(PartitionFacts.Fetch::at)
+                .max(Comparator.naturalOrder());
+        return Optional.of(new GroupOffsets.WithoutMembers(lastFetch, rhythm.blockedAfter(true)));
+    }
+
+    /** Returns whether the brokers show commits or members, although no live member uses a proxy. */
+    private static boolean runsElsewhere(List<PartitionFigures> all, GroupSituation group, CommitRhythm rhythm) {
+        Stream<Long> commits = all.stream()
+                .filter(PartitionFigures::advancesElsewhere)
+                .map(each -> each.progress().advancedAt());
+        Optional<Long> members = group.facts()
+                .members()
+                .filter(answer -> answer.any() && !group.hasMembers())
+                .map(answer -> group.now().toMillis(answer.at()));
+        long since = group.observedUntil()
+                - rhythm.interval().plus(rhythm.usualWait()).toMillis();
+        return !group.hasLiveMembers()
+                && Stream.concat(commits, members.stream()).anyMatch(time -> time > since);
+    }
+
+    private static boolean isEmptyAtBrokers(List<PartitionFigures> all, GroupSituation group) {
+        return group.facts()
+                .members()
+                .filter(answer -> !answer.any())
+                .map(answer -> group.now().toMillis(answer.at()))
+                .filter(askedAt ->
+                        all.stream().allMatch(each -> each.partition().readAt() <= askedAt))
+                .isPresent();
+    }
+}

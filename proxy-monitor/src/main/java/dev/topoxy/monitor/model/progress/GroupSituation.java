@@ -1,0 +1,186 @@
+package dev.topoxy.monitor.model.progress;
+
+import dev.topoxy.filters.group.GroupKind;
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.group.Rebalance;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.member.MemberState;
+import dev.topoxy.monitor.model.restore.Restore;
+import dev.topoxy.monitor.observe.group.Membership;
+import dev.topoxy.monitor.observe.offset.GroupFacts;
+import dev.topoxy.monitor.observe.offset.PartitionFacts;
+import dev.topoxy.monitor.observe.offset.PartitionFacts.Request;
+import dev.topoxy.monitor.observe.offset.Uptime;
+import dev.topoxy.monitor.share.fleet.ObservedPeriod;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** What holds for all partitions of a group at one time. Times are those of the steady clock in {@link #now}. */
+final class GroupSituation {
+    private final Application application;
+    private final GroupFacts facts;
+    private final Uptime now;
+    private final boolean hasHadMembers;
+    private final boolean commits;
+    private final Set<MemberState> memberStates;
+    private final List<Restore> restores;
+
+    /**
+     * Creates the situation.
+     *
+     * @param application all that is known besides the offsets
+     * @param facts the merged facts of all proxies
+     */
+    GroupSituation(Application application, GroupFacts facts, Uptime now) {
+        this(application, facts, now, false);
+    }
+
+    private GroupSituation(Application application, GroupFacts facts, Uptime now, boolean isKnownToCommit) {
+        this.application = application;
+        this.facts = facts;
+        this.now = now;
+        List<Member> members = application.membership().members();
+        hasHadMembers = facts.hasHadMembers()
+                || facts.isShareGroup()
+                || !application.membership().equals(Membership.NONE);
+        commits = isKnownToCommit
+                || facts.partitions().stream()
+                        .anyMatch(each ->
+                                each.committed() >= 0 || each.committer().isPresent())
+                || members.stream().anyMatch(member -> member.tasks().isPresent())
+                || isStreams();
+        memberStates = members.stream().map(application::stateOf).collect(Collectors.toSet());
+        restores = application.restores().of(Restore.Role.ACTIVE);
+    }
+
+    /** Returns this situation for a group that commits, although no fact shows that. */
+    GroupSituation withCommits() {
+        return commits ? this : new GroupSituation(application, facts, now, true);
+    }
+
+    Application application() {
+        return application;
+    }
+
+    GroupFacts facts() {
+        return facts;
+    }
+
+    Uptime now() {
+        return now;
+    }
+
+    /** Returns the time up to which the facts of all proxies are known, or the present if the brokers must supply them. */
+    long observedUntil() {
+        ObservedPeriod observed = application.observed();
+        return observed.isComplete() ? now.toMillis(observed.to()) : now.millis();
+    }
+
+    /** Returns for how long something has been observed, or zero if it has not begun. */
+    Duration observedSince(long time) {
+        return time == Uptime.NEVER ? Duration.ZERO : application.observed().since(now.toInstant(time));
+    }
+
+    /** Returns whether an offset that was confirmed at a time still counts as known. */
+    boolean isCurrent(long confirmedAt) {
+        return !Patience.OFFSETS.isOverAfter(Duration.ofMillis(observedUntil() - confirmedAt));
+    }
+
+    /** Returns why missing offsets cannot be learned. */
+    Optional<String> whyUnknown() {
+        return application.observed().whyIncomplete().or(facts::whyUnknown);
+    }
+
+    /** Returns false for consumers that assign their partitions themselves. */
+    boolean hasHadMembers() {
+        return hasHadMembers;
+    }
+
+    /** Returns whether its members acknowledge records instead of committing, so that only queries show its progress. */
+    boolean isShareGroup() {
+        return application.membership().protocol().map(Protocol.SHARE::equals).orElse(facts.isShareGroup());
+    }
+
+    /** Returns false if only its fetches show the progress of the group. */
+    boolean commits() {
+        return commits;
+    }
+
+    boolean hasMembers() {
+        return !memberStates.isEmpty();
+    }
+
+    boolean hasLiveMembers() {
+        return memberStates.contains(MemberState.RUNNING) || isRebalancing();
+    }
+
+    /** Returns whether no member is left, and the last one did not merely fall silent. */
+    boolean hasEndedCleanly() {
+        return !hasMembers()
+                && application.membership().rebalances().stream()
+                        .limit(1)
+                        .noneMatch(last -> last.cause() == Rebalance.Cause.TIMED_OUT);
+    }
+
+    boolean isStreams() {
+        return application.membership().kind().equals(Optional.of(GroupKind.STREAMS));
+    }
+
+    boolean isRebalancing() {
+        return memberStates.contains(MemberState.JOINING);
+    }
+
+    /** Returns whether a member processes none of its tasks, because it restores one of them. */
+    boolean isHeldUpByRestore(Optional<String> member) {
+        return restores.stream()
+                .anyMatch(restore -> restore.blocksThread() && restore.member().equals(member));
+    }
+
+    /** Returns since when a changelog with the number of a partition is being read for an active task of its member. */
+    Optional<Instant> restoreOf(PartitionFacts partition, Optional<String> member) {
+        return restores.stream()
+                .filter(restore -> member.isEmpty() || restore.member().equals(member))
+                .filter(restore ->
+                        restore.unfinished().stream().anyMatch(part -> part.partition() == partition.partition()))
+                .map(Restore::since)
+                .findFirst();
+    }
+
+    /** Returns the last commit that a reader of the partition has sent through a proxy. Tools send no member id. */
+    Optional<Instant> lastCommitOfReader(PartitionFacts partition) {
+        return partition
+                .committer()
+                .filter(each -> !each.sender().isEmpty() || !hasHadMembers)
+                .map(Request::at);
+    }
+
+    /** Returns whether the committed offset of a partition comes from a reader that uses a proxy. */
+    boolean isCommitOfReader(PartitionFacts partition) {
+        return isShareGroup() || isPresentCommit(partition, lastCommitOfReader(partition));
+    }
+
+    /** Returns whether the committed offset of a partition comes from a tool that uses a proxy. */
+    boolean isCommitOfTool(PartitionFacts partition) {
+        return !isCommitOfReader(partition)
+                && isPresentCommit(partition, partition.committer().map(Request::at));
+    }
+
+    private static boolean isPresentCommit(PartitionFacts partition, Optional<Instant> sentAt) {
+        return partition
+                .commit()
+                .flatMap(commit -> sentAt.filter(time -> !time.isBefore(commit.since())))
+                .isPresent();
+    }
+
+    /** Returns the last time at which the group fetched, committed or looked up a partition through a proxy. */
+    long readAt(PartitionFacts partition) {
+        return Math.max(
+                now.toMillis(partition.lastClient().map(Request::at)), now.toMillis(lastCommitOfReader(partition)));
+    }
+}

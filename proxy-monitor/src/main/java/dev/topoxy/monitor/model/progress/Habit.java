@@ -1,0 +1,41 @@
+package dev.topoxy.monitor.model.progress;
+
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.monitor.model.expectation.Patience;
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * One thing that Topoxy has learned to be normal for a group. Checkpoints contain this record.
+ *
+ * @param topic empty if it holds for the whole group
+ * @param confirmedOn the day on which the group last behaved that way
+ */
+record Habit(Kind kind, String topic, Duration length, Instant confirmedOn) {
+
+    enum Kind {
+        /** The time between two commits. */
+        COMMITS,
+        /** A long wait for a commit that has not repeated yet. A rebalance may have cut it short. */
+        RARE_COMMIT,
+        /** The time for which the records of a topic may wait. */
+        DELAY,
+        /** The time for which the transactions in a topic are open. */
+        TRANSACTIONS
+    }
+
+    /** Returns whether it makes Topoxy more patient than it is with any other group. */
+    boolean isUnusual() {
+        return length.compareTo(kind == Kind.DELAY ? Duration.ZERO : Patience.COMMIT.duration()) > 0;
+    }
+
+    String sentence() {
+        String time = HumanReadable.duration(length);
+        return switch (kind) {
+            case COMMITS -> "It commits about every " + time + ".";
+            case RARE_COMMIT -> "It has kept fetching for " + time + " between two commits.";
+            case DELAY -> "Records of " + topic + " may wait for " + time + ".";
+            case TRANSACTIONS -> "Transactions in " + topic + " take about " + time + ".";
+        };
+    }
+}

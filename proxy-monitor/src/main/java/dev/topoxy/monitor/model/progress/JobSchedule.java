@@ -1,0 +1,70 @@
+package dev.topoxy.monitor.model.progress;
+
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.observe.offset.Uptime;
+import java.time.Duration;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Optional;
+import java.util.function.LongPredicate;
+import java.util.stream.Stream;
+
+/**
+ * Learns whether a group is a job, which works off its records, ends, and returns after a longer pause. That takes
+ * three cycles that are alike, and any other one ends it. Times are those of the steady clock. Immutable.
+ *
+ * @param startedAt when its latest run began
+ * @param seenAt the last sign of life of that run
+ * @param hasFinished whether that run has processed all that waited at its start, and has ended cleanly
+ * @param cycles the runs before it, the latest first. All have finished.
+ */
+record JobSchedule(long startedAt, long seenAt, boolean hasFinished, List<Cycle> cycles) {
+
+    static final JobSchedule NONE = new JobSchedule(Uptime.NEVER, Uptime.NEVER, false, List.of());
+
+    private static final int CYCLES = 3;
+
+    /** A run and the pause after it, in milliseconds. Checkpoints contain this record. */
+    record Cycle(long run, long pause) {}
+
+    /**
+     * Returns the schedule after a diagnosis.
+     *
+     * @param signOfLife the last time at which the group was seen to run
+     * @param hasFinishedRun returns whether the run that began at a time has finished
+     */
+    JobSchedule after(long signOfLife, long now, LongPredicate hasFinishedRun) {
+        if (signOfLife == Uptime.NEVER || (signOfLife <= seenAt && isPause(now - seenAt))) {
+            return this;
+        }
+        if (seenAt != Uptime.NEVER && !isPause(signOfLife - seenAt)) {
+            return new JobSchedule(startedAt, Math.max(seenAt, signOfLife), hasFinishedRun.test(startedAt), cycles);
+        }
+        List<Cycle> finished = hasFinished
+                ? Stream.concat(Stream.of(new Cycle(seenAt - startedAt, signOfLife - seenAt)), cycles.stream())
+                        .limit(CYCLES)
+                        .toList()
+                : List.of();
+        return new JobSchedule(signOfLife, signOfLife, hasFinishedRun.test(signOfLife), finished);
+    }
+
+    private static boolean isPause(long millis) {
+        return Patience.RESTART.isOverAfter(Duration.ofMillis(millis));
+    }
+
+    /** Returns the pause that is to be expected if the latest run is over, or empty if the group is no job. */
+    Optional<Duration> usualPause() {
+        if (!hasFinished || cycles.size() < CYCLES) {
+            return Optional.empty();
+        }
+        LongSummaryStatistics pauses = cycles.stream().mapToLong(Cycle::pause).summaryStatistics();
+        LongSummaryStatistics runs = cycles.stream().mapToLong(Cycle::run).summaryStatistics();
+        runs.accept(seenAt - startedAt);
+        boolean areAlike =
+                pauses.getMax() <= pauses.getMin() + pauses.getMin() / 4 && !isPause(runs.getMax() - 2 * runs.getMin());
+        // A service that fails at the same time each day runs for longer than it is away.
+        return areAlike && runs.getMax() < pauses.getMin()
+                ? Optional.of(Duration.ofMillis(pauses.getMax()))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,49 @@
+package dev.topoxy.monitor.model.progress;
+
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.offset.PartitionOffsets.Timeliness;
+import dev.topoxy.monitor.observe.offset.Uptime;
+import java.time.Duration;
+
+/**
+ * Counts for how long the records of a partition have been late. The count falls while they are caught up, and only starts
+ * again when none is late. So neither a rebalance nor a moment of progress keeps it from {@link Patience#WAITING}.
+ *
+ * @param countedTo the time of the last diagnosis, on the steady clock
+ */
+record LateTime(long millis, long countedTo) {
+
+    static final LateTime NONE = new LateTime(0, Uptime.NEVER);
+
+    private static final long LIMIT = Patience.WAITING.duration().toMillis();
+
+    LateTime after(Timeliness timeliness, GroupSituation group) {
+        // A pause of this proxy does not count. Missed traffic does, because the brokers have confirmed the offsets.
+        long passed = group.isCurrent(countedTo)
+                ? Math.max(0, group.observedUntil() - countedTo)
+                : group.observedSince(countedTo).toMillis();
+        long next = switch (timeliness) {
+            case ON_TIME -> 0;
+            case CATCHING_UP -> Math.max(0, millis - passed);
+            case LATE, LATE_FOR_LONG -> Math.min(LIMIT, millis + passed);
+            case UNKNOWN -> millis;
+        };
+        return new LateTime(next, Math.max(countedTo, group.observedUntil()));
+    }
+
+    /** Gives a reader that has returned the time for two commits, which show whether it catches up. */
+    LateTime afterReturn() {
+        return new LateTime(Math.min(millis, LIMIT - Patience.BLOCKED.duration().toMillis()), countedTo);
+    }
+
+    /** Continues a count from before this proxy started, and leaves the reader the time for a commit. */
+    LateTime resumed(Duration earlier) {
+        long kept =
+                Math.min(earlier.toMillis(), LIMIT - Patience.COMMIT.duration().toMillis());
+        return new LateTime(Math.max(millis, kept), countedTo);
+    }
+
+    boolean isUp() {
+        return millis >= LIMIT;
+    }
+}

@@ -1,0 +1,92 @@
+package dev.topoxy.monitor.model.progress;
+
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.monitor.model.offset.Bookmark;
+import dev.topoxy.monitor.model.offset.GroupOffsets;
+import dev.topoxy.monitor.model.offset.Ledger;
+import dev.topoxy.monitor.model.offset.OffsetBreak;
+import dev.topoxy.monitor.observe.group.GroupRegistry;
+import dev.topoxy.monitor.observe.group.Retention;
+import dev.topoxy.monitor.share.checkpoint.Checkpoints;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The {@link Ledger} of each application of a cluster. One thread updates them, while others read. */
+final class Ledgers {
+    private static final int SHARE_BYTES_PER_PARTITION = 700;
+
+    /** So many partitions fit into a checkpoint. */
+    private static final int MAX_SAVED = 1_000;
+
+    /** A ledger, and whether its application ran at the last update. */
+    private record Entry(Ledger ledger, boolean runs) {}
+
+    private final BoundedMap<String, Entry> entries;
+    private final int maxPartitions;
+
+    /** Gets the name of an application whose ledger has changed in a way that a crash should not undo. */
+    private volatile Consumer<String> onNews = name -> {};
+
+    Ledgers(HeapShare share, ModelClock clock) {
+        entries = new BoundedMap<>(share, Retention.BEYOND_OFFSETS, clock::nanoTime);
+        maxPartitions = (int) Math.min(Integer.MAX_VALUE, share.capacity() / SHARE_BYTES_PER_PARTITION);
+    }
+
+    /** Lets the ledgers outlive this process. Facts that a restored ledger has not seen yet are applied to it. */
+    void keepIn(Checkpoints checkpoints) {
+        checkpoints.register(
+                "ledger",
+                Ledger.class,
+                name -> find(name).map(ledger -> ledger.limitedTo(MAX_SAVED)),
+                (name, saved, savedAt) -> replace(name, saved));
+        onNews = checkpoints::saveSoon;
+    }
+
+    Optional<Ledger> find(String name) {
+        return Optional.ofNullable(entries.get(name)).map(Entry::ledger);
+    }
+
+    private void replace(String name, Ledger ledger) {
+        entries.put(name, new Entry(ledger, false));
+    }
+
+    void update(GroupSituation group, GroupOffsets offsets) {
+        String name = group.application().name();
+        Entry last = Optional.ofNullable(entries.use(name)).orElse(new Entry(Ledger.EMPTY, false));
+        Entry next = new Entry(LedgerUpdate.after(last.ledger, group, offsets, maxPartitions), group.hasLiveMembers());
+        if (next.ledger.bookmarks().isEmpty() || (GroupRegistry.isSingleUse(name) && !group.hasMembers())) {
+            entries.remove(name);
+        } else if (!next.equals(last)) {
+            entries.put(name, next);
+            if ((last.runs && !next.runs) || hasNews(last.ledger, next.ledger)) {
+                onNews.accept(name);
+            }
+        }
+    }
+
+    private static boolean hasNews(Ledger last, Ledger next) {
+        return begun(next) > begun(last)
+                || next.breaks().stream()
+                        .anyMatch(each -> each.cause() != OffsetBreak.Cause.INTERRUPTED
+                                && !last.breaks().contains(each));
+    }
+
+    private static long begun(Ledger ledger) {
+        return ledger.bookmarks().stream()
+                .filter(each -> each.reached().offset() > 0)
+                .map(Bookmark::topic)
+                .distinct()
+                .count();
+    }
+
+    /** Records that a tool has deleted committed offsets of an application, which may no longer be diagnosed. */
+    void deletedByTool(String name, Instant time) {
+        find(name).ifPresent(ledger -> {
+            replace(name, ledger.clearedAt(time));
+            onNews.accept(name);
+        });
+    }
+}

@@ -1,0 +1,147 @@
+package dev.topoxy.monitor.model.progress;
+
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.observe.offset.GroupFacts;
+import dev.topoxy.monitor.observe.offset.PartitionFacts;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The facts of all proxies about one group. Each proxy works out from them, with the same result, which one asks the
+ * brokers for a partition and which one exports it. */
+public final class OffsetSources {
+
+    /** How close a proxy is to a partition. The closest has carried its last fetch, or else its commits. */
+    private record Rank(long fetchOrder, boolean seesCommits, long proxy) {
+        static final Comparator<Rank> ORDER = Comparator.comparingLong(Rank::fetchOrder)
+                .thenComparing(Rank::seesCommits)
+                .thenComparingLong(Rank::proxy);
+
+        static Rank of(PartitionFacts partition, GroupFacts proxy) {
+            return new Rank(
+                    partition.fetch().map(PartitionFacts.Fetch::order).orElse(0L),
+                    partition.committer().isPresent(),
+                    proxy.proxy());
+        }
+    }
+
+    private final GroupFacts own;
+
+    private final GroupFacts merged;
+    private final boolean hasOthers;
+
+    /** Whether this proxy exports the partitions of which none has facts. */
+    private final boolean exportsUnseen;
+
+    /** The partitions to which another proxy is closer, and those of them for which such a proxy can ask. */
+    private final Map<TopicPartition, PartitionFacts> ofOthers = new HashMap<>();
+
+    private final Set<TopicPartition> askedByOthers = new HashSet<>();
+
+    private final Set<TopicPartition> exportedByOthers = new HashSet<>();
+    private final Map<TopicPartition, PartitionFacts> ownPartitions = new HashMap<>();
+
+    /**
+     * Merges the facts.
+     *
+     * @param others of the proxies that still send summaries
+     * @param gone of those that no longer do
+     */
+    OffsetSources(GroupFacts own, List<GroupFacts> others, List<GroupFacts> gone) {
+        this.own = own;
+        hasOthers = !others.isEmpty() || !gone.isEmpty();
+
+        exportsUnseen = others.stream()
+                .filter(other -> !other.partitions().isEmpty())
+                .allMatch(other -> !own.partitions().isEmpty() && own.proxy() > other.proxy());
+        merged = GroupFacts.merge(
+                Stream.of(Stream.of(own), others.stream(), gone.stream().map(GroupFacts::withoutProxy))
+                        .flatMap(parts -> parts)
+                        .toList());
+        own.partitions().forEach(each -> ownPartitions.put(each.name(), each));
+        for (GroupFacts other : others) {
+            other.partitions().stream()
+                    .filter(each -> exportsRatherThanThisProxy(each, other))
+                    .forEach(each -> exportedByOthers.add(each.name()));
+            other.partitions().stream()
+                    .filter(each -> outranksThisProxy(each, other))
+                    .forEach(each -> {
+                        ofOthers.put(each.name(), each);
+                        if (other.whyUnknown().isEmpty()) {
+                            askedByOthers.add(each.name());
+                        }
+                    });
+        }
+    }
+
+    private boolean outranksThisProxy(PartitionFacts partition, GroupFacts other) {
+        PartitionFacts here = ownPartitions.get(partition.name());
+        return here == null || Rank.ORDER.compare(Rank.of(partition, other), Rank.of(here, own)) > 0;
+    }
+
+    /** The closest proxy would change with each new connection of a client that restarts, faster than the others notice. */
+    private boolean exportsRatherThanThisProxy(PartitionFacts partition, GroupFacts other) {
+        PartitionFacts here = ownPartitions.get(partition.name());
+        return here == null
+                || (partition.isCarried() == here.isCarried() ? other.proxy() > own.proxy() : partition.isCarried());
+    }
+
+    public GroupFacts merged() {
+        return merged;
+    }
+
+    /** Returns whether any other proxy has sent facts about the group. */
+    boolean hasOthers() {
+        return hasOthers;
+    }
+
+    /** Returns whether no other proxy is closer to a partition. */
+    boolean isClosestTo(TopicPartition partition) {
+        return !ofOthers.containsKey(partition);
+    }
+
+    /** Returns whether no other proxy exports a partition. One of those that have carried it does. */
+    boolean exports(TopicPartition partition) {
+        return !exportedByOthers.contains(partition) && (exportsUnseen || ownPartitions.containsKey(partition));
+    }
+
+    /** Returns whether no closer proxy can ask the brokers for a partition. */
+    boolean asksFor(TopicPartition partition) {
+        return !askedByOthers.contains(partition);
+    }
+
+    /** Returns whether the group has read a partition through this proxy. */
+    boolean hasCarried(TopicPartition partition) {
+        return Optional.ofNullable(ownPartitions.get(partition))
+                .filter(PartitionFacts::isCarried)
+                .isPresent();
+    }
+
+    /** Returns what this proxy itself has seen. */
+    List<PartitionFacts> own() {
+        return own.partitions();
+    }
+
+    /** Returns whether another running proxy has taken over a partition, and knows all that this one does. */
+    boolean isSuperseded(PartitionFacts here) {
+        PartitionFacts closer = ofOthers.get(here.name());
+        Instant confirmedHere =
+                here.commit().map(PartitionFacts.Commit::confirmedAt).orElse(Instant.MIN);
+        return closer != null
+                && closer.commit()
+                        .filter(commit -> commit.confirmedAt().isAfter(confirmedHere))
+                        // The same offset would look newly committed there, as after progress or a reset.
+                        .filter(commit -> here.committer().isEmpty() || commit.offset() != here.committed())
+                        .isPresent()
+                && closer.fetch().isPresent()
+                && Patience.RESTART.hasPassed(here.lastSeen(), closer.lastSeen());
+    }
+}

@@ -1,0 +1,195 @@
+package dev.topoxy.monitor.model.progress;
+
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.monitor.model.member.MemberState;
+import dev.topoxy.monitor.model.offset.PartitionOffsets;
+import dev.topoxy.monitor.model.offset.PartitionOffsets.Backlog;
+import dev.topoxy.monitor.model.offset.PartitionOffsets.Blockage;
+import dev.topoxy.monitor.model.offset.PartitionOffsets.Commit;
+import dev.topoxy.monitor.model.offset.PartitionOffsets.OpenTransaction;
+import dev.topoxy.monitor.model.offset.PartitionState;
+import dev.topoxy.monitor.model.progress.PartitionProgress.Move;
+import dev.topoxy.monitor.observe.offset.PartitionFacts;
+import dev.topoxy.monitor.observe.offset.PartitionFacts.Log;
+import dev.topoxy.monitor.observe.offset.Uptime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalDouble;
+
+/**
+ * Decides the state of one partition. No other code does. {@link PartitionFacts} are what proxies have seen,
+ * {@link PartitionProgress} remembers how they have changed, and {@link PartitionFigures} measures that.
+ */
+final class PartitionAssessment {
+    private static final String UNCOMMITTED =
+            "The application has not committed an offset in some partitions that have records.";
+    private static final String NO_OFFSETS = "Topoxy waits for its offsets.";
+    private static final String NOT_BEGUN = "Its member has not begun to read it.";
+    private static final String NO_COMMIT_YET = "Records wait, and Topoxy has not seen a commit yet.";
+    private static final String NOT_FETCHED = "Nothing fetches its records, and the next commit is not due yet.";
+    private static final String NO_MEMBER =
+            "Records are overdue, and no member that uses a proxy is known to read them.";
+
+    private final PartitionFigures figures;
+    private final PartitionFacts facts;
+    private final GroupSituation group;
+    private final CommitRhythm rhythm;
+    private final Optional<Backlog> backlog;
+
+    private final boolean groupRunsElsewhere;
+    private final PartitionOffsets.Timeliness timeliness;
+
+    /**
+     * Creates the assessment.
+     *
+     * @param groupRunsElsewhere whether the group runs, although no live member uses a proxy
+     */
+    PartitionAssessment(
+            PartitionFigures figures,
+            GroupSituation group,
+            CommitRhythm rhythm,
+            boolean groupRunsElsewhere,
+            PartitionOffsets.Timeliness timeliness) {
+        this.figures = figures;
+        this.facts = figures.partition().facts();
+        this.group = group;
+        this.rhythm = rhythm;
+        this.backlog = figures.backlog();
+        this.groupRunsElsewhere = groupRunsElsewhere;
+        this.timeliness = timeliness;
+    }
+
+    private PartitionState state() {
+        if (isUnattended()) {
+            return group.isRebalancing() ? PartitionState.REBALANCING : PartitionState.UNATTENDED;
+        } else if (figures.isRestoring()) {
+            return PartitionState.RESTORING;
+        } else if (isBlocked()) {
+            return PartitionState.BLOCKED;
+        } else if (backlog.isEmpty()) {
+            // A slow consumer may not fetch for minutes, but its records are overdue by the last known end, too.
+            return figures.progress().holds(PartitionProgress.Condition.OVERDUE)
+                    ? PartitionState.BEHIND
+                    : PartitionState.UNKNOWN;
+        } else if (isHeld()) {
+            return PartitionState.HELD;
+        } else if (backlog.get().overdue() == 0) {
+            return figures.mayHaveWaitedLong() || figures.hasStoppedFetching()
+                    ? PartitionState.UNKNOWN
+                    : PartitionState.CURRENT;
+        } else if (group.isRebalancing()) {
+            return PartitionState.REBALANCING;
+        }
+        return isRead() ? PartitionState.BEHIND : PartitionState.UNKNOWN;
+    }
+
+    private boolean isUnattended() {
+        return figures.memberIs(MemberState.SILENT)
+                ? !figures.advancesElsewhere()
+                : group.hasHadMembers() && !group.hasLiveMembers() && !groupRunsElsewhere;
+    }
+
+    /**
+     * Returns whether all of these hold, for the time of {@link CommitRhythm#blockedAfter}:
+     *
+     * <ol>
+     *   <li>The committed offset is known, and records wait after it.
+     *   <li>One running member has read the partition, and was not idle at the end of a log that has stopped growing.
+     *   <li>That member has committed in none of its partitions. It may work off one after another.
+     *   <li>The first record has waited for longer than is normal.
+     * </ol>
+     */
+    private boolean isBlocked() {
+        Duration patience = rhythm.blockedAfter(figures.partition().isFetched(group));
+        return group.isCurrent(figures.commitKnownAt())
+                && figures.hasRecordsForCertain()
+                && figures.unprocessedFor().compareTo(patience) >= 0
+                && figures.memberWithoutProgress().compareTo(patience) >= 0
+                && figures.ageMillis()
+                        >= figures.normalDelay().orElse(Duration.ZERO).toMillis();
+    }
+
+    private boolean isHeld() {
+        return backlog.isPresent()
+                && figures.hasFetchedAll()
+                && figures.transactionAge().compareTo(figures.transactionPatience()) >= 0;
+    }
+
+    private boolean isRead() {
+        return figures.hasLiveMember()
+                ? figures.hasBegunToRead()
+                : figures.isReadWithoutMember() || figures.memberCommits();
+    }
+
+    private String whyUnknown() {
+        if (backlog.isPresent()) {
+            if (backlog.get().overdue() == 0) {
+                return figures.hasStoppedFetching() ? NOT_FETCHED : NO_COMMIT_YET;
+            }
+            return figures.hasLiveMember() ? NOT_BEGUN : NO_MEMBER;
+        }
+        return whyOffsetsStayUnknown().orElse(NO_OFFSETS);
+    }
+
+    /** Returns why the offsets are unknown, unless they are known or about to be. */
+    Optional<String> whyOffsetsStayUnknown() {
+        boolean isUncommitted = facts.commit().isPresent() && facts.log().isPresent() && !figures.isKnown();
+        return group.whyUnknown()
+                .or(() -> Optional.of(UNCOMMITTED).filter(any -> isUncommitted))
+                .filter(any -> backlog.isEmpty());
+    }
+
+    /** Returns the state with its evidence. */
+    PartitionOffsets snapshot() {
+        PartitionState state = state();
+        PartitionProgress progress = figures.progress();
+        Uptime now = group.now();
+        Optional<Instant> unknownSince = backlog.isEmpty() && figures.isKnown()
+                ? now.toOptional(Math.min(figures.endKnownAt(), figures.commitKnownAt()))
+                : Optional.empty();
+        // Without a member or a fetch, it may be a tool that moves the offset.
+        boolean hasReader = group.hasHadMembers() || facts.fetch().isPresent();
+        return new PartitionOffsets(
+                facts.topic(),
+                facts.partition(),
+                state,
+                state == PartitionState.UNKNOWN || backlog.isEmpty() ? Optional.of(whyUnknown()) : Optional.empty(),
+                figures.partition().member().map(Member::id),
+                now.toOptional(progress.readAt()).orElse(Instant.EPOCH),
+                facts.fetch().map(PartitionFacts.Fetch::at),
+                progress.isReadElsewhere(),
+                facts.committed() >= 0 ? facts.commit().map(this::commit) : Optional.empty(),
+                facts.log(),
+                backlog,
+                backlog.or(figures::minimumBacklog),
+                unknownSince,
+                hasReader ? figures.consumedPerSecond() : OptionalDouble.empty(),
+                figures.arrivingPerSecond(),
+                figures.eventDelay(),
+                figures.memberAdvances() ? figures.trend() : Optional.empty(),
+                timeliness,
+                state == PartitionState.BLOCKED
+                        ? Optional.of(new Blockage(progress.offset(), figures.records(), figures.stalled()))
+                        : Optional.empty(),
+                state == PartitionState.HELD ? facts.log().map(this::openTransaction) : Optional.empty(),
+                facts.loss());
+    }
+
+    private Commit commit(PartitionFacts.Commit commit) {
+        return new Commit(
+                commit.offset(),
+                commit.since(),
+                figures.progress().lastMove() == Move.ADVANCED,
+                facts.committer().map(PartitionFacts.Request::at).filter(commit.since()::isBefore));
+    }
+
+    private OpenTransaction openTransaction(Log log) {
+        return new OpenTransaction(
+                log.readableEnd(),
+                figures.transactionAge(),
+                facts.transaction()
+                        .filter(each -> each.offset() == log.readableEnd())
+                        .flatMap(PartitionFacts.Transaction::transactionalId));
+    }
+}

@@ -1,0 +1,47 @@
+package dev.topoxy.monitor.model.progress;
+
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.member.MemberState;
+import dev.topoxy.monitor.model.progress.PartitionProgress.Condition;
+import dev.topoxy.monitor.model.progress.PartitionProgress.Move;
+import dev.topoxy.monitor.observe.offset.PartitionFacts;
+import java.time.Duration;
+
+/** Decides which {@link Condition}s hold for a partition, and records that in its progress. */
+final class PartitionConditions {
+
+    private PartitionConditions() {}
+
+    /** Completes the progress after a move. The order matters, because figures depend on the earlier conditions. */
+    static void note(PartitionFigures figures, Position position, Move move, GroupSituation group) {
+        PartitionProgress progress = figures.progress();
+        PartitionFacts facts = figures.partition().facts();
+        long confirmedAt = group.now().toMillis(facts.commit().map(PartitionFacts.Commit::confirmedAt));
+        long offeredAt = group.now().toMillis(facts.offeredAt());
+        progress.note(Condition.COMMIT_UNDECIDED, offeredAt > confirmedAt, offeredAt);
+        progress.notBefore(Condition.COMMIT_UNDECIDED, confirmedAt);
+
+        boolean isWaiting = figures.hasReadableRecords();
+        facts.log().ifPresent(log -> progress.sample(log, isWaiting, move, group));
+        progress.note(Condition.WAITING, isWaiting, figures.endKnownAt());
+        if (move == Move.ADVANCED || move == Move.JUMPED) {
+            long currentFrom =
+                    figures.endKnownAt() - Patience.OFFSETS.duration().toMillis();
+            progress.notBefore(Condition.WAITING, Math.max(progress.movedAt(), currentFrom));
+        }
+
+        long now = group.observedUntil();
+        long start = facts.log().map(log -> log.start().orElse(0)).orElse(0L);
+        boolean hasRecords = figures.readableEnd() > Math.max(start, position.seek());
+        progress.note(Condition.BEFORE_FIRST_COMMIT, hasRecords && !group.commits(), now);
+        progress.note(Condition.FETCHED, figures.partition().isFetched(group), now);
+        facts.fetch().ifPresent(fetch -> progress.sampleFetch(group.now().toMillis(fetch.at()), fetch.offset()));
+
+        boolean isRead = ((figures.hasLiveMember() && figures.hasBegunToRead()) || figures.isReadWithoutMember())
+                && !figures.isRestoring();
+        progress.note(Condition.READING, isRead && !figures.memberIs(MemberState.JOINING) && !figures.isIdle(), now);
+        boolean isOverdue =
+                group.isCurrent(figures.commitKnownAt()) && figures.behind(Duration.ZERO) > Position.LIKELY_MARKERS;
+        progress.note(Condition.OVERDUE, isRead && isOverdue, now);
+    }
+}

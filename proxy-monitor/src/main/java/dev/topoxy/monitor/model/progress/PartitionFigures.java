@@ -1,0 +1,459 @@
+package dev.topoxy.monitor.model.progress;
+
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.member.MemberState;
+import dev.topoxy.monitor.model.offset.PartitionOffsets.Backlog;
+import dev.topoxy.monitor.model.offset.PartitionOffsets.Trend;
+import dev.topoxy.monitor.model.progress.PartitionProgress.Condition;
+import dev.topoxy.monitor.observe.offset.OffsetCurve;
+import dev.topoxy.monitor.observe.offset.PartitionFacts;
+import dev.topoxy.monitor.observe.offset.Uptime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.function.Predicate;
+
+/** Measures one partition at one time: what waits, for how long, and how fast the group and the log move. */
+final class PartitionFigures {
+    private static final long SHORTEST_TREND_MS = 20_000;
+
+    /** A backlog varies by chance with the square root of the records that pass. Bursts multiply that. */
+    private static final int BEYOND_CHANCE = 8;
+
+    private final ReadPartition partition;
+    private final PartitionFacts facts;
+    private final Position position;
+    private final PartitionProgress progress;
+    private final GroupSituation group;
+    private final CommitRhythm rhythm;
+    private final Habits habits;
+    private final MemberState memberState;
+
+    PartitionFigures(
+            ReadPartition partition,
+            Position position,
+            PartitionProgress progress,
+            GroupSituation group,
+            CommitRhythm rhythm,
+            Habits habits) {
+        this.partition = partition;
+        this.facts = partition.facts();
+        this.position = position;
+        this.progress = progress;
+        this.group = group;
+        this.rhythm = rhythm;
+        this.habits = habits;
+        memberState = partition.member().map(group.application()::stateOf).orElse(MemberState.GONE);
+    }
+
+    ReadPartition partition() {
+        return partition;
+    }
+
+    PartitionProgress progress() {
+        return progress;
+    }
+
+    boolean memberIs(MemberState state) {
+        return memberState == state;
+    }
+
+    boolean hasLiveMember() {
+        return memberState.isAlive();
+    }
+
+    /** Returns whether a consumer that assigns its partitions itself, as that of Flink does, fetches this one. */
+    boolean isReadWithoutMember() {
+        return !group.hasHadMembers() && partition.isFetched(group);
+    }
+
+    /** Returns whether the group may commit so rarely that its fetches show its progress better. */
+    private boolean fetchesShowProgress() {
+        return group.commits()
+                && (rhythm.isRare() || !rhythm.isKnown())
+                && partition.isFetched(group)
+                && stalled().compareTo(rhythm.blockedAfter(true)) < 0
+                && !hasCommittedInPlace();
+    }
+
+    /** Returns whether the group has committed the same offset again, although records had waited for a while. */
+    private boolean hasCommittedInPlace() {
+        return progress.holds(Condition.WAITING)
+                && group.now().toMillis(group.lastCommitOfReader(facts))
+                        > progress.since(Condition.WAITING) + rhythm.interval().toMillis();
+    }
+
+    /** Returns whether its member commits, or fetches new records and may not be due to commit them. */
+    boolean memberAdvances() {
+        return memberCommits() || (fetchesShowProgress() && fetchedPerSecond().orElse(0) > 0);
+    }
+
+    /** Returns whether a group that commits rarely has stopped fetching, which leaves no sign of its progress. */
+    boolean hasStoppedFetching() {
+        return rhythm.isRare() && !partition.isFetched(group) && unfetched(Duration.ZERO) > 0;
+    }
+
+    /** Returns false if a consumer was seen to get the partition, and has neither fetched nor committed it since. */
+    boolean hasBegunToRead() {
+        long usedAt =
+                Math.max(group.now().toMillis(facts.fetch().map(PartitionFacts.Fetch::at)), progress.advancedAt());
+        return facts.lookup()
+                .filter(lookup -> !lookup.sender().isEmpty() && group.now().toMillis(lookup.at()) > usedAt)
+                .isEmpty();
+    }
+
+    boolean isRestoring() {
+        Optional<String> member = partition.member().map(Member::id);
+        // The last fetch of an earlier run may be seen with the first one of the restore, as after a pause.
+        Predicate<Instant> isReadSince = start -> hasBegunToRead()
+                && facts.fetch()
+                        .filter(fetch -> fetch.at().isAfter(start.plus(PartitionFacts.SAME_TIME)))
+                        .isPresent();
+        return group.isHeldUpByRestore(member)
+                || group.restoreOf(facts, member).filter(isReadSince.negate()).isPresent();
+    }
+
+    /** Some consumers leave their last records uncommitted until more arrive. */
+    boolean isIdle() {
+        OffsetCurve ends = progress.ends();
+        return partition.isFetched(group)
+                && hasFetchedAll()
+                && ends.perSecond(Patience.OFFSETS.duration().toMillis(), ends.lastTime())
+                                .orElse(0)
+                        == 0;
+    }
+
+    /** Returns whether the group has fetched all that it can read. */
+    boolean hasFetchedAll() {
+        return Math.max(
+                        progress.offset(),
+                        facts.fetch().map(PartitionFacts.Fetch::offset).orElse(-1L))
+                >= readableEnd();
+    }
+
+    boolean hasReadableRecords() {
+        return recordsBefore(readableEnd()) > 0 && !mayBeMarkers();
+    }
+
+    long readableEnd() {
+        return facts.log().map(PartitionFacts.Log::readableEnd).orElse(-1L);
+    }
+
+    private long recordsBefore(long end) {
+        return progress.offset() < 0 ? 0 : position.records(progress.offset(), end);
+    }
+
+    /** Returns the records that wait, as far as the end is known. There may be more. */
+    long records() {
+        return recordsBefore(facts.log().map(PartitionFacts.Log::end).orElse(-1L));
+    }
+
+    long endKnownAt() {
+        return group.now().toMillis(facts.log().map(PartitionFacts.Log::knownAt));
+    }
+
+    /** Returns the last time at which no commit can have been missed. Those of a live member pass a proxy. */
+    long commitKnownAt() {
+        if (progress.holds(Condition.COMMIT_UNDECIDED)) {
+            return progress.since(Condition.COMMIT_UNDECIDED);
+        }
+        if (facts.commit().isEmpty() && !group.commits() && position.emptyFrom() >= 0) {
+            // Its fetches would only show its progress if it never committed.
+            return Uptime.NEVER;
+        }
+        long confirmedAt = group.now().toMillis(facts.commit().map(PartitionFacts.Commit::confirmedAt));
+        long fetchedAt = group.now().toMillis(facts.fetch().map(PartitionFacts.Fetch::at));
+        if (group.application().hasRecentGap()) {
+            return group.commits() ? confirmedAt : fetchedAt;
+        }
+        return areCommitsSeen() ? group.now().millis() : Math.max(confirmedAt, fetchedAt);
+    }
+
+    /** Returns whether a live member has the partition, and its commits are seen. An older proxy may not share them. */
+    private boolean areCommitsSeen() {
+        return hasLiveMember() && !group.isShareGroup() && !partition.isGuessed() && facts.isCarried();
+    }
+
+    boolean isKnown() {
+        return progress.offset() >= 0 && facts.log().isPresent();
+    }
+
+    boolean isCurrent() {
+        return isKnown() && group.isCurrent(commitKnownAt()) && group.isCurrent(endKnownAt());
+    }
+
+    /** Returns for how long records have waited without any progress of the group. */
+    Duration stalled() {
+        long since = progress.since(Condition.WAITING);
+        return Duration.ofMillis(since == Uptime.NEVER ? 0 : Math.max(0, group.observedUntil() - since));
+    }
+
+    /** Returns for how long one running member could have processed the waiting records, and has not. */
+    Duration unprocessedFor() {
+        return group.observedSince(progress.since(Condition.WAITING, Condition.READING));
+    }
+
+    /** Returns for how long the transaction at the last stable offset has been open. */
+    Duration transactionAge() {
+        long since = progress.since(Condition.TRANSACTION_OPEN);
+        return Duration.ofMillis(since == Uptime.NEVER ? 0 : Math.max(0, endKnownAt() - since));
+    }
+
+    /** Returns the age from which an open transaction holds back the partition. */
+    Duration transactionPatience() {
+        return habits.transactionPatience(facts.topic());
+    }
+
+    Optional<Duration> normalDelay() {
+        return habits.normalDelay(facts.topic(), group.application().norm());
+    }
+
+    /** Returns for how long its member has committed in none of its partitions. */
+    Duration memberWithoutProgress() {
+        return Duration.ofMillis(group.observedUntil() - progress.memberAdvancedAt());
+    }
+
+    boolean memberCommits() {
+        return memberWithoutProgress().compareTo(rhythm.blockedAfter(false)) < 0;
+    }
+
+    /** Compares the position with the end at the time of the last commit, which takes the sawtooth out of the lag. */
+    long overdue(Duration delay) {
+        return arrivedBefore(Math.max(progress.advancedAt(), commitDue()), delay, progress.offset());
+    }
+
+    private long commitDue() {
+        return group.observedUntil()
+                - rhythm.interval().plus(Application.INTERVAL).toMillis();
+    }
+
+    /** Returns the overdue records that show a slow reader, and not merely a rare commit. */
+    long behind(Duration delay) {
+        if (!fetchesShowProgress()) {
+            return overdue(delay);
+        }
+        long atLastCommit = progress.advancedAt() == Uptime.NEVER
+                ? 0
+                : arrivedBefore(progress.advancedAt(), delay, progress.offset());
+        return Math.max(atLastCommit, unfetched(delay));
+    }
+
+    private long unfetched(Duration delay) {
+        long fetchedTo = facts.fetch().map(PartitionFacts.Fetch::offset).orElse(-1L);
+        return arrivedBefore(group.observedUntil(), delay, Math.max(progress.offset(), fetchedTo));
+    }
+
+    /** Returns the records from an offset on that were overdue at a time, if they may wait for a delay. */
+    private long arrivedBefore(long time, Duration delay, long from) {
+        long arrivedBy = time - Patience.OVERDUE.duration().plus(delay).toMillis();
+        return progress.offset() < 0
+                ? 0
+                : position.records(
+                        from, Math.min(readableEnd(), (long) progress.ends().at(arrivedBy)));
+    }
+
+    long ageMillis() {
+        long now = group.now().millis();
+        return records() == 0 ? 0 : now - progress.ends().timeAbove(progress.offset(), now);
+    }
+
+    /** Returns whether the oldest waiting record was there before the partition was first seen. */
+    boolean isAgeUnknown() {
+        return recordsBefore(progress.firstEnd()) > 0;
+    }
+
+    /** Returns whether all records are processed that had arrived by a time. */
+    boolean isProcessedUntil(long time) {
+        return arrivedBefore(time, Duration.ZERO, progress.offset()) <= Position.LIKELY_MARKERS;
+    }
+
+    /** Returns whether records have arrived in a partition that a running group has never fetched or committed. */
+    boolean growsUnread(Duration delay) {
+        return group.commits()
+                && group.hasLiveMembers()
+                && facts.commit().isPresent()
+                && progress.ends().at(commitDue() - delay.toMillis()) - progress.firstEnd() > Position.LIKELY_MARKERS;
+    }
+
+    /** Returns whether no delay is known yet, and the backlog has kept its size while the group was seen to advance. */
+    boolean mayBeConstantDelay() {
+        if (normalDelay().isPresent() || !memberAdvances() || progress.offset() < 0) {
+            return false;
+        }
+        // The end at the last commit takes the sawtooth out of the growth.
+        long end = progress.advancedAt() == Uptime.NEVER || fetchesShowProgress()
+                ? readableEnd()
+                : (long) progress.ends().at(progress.advancedAt());
+        long arrived = Math.max(0, end - progress.baseEnd());
+        long processed = Math.max(0, progress.offset() - progress.baseOffset());
+        double perSecond = Math.max(
+                growthPerSecond(Patience.WAITING.duration().toMillis()).orElse(0),
+                progressPerSecond().orElse(0));
+        return arrived - processed <= BEYOND_CHANCE * Math.sqrt((double) (arrived + processed))
+                && (perSecond == 0 ? ageMillis() / 1e3 : records() / perSecond)
+                        < Patience.USUAL_DELAY.duration().toSeconds();
+    }
+
+    /** Returns whether the group has stood before records since they were first seen, and so perhaps for much longer. */
+    boolean mayHaveWaitedLong() {
+        return (position.isCommit() || progress.holds(Condition.TRANSACTION_OPEN))
+                && progress.advancedAt() == Uptime.NEVER
+                && recordsBefore(progress.firstEnd()) > Position.LIKELY_MARKERS;
+    }
+
+    /** Returns whether few offsets wait, nobody has fetched them, and markers may follow what was fetched. */
+    private boolean mayBeMarkers() {
+        return records() <= Position.LIKELY_MARKERS
+                && facts.fetch()
+                        .map(fetch -> fetch.expectsMarker() && fetch.recordsTo() <= progress.offset())
+                        .orElse(true);
+    }
+
+    /**
+     * Returns whether a record is certain to wait. Offsets that nobody has fetched and that do not grow may be aborted. The
+     * brokers move a share group past those.
+     */
+    boolean hasRecordsForCertain() {
+        return group.isShareGroup()
+                || facts.fetch().isPresent()
+                || progress.ends().at(progress.since(Condition.WAITING)) < readableEnd();
+    }
+
+    /** Returns whether what waits may be markers or aborted records, which only a fetch tells apart. */
+    boolean mayBeNoRecords() {
+        boolean fetchWouldBeSeen = areCommitsSeen() || group.isRebalancing();
+        return mayBeMarkers() || !(hasRecordsForCertain() || fetchWouldBeSeen);
+    }
+
+    Optional<Backlog> backlog() {
+        return minimumBacklog().filter(any -> isCurrent());
+    }
+
+    /** Returns the backlog up to the last known end. A member that crashes before it fetches does not renew that end. */
+    Optional<Backlog> minimumBacklog() {
+        boolean mayBeMarkers = mayBeMarkers();
+        return isKnown() && group.isCurrent(commitKnownAt())
+                ? Optional.of(new Backlog(
+                        progress.offset(),
+                        records(),
+                        mayBeMarkers ? 0 : Math.max(overdue(Duration.ZERO), behind(Duration.ZERO)),
+                        Duration.ofMillis(Math.max(ageMillis(), transactionAge().toMillis())),
+                        stalled(),
+                        mayBeMarkers))
+                : Optional.empty();
+    }
+
+    /** Returns how far Kafka Streams is behind by the timestamps of its records. */
+    Optional<Duration> eventDelay() {
+        return facts.commit()
+                .filter(commit -> commit.streamTime() >= 0 && isCurrent())
+                .map(commit -> records() == 0
+                        ? Duration.ZERO
+                        : stalled().plusMillis(Math.max(0, commit.since().toEpochMilli() - commit.streamTime())));
+    }
+
+    /** Returns whether the group has advanced more than once without a proxy. */
+    boolean advancesElsewhere() {
+        return progress.isReadElsewhere() && progress.advancedAt() > progress.readAt();
+    }
+
+    OptionalDouble consumedPerSecond() {
+        if (!group.isCurrent(commitKnownAt())) {
+            return OptionalDouble.empty();
+        } else if (fetchesShowProgress() && rhythm.isRare()) {
+            return fetchedPerSecond();
+        } else if (isBetweenRareCommits()) {
+            return OptionalDouble.empty();
+        }
+        boolean hasStopped =
+                !hasLiveMember() && !advancesElsewhere() && isLate(Math.max(progress.readAt(), progress.advancedAt()));
+        return hasStopped ? OptionalDouble.of(0) : progressPerSecond();
+    }
+
+    /** A consumer that fetches, and rarely commits, does not reveal its rate. */
+    private boolean isBetweenRareCommits() {
+        return stalled().compareTo(rhythm.isKnown() ? rhythm.late() : Duration.ZERO) > 0
+                && isLate(progress.advancedAt())
+                && partition.isFetched(group)
+                && progress.holds(Condition.READING)
+                && unprocessedFor().compareTo(rhythm.blockedAfter(true)) < 0;
+    }
+
+    private boolean isLate(long time) {
+        return group.observedUntil() - time > rhythm.late().toMillis();
+    }
+
+    /** The window ends at the last commit, unless the next one is late. */
+    private OptionalDouble progressPerSecond() {
+        OffsetCurve positions = progress.positions();
+        return stalled().compareTo(rhythm.blockedAfter(false)) >= 0
+                ? OptionalDouble.of(0)
+                : inRecords(positions.perSecond(
+                        rhythm.window(),
+                        Math.max(
+                                positions.lastTime(),
+                                group.observedUntil() - rhythm.late().toMillis())));
+    }
+
+    private OptionalDouble fetchedPerSecond() {
+        return inRecords(progress.fetches()
+                .perSecond(PartitionProgress.WINDOW_MS, progress.fetches().lastTime()));
+    }
+
+    /** Returns the rate of a reader that is behind. If it fetches all at once, only its last commits show that. */
+    private OptionalDouble workedOffPerSecond() {
+        if (!fetchesShowProgress()) {
+            return progressPerSecond();
+        }
+        return unfetched(Duration.ZERO) > 0
+                ? fetchedPerSecond()
+                : inRecords(progress.positions()
+                        .perSecond(rhythm.window(), progress.positions().lastTime()));
+    }
+
+    OptionalDouble arrivingPerSecond() {
+        return group.isCurrent(endKnownAt()) ? growthPerSecond(rhythm.window()) : OptionalDouble.empty();
+    }
+
+    private OptionalDouble growthPerSecond(long window) {
+        return inRecords(progress.ends().perSecond(window, progress.ends().lastTime()));
+    }
+
+    /** Short transactions can spend every other offset on a marker. */
+    private OptionalDouble inRecords(OptionalDouble offsets) {
+        double share = facts.fetch().map(PartitionFacts.Fetch::recordShare).orElse(1.0);
+        return offsets.isPresent() ? OptionalDouble.of(offsets.getAsDouble() * share) : offsets;
+    }
+
+    /**
+     * The older the waiting records are, the longer the input is averaged. That bridges the lulls between bursts, and
+     * leaves out the one burst that the group is working off.
+     */
+    private OptionalDouble averageInputPerSecond() {
+        return growthPerSecond(
+                Math.min(Patience.WAITING.duration().toMillis(), Math.max(SHORTEST_TREND_MS, ageMillis() / 3)));
+    }
+
+    /** Returns the recent rates, with the worst case for one that is unknown. */
+    Trend provenRates() {
+        return new Trend(
+                Duration.ZERO,
+                averageInputPerSecond().orElse(Double.POSITIVE_INFINITY),
+                workedOffPerSecond().orElse(0));
+    }
+
+    /** Returns the recent rates while records are overdue. */
+    Optional<Trend> trend() {
+        OptionalDouble arriving = averageInputPerSecond();
+        OptionalDouble consumed = workedOffPerSecond();
+        return progress.holds(Condition.OVERDUE) && arriving.isPresent() && consumed.isPresent()
+                ? Optional.of(new Trend(
+                        group.observedSince(progress.since(Condition.OVERDUE)),
+                        arriving.getAsDouble(),
+                        consumed.getAsDouble()))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,110 @@
+package dev.topoxy.monitor.model.progress;
+
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.Tasks;
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.member.MemberState;
+import dev.topoxy.monitor.observe.offset.PartitionFacts;
+import dev.topoxy.monitor.observe.offset.PartitionFacts.Request;
+import dev.topoxy.monitor.share.fleet.ObservedPeriod;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Finds the member that has a partition. The streams protocol only names the tasks of a member, so its partitions follow
+ * from what its client fetches and commits.
+ */
+final class PartitionOwners {
+    private final Map<TopicPartition, Member> byPartition = new HashMap<>();
+
+    /** The members whose partitions are unknown, by member id and by client id. */
+    private final Map<String, List<Member>> byId = new HashMap<>();
+
+    /** The same members by the partition numbers of their tasks. */
+    private final Map<String, Set<Member>> byTaskNumber = new HashMap<>();
+
+    private final ObservedPeriod observed;
+
+    PartitionOwners(List<Member> members, ObservedPeriod observed) {
+        this.observed = observed;
+        members.stream().sorted(Comparator.comparing(Member::lastSeen)).forEach(this::add);
+    }
+
+    private void add(Member member) {
+        if (member.partitions().isPresent()) {
+            member.partitions()
+                    .get()
+                    .byTopic()
+                    .forEach((topic, numbers) -> numbers.forEach(
+                            number -> byPartition.merge(new TopicPartition(topic, number), member, this::owner)));
+            return;
+        }
+        Stream.of(member.id(), member.clientId())
+                .forEach(id ->
+                        byId.computeIfAbsent(id, first -> new ArrayList<>(1)).add(member));
+        member.active()
+                .forEach(task -> byTaskNumber
+                        .computeIfAbsent(
+                                Tasks.partition(task), first -> Collections.newSetFromMap(new IdentityHashMap<>()))
+                        .add(member));
+    }
+
+    /** A shared partition counts for one of its live members. Heartbeats must not change which one. */
+    private Member owner(Member earlier, Member later) {
+        Comparator<Member> preferred = Comparator.comparing(
+                        (Member each) -> MemberState.of(each, observed).isAlive())
+                .thenComparing(Member::id);
+        return later.partitions().orElseThrow().shared() && preferred.compare(earlier, later) > 0 ? earlier : later;
+    }
+
+    /** Returns the partitions that assignments name. */
+    Set<TopicPartition> assigned() {
+        return byPartition.keySet();
+    }
+
+    /**
+     * Returns the member that has a partition, if there is evidence.
+     *
+     * @param previous the id of the member that had it last
+     */
+    Optional<Member> find(PartitionFacts facts, String previous) {
+        Member owner = byPartition.get(facts.name());
+        if (owner != null || byId.isEmpty()) {
+            return Optional.ofNullable(owner);
+        }
+        Request client = facts.lastClient().orElse(new Request("", Instant.EPOCH));
+        String committer = facts.committer().map(Request::sender).orElse("");
+        // The next version of an application has the same client ids, but may read other topics.
+        boolean isRecent = !Patience.RESTART.hasPassed(client.at(), observed.to());
+        List<Member> named = new ArrayList<>();
+        for (String id : List.of(previous, committer, isRecent ? client.sender() : "")) {
+            named.addAll(id.isEmpty() ? List.of() : byId.getOrDefault(id, List.of()));
+        }
+        Set<Member> withTask = withTaskFor(facts);
+        return named.stream()
+                .filter(member -> member.tasks().isEmpty() || withTask.contains(member))
+                .max(Comparator.comparing((Member member) -> member.clientId().equals(client.sender()))
+                        .thenComparing(member -> member.id().equals(committer))
+                        .thenComparing(Member::lastSeen));
+    }
+
+    /** Returns the only member with a task for the number of a partition. That task may read other topics instead. */
+    Optional<Member> guess(PartitionFacts facts) {
+        Set<Member> candidates = withTaskFor(facts);
+        return candidates.size() == 1 ? candidates.stream().findAny() : Optional.empty();
+    }
+
+    private Set<Member> withTaskFor(PartitionFacts facts) {
+        return byTaskNumber.getOrDefault(String.valueOf(facts.partition()), Set.of());
+    }
+}

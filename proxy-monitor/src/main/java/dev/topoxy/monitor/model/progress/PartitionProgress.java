@@ -1,0 +1,373 @@
+package dev.topoxy.monitor.model.progress;
+
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.offset.PartitionOffsets.Timeliness;
+import dev.topoxy.monitor.observe.offset.OffsetCurve;
+import dev.topoxy.monitor.observe.offset.PartitionFacts;
+import dev.topoxy.monitor.observe.offset.Uptime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How the merged facts of one partition have changed: how the group and the end of the log move, and since when each
+ * condition has held. It draws no conclusions. Times are those of the steady clock. Not thread-safe.
+ */
+final class PartitionProgress {
+    /** The longest time over which rates are averaged while nothing waits for longer. */
+    static final long WINDOW_MS = 60_000;
+
+    /** How the offset up to which the group has processed has changed. */
+    enum Move {
+        NONE,
+        /** The group has processed records. */
+        ADVANCED,
+        /** A tool has set the offset. */
+        RESET,
+        /** The offset is new for another reason, such as that it was unknown. */
+        JUMPED
+    }
+
+    /** The ends reach back to the oldest waiting record, and tell its age. */
+    private final OffsetCurve ends = new OffsetCurve(16);
+
+    private final OffsetCurve positions = new OffsetCurve(8);
+    private final OffsetCurve fetches = new OffsetCurve(4);
+
+    private String memberId = "";
+    private boolean isMemberGuessed;
+    private long readAt = Uptime.NEVER;
+
+    private long processedTo = -1;
+    private boolean knowsCommit;
+    private long offset = -1;
+    private long seek = -1;
+    private long lastStable = -1;
+    private long firstEnd = -1;
+    private boolean isDated;
+
+    /** Whether a query has found the first position, which the group may have reached long before. */
+    private boolean isFirstPositionOld;
+
+    private long baseOffset = -1;
+    private long baseEnd = -1;
+    private Move lastMove = Move.NONE;
+    private long movedAt = Uptime.NEVER;
+    private long advancedAt = Uptime.NEVER;
+    private long memberAdvancedAt = Uptime.NEVER;
+    private long changedElsewhereAt = Uptime.NEVER;
+
+    private final Map<Condition, Long> since = new EnumMap<>(Condition.class);
+    private LateTime lateTime = LateTime.NONE;
+    private @Nullable EndedTransaction endedTransaction;
+
+    /** A transaction that began at an offset, and was open between two times. */
+    record EndedTransaction(long offset, long from, long to) {}
+
+    /** What can hold for a partition for some time. */
+    enum Condition {
+        /** Records wait, and the group has not moved. */
+        WAITING,
+        /** One running member reads the partition, and is expected to commit. */
+        READING,
+        /** The partition has records, and the group has never committed. */
+        BEFORE_FIRST_COMMIT,
+        /** The partition is being fetched. */
+        FETCHED,
+        /** Records are overdue, although one member reads them. */
+        OVERDUE,
+        /** One transaction is open at the last stable offset. */
+        TRANSACTION_OPEN,
+        /** A transaction has included an offset, and no proxy has seen what became of it. */
+        COMMIT_UNDECIDED
+    }
+
+    /** Takes the member and the position from the latest facts, and returns how the group has moved. */
+    Move move(ReadPartition partition, Position position, GroupSituation group) {
+        if (!partition.memberId().equals(memberId)) {
+            since.remove(Condition.READING);
+            measureAnew();
+        }
+        memberId = partition.memberId();
+        isMemberGuessed = partition.isGuessed();
+        if (readAt != Uptime.NEVER && Patience.BLOCKED.isOverAfter(Duration.ofMillis(partition.readAt() - readAt))) {
+            lateTime = lateTime.afterReturn();
+        }
+        readAt = partition.readAt();
+
+        Move move = position.processedTo() == processedTo ? Move.NONE : moveTo(partition, position, group);
+        knowsCommit = partition.facts().commit().isPresent();
+        skipUnreadable(partition.facts(), position, move);
+        return move;
+    }
+
+    private Move moveTo(ReadPartition partition, Position position, GroupSituation group) {
+        PartitionFacts facts = partition.facts();
+        Optional<Instant> committed =
+                facts.commit().map(PartitionFacts.Commit::since).filter(any -> position.isCommit());
+        boolean byReader = position.isCommit() && group.isCommitOfReader(facts);
+        boolean byTool = position.isCommit() && group.isCommitOfTool(facts);
+        boolean isForward = position.processedTo() > processedTo;
+        // One change without a reader can be a reset. From the second one on, somebody reads.
+        boolean isRead = position.isCommit()
+                ? byReader || (!byTool && (holds(Condition.READING) || isReadElsewhere()))
+                : !group.commits();
+
+        movedAt = committed.map(group.now()::toMillis).orElse(group.observedUntil());
+        // The first offset that the brokers name replaces a guess, and may have been committed long ago.
+        boolean isFirst = processedTo < 0 || (position.isCommit() && !byReader && !knowsCommit);
+        if (isFirst) {
+            lastMove = Move.JUMPED;
+        } else if (isRead && isForward) {
+            lastMove = Move.ADVANCED;
+            advancedAt = movedAt;
+        } else {
+            lastMove = position.isCommit() && !group.hasLiveMembers() && !byReader && (byTool || !isForward)
+                    ? Move.RESET
+                    : Move.JUMPED;
+        }
+        if (!isFirst && position.isCommit() && !byReader && lastMove != Move.RESET) {
+            changedElsewhereAt = movedAt;
+        }
+        if (lastMove != Move.ADVANCED) {
+            measureAnew();
+        } else if (isFirstPositionOld && holds(Condition.OVERDUE)) {
+            // The rate would be too high, and prove that a slow group catches up.
+            positions.clear();
+        }
+        isFirstPositionOld = lastMove == Move.JUMPED
+                && !byReader
+                && facts.lookup().filter(lookup -> !lookup.sender().isEmpty()).isEmpty();
+        processedTo = position.processedTo();
+        return lastMove;
+    }
+
+    /** What a consumer has skipped stays skipped when later records arrive, until it fetches that again. */
+    private void skipUnreadable(PartitionFacts facts, Position position, Move move) {
+        long start = facts.log().map(log -> log.start().orElse(-1)).orElse(-1L);
+        boolean staysSkipped = move == Move.NONE && position.emptyTo() >= offset && position.seek() == seek;
+        seek = position.seek();
+        long from = staysSkipped ? Math.max(offset, processedTo) : processedTo;
+        if (move == Move.NONE && start > offset) {
+            measureAnew();
+        }
+        offset = processedTo < 0 ? -1 : position.skipEmpty(Math.max(from, start));
+    }
+
+    /** Forgets the rate of the group, which says nothing about another member or offset. */
+    private void measureAnew() {
+        positions.clear();
+        fetches.clear();
+        since.remove(Condition.OVERDUE);
+    }
+
+    /** Notes the end of a stall, whose time says nothing about how fast the group catches up. */
+    void resume() {
+        measureAnew();
+        baseOffset = -1;
+        lateTime = lateTime.afterReturn();
+    }
+
+    /** Notes the last progress of the member in any partition. Measured at the same times, their rates add up to its own. */
+    void memberAdvanced(long time) {
+        memberAdvancedAt = time;
+        if (offset >= 0 && time > positions.lastTime()) {
+            positions.add(time, offset);
+        }
+    }
+
+    /** Counts the time since the last diagnosis, and returns the timeliness with regard to how long it has lasted. */
+    Timeliness count(Timeliness present, GroupSituation group) {
+        lateTime = lateTime.after(present, group);
+        return present == Timeliness.LATE && lateTime.isUp() ? Timeliness.LATE_FOR_LONG : present;
+    }
+
+    /** Adds the latest bounds of the log, and the position of the group if it is exact. */
+    void sample(PartitionFacts.Log log, boolean isWaiting, Move move, GroupSituation group) {
+        if (firstEnd < 0 && isWaiting && move == Move.NONE) {
+            // A slow reader may have committed long before the end became known.
+            positions.add(movedAt, offset);
+        }
+        firstEnd = firstEnd < 0 ? log.end() : firstEnd;
+        if (baseOffset < 0) {
+            baseOffset = offset;
+            baseEnd = log.end();
+        }
+        long knownAt = group.now().toMillis(log.knownAt());
+        ends.add(Math.max(knownAt, ends.lastTime()), log.readableEnd());
+        ends.forgetBefore(Math.min(knownAt - WINDOW_MS, ends.timeAbove(offset, knownAt)));
+        // Between two commits, the real position is unknown.
+        if (move == Move.ADVANCED) {
+            positions.add(Math.max(advancedAt, positions.lastTime()), offset);
+        } else if (offset >= 0 && (positions.lastTime() == Uptime.NEVER || (!isWaiting && group.isCurrent(knownAt)))) {
+            positions.add(group.observedUntil(), offset);
+        }
+        positions.forgetBefore(positions.lastTime() - WINDOW_MS);
+
+        if (log.readableEnd() != lastStable && holds(Condition.TRANSACTION_OPEN)) {
+            long openedAt = since(Condition.TRANSACTION_OPEN);
+            // Short transactions of other producers must not displace the long ones.
+            if (Patience.COMMIT.isOverAfter(Duration.ofMillis(knownAt - openedAt))) {
+                endedTransaction = new EndedTransaction(lastStable, openedAt, knownAt);
+            }
+            since.remove(Condition.TRANSACTION_OPEN);
+        }
+        lastStable = log.readableEnd();
+        note(
+                Condition.TRANSACTION_OPEN,
+                log.readableEnd() < log.end(),
+                log.openSince().map(group.now()::toMillis).orElse(knownAt));
+    }
+
+    /** Adds the offset from which the group fetches. */
+    void sampleFetch(long time, long from) {
+        fetches.add(time, from);
+        fetches.forgetBefore(time - WINDOW_MS);
+    }
+
+    /** Records whether a condition holds. If it has just begun, that was at the given time. */
+    void note(Condition condition, boolean holds, long time) {
+        if (holds) {
+            since.putIfAbsent(condition, time);
+        } else {
+            since.remove(condition);
+        }
+    }
+
+    /** Records that a condition has not held for longer than since a time. */
+    void notBefore(Condition condition, long time) {
+        since.computeIfPresent(condition, (same, start) -> Math.max(start, time));
+    }
+
+    /** Records that a condition, if it holds, has held since a time at least. */
+    void notAfter(Condition condition, long time) {
+        since.computeIfPresent(condition, (same, start) -> Math.min(start, time));
+    }
+
+    boolean holds(Condition condition) {
+        return since.containsKey(condition);
+    }
+
+    /** Returns since when all of these conditions have held, or {@link Uptime#NEVER}. */
+    long since(Condition... conditions) {
+        long latest = Long.MIN_VALUE;
+        for (Condition each : conditions) {
+            Long start = since.get(each);
+            if (start == null) {
+                return Uptime.NEVER;
+            }
+            latest = Math.max(latest, start);
+        }
+        return latest;
+    }
+
+    /** Returns the member that has the partition, unless it is only a guess. */
+    Optional<String> provenMember() {
+        return Optional.of(memberId).filter(any -> !isMemberGuessed);
+    }
+
+    long readAt() {
+        return readAt;
+    }
+
+    /** Returns the first offset that the group has not processed and that may hold a record, or -1. */
+    long offset() {
+        return offset;
+    }
+
+    /** Returns the end of the log when it was first seen. Earlier records may be of any age. */
+    long firstEnd() {
+        return firstEnd;
+    }
+
+    /** Returns how long the last processed record had waited, if the log was being watched when it arrived. */
+    OptionalLong waitOfLastRecord() {
+        boolean isEndCurrent = !Patience.OFFSETS.isOverAfter(Duration.ofMillis(movedAt - ends.lastTime()));
+        return firstEnd >= 0 && processedTo > firstEnd && (isEndCurrent || processedTo <= ends.at(movedAt))
+                ? OptionalLong.of(Math.max(0, movedAt - ends.timeAbove(processedTo - 1, movedAt)))
+                : OptionalLong.empty();
+    }
+
+    /** Returns the position of the group when it was first seen, or after its last stall. */
+    long baseOffset() {
+        return baseOffset;
+    }
+
+    /** Returns the end of the log at that time. */
+    long baseEnd() {
+        return baseEnd;
+    }
+
+    /** Returns whether the group has not got past the records that were there when the log was first seen. */
+    boolean isAmongFirstRecords() {
+        return offset >= 0 && firstEnd - offset > Position.LIKELY_MARKERS;
+    }
+
+    /** Returns whether the age of those first records is known, or has been asked for. */
+    boolean isDated() {
+        return isDated;
+    }
+
+    void markDated() {
+        isDated = true;
+    }
+
+    /** Returns for how long a member has been late without an alarm. The next member starts anew. */
+    Duration lateFor() {
+        return Duration.ofMillis(memberId.isEmpty() || lateTime.isUp() ? 0 : lateTime.millis());
+    }
+
+    void wasLateFor(Duration earlier) {
+        lateTime = lateTime.resumed(earlier);
+    }
+
+    Move lastMove() {
+        return lastMove;
+    }
+
+    long movedAt() {
+        return movedAt;
+    }
+
+    long memberAdvancedAt() {
+        return memberAdvancedAt;
+    }
+
+    long advancedAt() {
+        return advancedAt;
+    }
+
+    /** Returns whether the committed offset has changed without a proxy since the partition was last read through one. */
+    boolean isReadElsewhere() {
+        return changedElsewhereAt > readAt;
+    }
+
+    /** Returns the readable end of the log over time. */
+    OffsetCurve ends() {
+        return ends;
+    }
+
+    /** Returns the position of the group over time. */
+    OffsetCurve positions() {
+        return positions;
+    }
+
+    /** Returns the offset from which the group fetches over time. */
+    OffsetCurve fetches() {
+        return fetches;
+    }
+
+    /** Returns the last long transaction once, when a fetch shows that it was not aborted. */
+    Optional<EndedTransaction> takeCommittedTransaction(PartitionFacts.Fetch fetch) {
+        EndedTransaction ended = endedTransaction;
+        if (ended == null || fetch.offset() <= ended.offset) {
+            return Optional.empty();
+        }
+        endedTransaction = null;
+        return fetch.abortedTo() > ended.offset ? Optional.empty() : Optional.of(ended);
+    }
+}

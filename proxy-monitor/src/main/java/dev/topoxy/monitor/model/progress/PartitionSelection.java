@@ -1,0 +1,145 @@
+package dev.topoxy.monitor.model.progress;
+
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.observe.offset.PartitionFacts;
+import dev.topoxy.monitor.observe.offset.Uptime;
+import dev.topoxy.monitor.observe.traffic.TopicUse;
+import dev.topoxy.monitor.share.fleet.Mode;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+
+/**
+ * Decides which partitions a group reads. A topic counts with all its partitions, also with those that no proxy has
+ * seen, so that a total never shrinks because a part is unknown. Only a sidecar leaves out the partitions of instances
+ * that it does not hear of, because each of them would otherwise ask the brokers for all.
+ */
+final class PartitionSelection {
+    /** Kafka deletes an empty group without offsets within this time. */
+    private static final Duration UNCOMMITTED = Duration.ofMinutes(10);
+
+    private final GroupSituation group;
+    private final Application application;
+    private final Map<TopicPartition, PartitionProgress> history;
+    private final PartitionOwners owners;
+    private final Map<TopicPartition, ReadPartition> known = new HashMap<>();
+    private final long lastReadAt;
+
+    /** Whether all instances of the group are known, or none runs. */
+    private final boolean seesAllInstances;
+
+    PartitionSelection(GroupSituation group, Map<TopicPartition, PartitionProgress> history) {
+        this.group = group;
+        this.history = history;
+        application = group.application();
+        owners = new PartitionOwners(application.membership().members(), application.observed());
+        seesAllInstances = !group.hasMembers()
+                || (application.membership().processes().isPresent()
+                        && !application.instances().isPartial());
+        group.facts().partitions().forEach(facts -> known.put(facts.name(), withOwner(facts)));
+        owners.assigned().stream()
+                .filter(name -> Topic.isValid(name.topic()) && name.partition() >= 0)
+                .forEach(name -> known.computeIfAbsent(name, this::unseen));
+        lastReadAt =
+                known.values().stream().mapToLong(ReadPartition::readAt).max().orElse(Uptime.NEVER);
+    }
+
+    private ReadPartition unseen(TopicPartition name) {
+        return withOwner(PartitionFacts.unknown(name));
+    }
+
+    private ReadPartition withOwner(PartitionFacts facts) {
+        Optional<PartitionProgress> before = Optional.ofNullable(history.get(facts.name()));
+        Optional<Member> owner = owners.find(
+                facts, before.flatMap(PartitionProgress::provenMember).orElse(""));
+        long readAt = LongStream.of(
+                        group.readAt(facts),
+                        before.map(PartitionProgress::readAt).orElse(Uptime.NEVER),
+                        owner.map(member -> group.now().toMillis(member.lastSeen()))
+                                .orElse(Uptime.NEVER))
+                .max()
+                .orElseThrow();
+        Optional<Member> guess = owner.isEmpty() && seesAllInstances ? owners.guess(facts) : Optional.empty();
+        return new ReadPartition(facts, owner.or(() -> guess), guess.isPresent(), readAt);
+    }
+
+    /** Returns the partitions in no particular order. The stream may be very long, because any proxy can claim a size. */
+    Stream<ReadPartition> partitions(Mode mode) {
+        if (application.discovered().isPresent()) {
+            return known.values().stream();
+        }
+        if (!group.hasHadMembers() || (mode == Mode.SIDECAR && !seesAllInstances)) {
+            return known.values().stream().filter(each -> isStillRead(List.of(each), false));
+        }
+        return known.values().stream()
+                .collect(Collectors.groupingBy(each -> each.facts().topic()))
+                .values()
+                .stream()
+                .filter(ofTopic ->
+                        isStillRead(ofTopic, isSubscribed(ofTopic.get(0).facts().topic())))
+                .flatMap(this::withUnseen);
+    }
+
+    /** Returns whether a present member has asked for a topic, and no later join can have been missed. */
+    private boolean isSubscribed(String topic) {
+        return application.topicUse().subscription().stream()
+                .anyMatch(last -> last.topics().contains(topic)
+                        && last.at().isAfter(application.observed().from())
+                        && application.stateOf(last.member()).isAlive());
+    }
+
+    private Stream<ReadPartition> withUnseen(List<ReadPartition> ofTopic) {
+        String topic = ofTopic.get(0).facts().topic();
+        int size = application
+                .topicUse()
+                .size(topic)
+                .map(TopicUse.Size::partitions)
+                .orElse(0);
+        return Stream.concat(
+                ofTopic.stream(),
+                IntStream.range(0, size)
+                        .mapToObj(number -> new TopicPartition(topic, number))
+                        .filter(name -> !known.containsKey(name))
+                        .map(this::unseen));
+    }
+
+    /** Returns whether the group reads any of these partitions, or will when it runs again. */
+    private boolean isStillRead(List<ReadPartition> partitions, boolean isSubscribed) {
+        if (partitions.stream().anyMatch(each -> each.member().isPresent() && !each.isGuessed())) {
+            return true;
+        }
+        long readAt = partitions.stream().mapToLong(ReadPartition::readAt).max().orElseThrow();
+        boolean runsWithoutThem = !isSubscribed
+                && group.hasHadMembers()
+                && Patience.RESTART.isOverAfter(Duration.ofMillis(lastReadAt - readAt));
+        return !runsWithoutThem
+                && (partitions.stream().anyMatch(each -> each.facts().committed() >= 0)
+                        || awaitFirstCommit(partitions, readAt));
+    }
+
+    private boolean awaitFirstCommit(List<ReadPartition> partitions, long readAt) {
+        Duration unread = Duration.ofMillis(group.observedUntil() - readAt);
+        // Another consumer of the process may have the client id of a member. It does not ask for the group's offsets.
+        return partitions.stream()
+                        .anyMatch(each -> each.facts().lookup().isPresent()
+                                || each.facts().offeredAt().isPresent()
+                                || each.facts().committer().isPresent())
+                && partitions.stream().noneMatch(each -> each.hasLostItsCommit(group))
+                && unread.compareTo(group.commits() ? UNCOMMITTED : Patience.OFFSETS.duration()) < 0;
+    }
+
+    /** Returns whether the brokers have dropped a committed offset since it was last read. */
+    boolean hasLostCommits() {
+        return known.values().stream().anyMatch(each -> each.hasLostItsCommit(group));
+    }
+}

@@ -1,0 +1,38 @@
+package dev.topoxy.monitor.model.progress;
+
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.monitor.observe.offset.PartitionFacts;
+import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * A partition that a group reads.
+ *
+ * @param member the member that has it, if that member uses a proxy
+ * @param isGuessed whether only the number of a task suggests that member
+ * @param readAt the last time on the steady clock at which it was read or had a member
+ */
+record ReadPartition(PartitionFacts facts, Optional<Member> member, boolean isGuessed, long readAt) {
+
+    TopicPartition name() {
+        return facts.name();
+    }
+
+    String memberId() {
+        return member.map(Member::id).orElse("");
+    }
+
+    /** Returns whether a client has fetched the partition within the time for which an offset is current. */
+    boolean isFetched(GroupSituation group) {
+        return facts.fetch()
+                .filter(fetch -> group.isCurrent(group.now().toMillis(fetch.at())))
+                .isPresent();
+    }
+
+    /** Returns whether its committed offset has expired, or was deleted with its group or topic. */
+    boolean hasLostItsCommit(GroupSituation group) {
+        return facts.commit()
+                .filter(commit -> commit.offset() < 0 && group.now().toMillis(commit.since()) > readAt)
+                .isPresent();
+    }
+}

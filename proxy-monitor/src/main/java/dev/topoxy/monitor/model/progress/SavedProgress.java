@@ -1,0 +1,55 @@
+package dev.topoxy.monitor.model.progress;
+
+import dev.topoxy.monitor.observe.offset.OfPartition;
+import dev.topoxy.monitor.observe.offset.Uptime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The section of a checkpoint for a group that has used a proxy and has offsets. The names of the components are its format.
+ *
+ * @param hasHadMembers false for consumers that assign their partitions themselves
+ * @param commits false if only its fetches show its progress. A group that has stopped to commit looks the same.
+ * @param normalDelays by topic. Earlier releases wrote them instead of habits.
+ */
+record SavedProgress(
+        boolean hasHadMembers,
+        boolean isShareGroup,
+        boolean commits,
+        List<WaitingRecords> waiting,
+        Map<String, Duration> normalDelays,
+        List<Habit> habits,
+        Optional<Job> job) {
+
+    /** More would not fit into a checkpoint. The brokers are asked about the others. */
+    private static final int MAX_PARTITIONS = 500;
+
+    /** A {@link JobSchedule} on the wall clock. */
+    record Job(Instant startedAt, Instant seenAt, boolean hasFinished, List<JobSchedule.Cycle> cycles) {
+
+        /** Returns empty for a group that has never returned after a pause. */
+        static Optional<Job> of(JobSchedule schedule, Uptime now) {
+            return schedule.cycles().isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(new Job(
+                            now.toInstant(schedule.startedAt()),
+                            now.toInstant(schedule.seenAt()),
+                            schedule.hasFinished(),
+                            schedule.cycles()));
+        }
+
+        JobSchedule schedule(Uptime now) {
+            return new JobSchedule(now.toMillis(startedAt), now.toMillis(seenAt), hasFinished, cycles);
+        }
+    }
+
+    SavedProgress {
+        waiting = waiting.stream()
+                .sorted(OfPartition.BY_NAME)
+                .limit(MAX_PARTITIONS)
+                .toList();
+    }
+}

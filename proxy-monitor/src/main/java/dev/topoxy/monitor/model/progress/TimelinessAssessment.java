@@ -1,0 +1,105 @@
+package dev.topoxy.monitor.model.progress;
+
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.offset.PartitionOffsets.Timeliness;
+import dev.topoxy.monitor.model.offset.PartitionOffsets.Trend;
+import dev.topoxy.monitor.model.restore.Restore;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Decides whether records wait too long, and whether they are being caught up. That is both the proof of health and the
+ * reason for an alarm, so it does not depend on the state of a partition or its member.
+ */
+final class TimelinessAssessment {
+
+    private final GroupSituation group;
+    private final CommitRhythm rhythm;
+
+    /** How long records may wait because the group is a job between two runs. */
+    private final Duration pause;
+
+    TimelinessAssessment(GroupSituation group, CommitRhythm rhythm, Optional<Duration> usualPause) {
+        this.group = group;
+        this.rhythm = rhythm;
+        pause = group.hasLiveMembers() && !group.application().hasRecentGap()
+                ? Duration.ZERO
+                : group.application()
+                        .norm()
+                        .maxStopped()
+                        .or(() -> usualPause.map(usual -> usual.plus(usual.dividedBy(4))))
+                        .orElse(Duration.ZERO);
+    }
+
+    /** Judges the partitions of one member. It may work off one after another, so they only catch up together. */
+    Map<PartitionFigures, Timeliness> of(List<PartitionFigures> ofMember) {
+        Map<PartitionFigures, Timeliness> judged = new LinkedHashMap<>();
+        ofMember.forEach(each -> judged.put(each, byWait(each)));
+        List<PartitionFigures> late = ofMember.stream()
+                .filter(each -> judged.get(each) == Timeliness.LATE)
+                .toList();
+        boolean gains = late.stream()
+                .map(PartitionFigures::provenRates)
+                .reduce(Trend::plus)
+                .filter(Trend::shrinks)
+                .isPresent();
+        for (PartitionFigures each : late) {
+            if (awaitsAdvancingRestore(each)) {
+                judged.put(each, Timeliness.CATCHING_UP);
+            } else if (gains) {
+                // Until a group is known to commit rarely, its fetches prove nothing. A client that hangs may fetch
+                // ahead.
+                judged.put(each, each.memberCommits() || rhythm.isRare() ? Timeliness.CATCHING_UP : Timeliness.UNKNOWN);
+            } else if (each.mayBeConstantDelay()) {
+                judged.put(each, Timeliness.UNKNOWN);
+            }
+        }
+        return judged;
+    }
+
+    private Timeliness byWait(PartitionFigures figures) {
+        Duration allowed = Collections.max(List.of(figures.normalDelay().orElse(Duration.ZERO), pause));
+        if (!group.isCurrent(figures.commitKnownAt())) {
+            return Timeliness.UNKNOWN;
+        } else if (!figures.isKnown()) {
+            return figures.growsUnread(allowed) ? Timeliness.LATE : Timeliness.UNKNOWN;
+        } else if (figures.transactionAge().minus(allowed).compareTo(figures.transactionPatience()) >= 0) {
+            return Timeliness.LATE;
+        } else if (figures.ageMillis() < allowed.toMillis()) {
+            return figures.isAgeUnknown() ? Timeliness.UNKNOWN : Timeliness.ON_TIME;
+        }
+        long behind = figures.behind(allowed);
+        if (behind == 0) {
+            // It has fetched them. The first commits only show a part of a long interval.
+            Duration margin = rhythm.isRare() ? rhythm.interval().dividedBy(2) : Duration.ZERO;
+            return figures.overdue(allowed.plus(margin)) == 0 ? Timeliness.ON_TIME : Timeliness.UNKNOWN;
+        } else if (behind <= Position.LIKELY_MARKERS
+                && (figures.partition().isFetched(group)
+                        ? figures.hasFetchedAll()
+                        : group.application().hasRecentGap())) {
+            // Clients do not commit past a marker, and some commit one too low.
+            return figures.memberCommits() ? Timeliness.ON_TIME : Timeliness.UNKNOWN;
+        }
+        return figures.mayBeNoRecords() || mayCommitLater(figures) ? Timeliness.UNKNOWN : Timeliness.LATE;
+    }
+
+    /** Fetches go unseen in a gap, and those of a reader without a member are only recognized once it has committed. */
+    private boolean mayCommitLater(PartitionFigures figures) {
+        boolean mayFetchUnseen = (group.application().hasRecentGap() && !figures.memberCommits())
+                || (!group.hasHadMembers()
+                        && figures.partition().facts().fetch().isEmpty());
+        return mayFetchUnseen && figures.stalled().compareTo(rhythm.blockedAfter(true)) < 0;
+    }
+
+    /** A restore that nears its end is the first step of catching up. */
+    private boolean awaitsAdvancingRestore(PartitionFigures figures) {
+        Restore.Role role = figures.isRestoring() ? Restore.Role.ACTIVE : Restore.Role.GLOBAL;
+        return !Patience.BUSY.isOverAfter(figures.stalled())
+                && group.application().restores().of(role).stream()
+                        .anyMatch(restore -> restore.timeLeft().isPresent());
+    }
+}

@@ -1,0 +1,41 @@
+package dev.topoxy.monitor.model.progress;
+
+import dev.topoxy.monitor.model.expectation.Patience;
+import java.time.Duration;
+
+/**
+ * Learns how long the records of a topic always wait, as those of a retry topic do. That is the shortest wait, so an
+ * application that has been prompt does not get used to a backlog. Times are in milliseconds.
+ *
+ * @param latest the last wait. A short one only counts if the next is short, too.
+ * @param confirmedAt when a record last waited no longer than is normal
+ */
+record UsualDelay(long latest, long shortest, long confirmedAt) {
+
+    static UsualDelay of(long waited, long now) {
+        return new UsualDelay(waited, Long.MAX_VALUE, now);
+    }
+
+    /** Returns the usual delay that has a {@link #normal} one. */
+    static UsualDelay withNormal(Duration normal, long confirmedAt) {
+        long waited = normal.toMillis() * 2 / 3;
+        return new UsualDelay(waited, waited, confirmedAt);
+    }
+
+    /** Returns what is usual after a record was processed that had waited for some time. */
+    UsualDelay after(long waited, long now) {
+        boolean confirms = waited <= Patience.OVERDUE.orLonger(normal()).toMillis();
+        return new UsualDelay(waited, Math.min(shortest, Math.max(latest, waited)), confirms ? now : confirmedAt);
+    }
+
+    /**
+     * Returns how long records may wait, which is zero unless the delay looks intended. It is half as long again as the
+     * shortest wait, because the arrival of a record is only estimated.
+     */
+    Duration normal() {
+        Duration usual = Duration.ofMillis(shortest == Long.MAX_VALUE ? latest : shortest);
+        return Patience.OVERDUE.isOverAfter(usual) && !Patience.USUAL_DELAY.isOverAfter(usual)
+                ? usual.plus(usual.dividedBy(2))
+                : Duration.ZERO;
+    }
+}

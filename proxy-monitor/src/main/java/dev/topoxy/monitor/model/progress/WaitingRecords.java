@@ -1,0 +1,84 @@
+package dev.topoxy.monitor.model.progress;
+
+import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.progress.PartitionProgress.Condition;
+import dev.topoxy.monitor.observe.offset.Arrivals.Arrival;
+import dev.topoxy.monitor.observe.offset.OfPartition;
+import dev.topoxy.monitor.observe.offset.OffsetCurve.Point;
+import dev.topoxy.monitor.observe.offset.Uptime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * What is known about the records that waited in a partition before this proxy started. Checkpoints contain this record,
+ * so the names of its components must stay.
+ *
+ * @param offset the first waiting record
+ * @param stalledSince since when the group had not advanced, if that is known
+ * @param ends the end of the log over time, the earliest first
+ * @param lateFor the count of {@link LateTime}, which a proxy that keeps restarting would otherwise never complete
+ */
+record WaitingRecords(
+        String topic, int partition, long offset, Optional<Instant> stalledSince, List<End> ends, Duration lateFor)
+        implements OfPartition {
+
+    record End(Instant time, long offset) {}
+
+    static WaitingRecords of(Arrival first) {
+        TopicPartition name = first.partition();
+        return new WaitingRecords(
+                name.topic(),
+                name.partition(),
+                first.offset(),
+                Optional.empty(),
+                List.of(new End(first.time(), first.offset() + 1)),
+                Duration.ZERO);
+    }
+
+    /** Returns what a checkpoint must keep. Records that have only waited briefly would change it all the time. */
+    static Optional<WaitingRecords> of(TopicPartition name, PartitionProgress progress, Uptime now) {
+        long waited = now.millis() - progress.ends().timeAbove(progress.offset(), now.millis());
+        boolean isLate = !progress.lateFor().isZero() || Patience.BEHIND.isOverAfter(Duration.ofMillis(waited));
+        if (!progress.holds(Condition.WAITING) || !isLate) {
+            return Optional.empty();
+        }
+        List<End> ends = progress.ends().points().stream()
+                .map(point -> new End(now.toInstant(point.time()), point.offset()))
+                .toList();
+        Optional<Instant> stalledSince = now.toOptional(progress.since(Condition.WAITING));
+        return Optional.of(new WaitingRecords(
+                name.topic(), name.partition(), progress.offset(), stalledSince, ends, progress.lateFor()));
+    }
+
+    /** Extends the progress of the partition to the time before the start, unless the group has passed these records. */
+    void extend(PartitionProgress progress, GroupSituation group) {
+        // The brokers were asked about one record, which a slow group may have passed since.
+        if (!includes(progress.offset()) && !(progress.isDated() && progress.isAmongFirstRecords())) {
+            return;
+        }
+        progress.markDated();
+        Uptime now = group.now();
+        progress.ends()
+                .prepend(ends.stream()
+                        .map(end -> new Point(now.toMillis(end.time), end.offset))
+                        .toList());
+        boolean hasShrunk =
+                ends.stream().anyMatch(end -> end.offset - offset > progress.firstEnd() - progress.offset());
+        if (!hasShrunk) {
+            progress.wasLateFor(lateFor);
+        }
+        boolean hasStood = stalledSince.isPresent() || (group.hasHadMembers() && !group.hasMembers());
+        if (hasStood && offset == progress.offset() && progress.advancedAt() == Uptime.NEVER) {
+            long arrivedAt = progress.ends().timeAbove(offset, now.millis());
+            progress.notAfter(Condition.WAITING, stalledSince.map(now::toMillis).orElse(arrivedAt));
+        }
+    }
+
+    /** Returns whether the record at an offset is one of these. */
+    boolean includes(long other) {
+        return offset <= other && ends.stream().anyMatch(end -> other < end.offset);
+    }
+}

@@ -1,0 +1,11 @@
+/**
+ * Follows how the offsets of each group change over time. Start at {@link ClusterOffsets}.
+ *
+ * <p>{@link PartitionAssessment} decides the state of a partition, for example that it is blocked. {@link
+ * TimelinessAssessment} decides whether its records wait too long, and {@link Continuity} whether some were skipped or
+ * repeated.
+ */
+@NullMarked
+package dev.topoxy.monitor.model.progress;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,145 @@
+package dev.topoxy.monitor.model.restore;
+
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.filter.ObservingFeature;
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapPart;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.monitor.model.restore.ChangelogReader.Owner;
+import dev.topoxy.monitor.observe.group.Retention;
+import dev.topoxy.monitor.observe.traffic.Traffic;
+import dev.topoxy.monitor.share.checkpoint.Checkpoints;
+import dev.topoxy.monitor.share.fleet.Fleet;
+import dev.topoxy.monitor.share.fleet.Shared;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Follows the restore consumers and global consumers of a cluster, and shares them with other proxies. Thread-safe. */
+public final class ChangelogReaders implements ObservingFeature {
+
+    private record Group(List<TrackedReader> open, GroupReaders closed) {
+        static final Group NONE = new Group(List.of(), GroupReaders.NONE);
+    }
+
+    private final Traffic traffic;
+    private final ModelClock clock;
+    private final BoundedMap<String, Group> groups;
+    private final BoundedMap<String, GroupReaders> beforeRestart;
+    private final Shared<GroupReaders> elsewhere;
+
+    /**
+     * Creates an object that knows no readers.
+     *
+     * @param share the share for groups, of which this object fills a part
+     */
+    public ChangelogReaders(Traffic traffic, Fleet fleet, Checkpoints checkpoints, HeapShare share, ModelClock clock) {
+        this.traffic = traffic;
+        this.clock = clock;
+        HeapShare part = share.part(HeapPart.TRAFFIC).part(HeapPart.RESTORES);
+        groups = new BoundedMap<>(part);
+        beforeRestart = new BoundedMap<>(part, Retention.RECENT, clock::nanoTime);
+        elsewhere = fleet.share(
+                "restores", GroupReaders.class, new Shared.Source<>(this::groupIds, this::isLoading, this::here));
+        checkpoints.register(
+                "restores",
+                GroupReaders.class,
+                id -> Optional.of(of(id).closed(clock.instant())).filter(known -> !known.equals(GroupReaders.NONE)),
+                (id, saved, savedAt) -> beforeRestart.tryPutQuietly(id, saved.withoutProxy()));
+    }
+
+    @Override
+    public List<Observer> observers(ClientConnection connection) {
+        return new ReaderObserver(
+                        this, traffic.names(), connection, traffic.attribution().of(connection))
+                .all();
+    }
+
+    long now() {
+        return clock.millis();
+    }
+
+    void opened(String groupId, TrackedReader reader) {
+        change(
+                groupId,
+                group -> new Group(
+                        Stream.concat(group.open.stream(), Stream.of(reader)).toList(), group.closed));
+    }
+
+    /** Measures the readers of a group again, after one has got more partitions. */
+    void grown(String groupId) {
+        groups.compute(groupId, same -> same);
+    }
+
+    /**
+     * Ends a reader.
+     *
+     * @param isKept false if it has turned out to belong to another group
+     */
+    void closed(String groupId, TrackedReader reader, boolean isKept) {
+        Instant now = clock.instant();
+        GroupReaders last = isKept
+                ? new GroupReaders(List.of(reader.facts(Optional.of(now))), reader.caughtUpAt())
+                : GroupReaders.NONE;
+        change(
+                groupId,
+                group -> new Group(
+                        group.open.stream().filter(each -> !each.equals(reader)).toList(),
+                        group.closed.and(last).closed(now)));
+    }
+
+    private void change(String groupId, UnaryOperator<Group> change) {
+        groups.compute(groupId, known -> {
+            Group changed = change.apply(known == null ? Group.NONE : known);
+            return changed.equals(Group.NONE) ? null : changed;
+        });
+    }
+
+    /** Returns the groups that have not finished loading a global table at this proxy. They may have no member yet. */
+    public List<String> groupIds() {
+        return groups.keys().stream().filter(this::isLoading).toList();
+    }
+
+    private boolean isLoading(String groupId) {
+        return here(groupId).stream()
+                .flatMap(known -> known.readers().stream())
+                .anyMatch(reader -> reader.owner().isGlobal());
+    }
+
+    private Optional<GroupReaders> here(String groupId) {
+        return Optional.ofNullable(groups.use(groupId))
+                .map(group -> group.closed.closed(clock.instant()).and(facts(group.open)))
+                .filter(known -> !known.equals(GroupReaders.NONE));
+    }
+
+    private static GroupReaders facts(List<TrackedReader> open) {
+        Set<Owner> busy = open.stream()
+                .filter(TrackedReader::hasUnfinished)
+                .map(TrackedReader::owner)
+                .collect(Collectors.toSet());
+        return new GroupReaders(
+                open.stream()
+                        .filter(reader -> busy.contains(reader.owner()))
+                        .map(reader -> reader.facts(Optional.empty()))
+                        .toList(),
+                open.stream().flatMap(reader -> reader.caughtUpAt().stream()).max(Comparator.naturalOrder()));
+    }
+
+    /** Returns what all proxies have seen of a group. */
+    public GroupReaders of(String groupId) {
+        return Stream.of(
+                        here(groupId).stream(),
+                        elsewhere.snapshots(groupId).stream()
+                                .map(each -> each.old() ? each.value().withoutProxy() : each.value()),
+                        Stream.ofNullable(beforeRestart.get(groupId)))
+                .flatMap(parts -> parts)
+                .reduce(GroupReaders.NONE, GroupReaders::and);
+    }
+}

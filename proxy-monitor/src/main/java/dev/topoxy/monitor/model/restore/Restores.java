@@ -1,0 +1,86 @@
+package dev.topoxy.monitor.model.restore;
+
+import dev.topoxy.monitor.model.restore.Restore.Role;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The restores of one application.
+ *
+ * @param all those that are under way, sorted by role, instance and thread. A standby task is only listed while it is behind.
+ * @param attempts the runs of instances that have not finished their restores, oldest first. They are left out as soon as the
+ *     application has got past them.
+ * @param caughtUpAt when a thread last reached the end of a changelog or a global table after being behind for a while
+ */
+public record Restores(List<Restore> all, List<Attempt> attempts, Optional<Instant> caughtUpAt) {
+
+    public static final Restores NONE = new Restores(List.of(), List.of(), Optional.empty());
+
+    public Restores {
+        all = List.copyOf(all);
+        attempts = List.copyOf(attempts);
+    }
+
+    /**
+     * What one run of an instance has restored.
+     *
+     * @param replica what a restart of the instance does not change
+     * @param end empty while it runs
+     * @param needed how long the whole restore takes at its speed
+     */
+    public record Attempt(
+            String instance,
+            String replica,
+            List<String> stores,
+            Instant start,
+            Optional<Instant> end,
+            long remaining,
+            Optional<Duration> needed) {
+
+        public Attempt {
+            stores = List.copyOf(stores);
+        }
+    }
+
+    public List<Restore> of(Role role) {
+        return all.stream().filter(restore -> restore.role() == role).toList();
+    }
+
+    /** Returns the parts of the active tasks' stores that are not complete, by task. */
+    public Map<String, List<Restore.Part>> byTask() {
+        Map<String, List<Restore.Part>> parts = new HashMap<>();
+        for (Restore restore : of(Role.ACTIVE)) {
+            for (Restore.Part part : restore.unfinished()) {
+                part.tasks()
+                        .forEach(task -> parts.computeIfAbsent(task, first -> new ArrayList<>())
+                                .add(part));
+            }
+        }
+        return parts;
+    }
+
+    /** Returns the active tasks that restore their state. */
+    public Set<String> tasks() {
+        return byTask().keySet();
+    }
+
+    /** Returns those of the {@link #tasks} whose restore does not advance. */
+    public Set<String> stuckTasks() {
+        return of(Role.ACTIVE).stream()
+                .filter(Restore::isStuck)
+                .flatMap(restore -> restore.tasks().stream())
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns whether an instance is loading its global tables, and will join afterwards. */
+    public boolean isStarting() {
+        return of(Role.GLOBAL).stream().anyMatch(restore -> !restore.isStuck());
+    }
+}

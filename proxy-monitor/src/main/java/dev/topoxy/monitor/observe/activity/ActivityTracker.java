@@ -1,0 +1,205 @@
+package dev.topoxy.monitor.observe.activity;
+
+import dev.topoxy.core.address.Broker;
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.filter.ObservingFeature;
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapPart;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.monitor.observe.activity.ConnectionMeter.Reading;
+import dev.topoxy.monitor.observe.activity.MeasuredConnection.Owner;
+import dev.topoxy.monitor.observe.activity.ThreadWaits.Share;
+import dev.topoxy.monitor.observe.broker.BrokerTracker;
+import dev.topoxy.monitor.observe.traffic.Attribution;
+import dev.topoxy.monitor.observe.traffic.ClientRole;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Measures what the connections of applications at this proxy wait for. Only {@link #waits} is thread-safe. */
+public final class ActivityTracker implements ObservingFeature {
+
+    /** The samples of about a minute make up a {@link BrokerTime}. */
+    private static final int SAMPLES_PER_BROKER = 12;
+
+    /** Clients that need a broker try again after a second, and a failing attempt may take ten. */
+    private static final Duration RECONNECT = Duration.ofSeconds(15);
+
+    private static final Pattern PRODUCER = Pattern.compile("(-\\d{1,9}_\\d{1,9})?-producer$");
+
+    /** A connection that has ended. Its client may be waiting to get it back. */
+    private record Lost(Owner owner, long at) {}
+
+    /**
+     * What is known about an application.
+     *
+     * @param samples the times of its brokers in each of the last samples, oldest first
+     */
+    private record Measured(GroupWaits waits, List<List<BrokerTime>> samples) {}
+
+    private final Attribution attribution;
+    private final BrokerTracker brokers;
+    private final SilentBrokers silentBrokers;
+    private final LongSupplier nanoTime;
+
+    /** As many as there are connections, whose share of the heap pays for them. */
+    private final Map<ConnectionMeter, Owner> open = new LinkedHashMap<>();
+
+    private final BoundedMap<ConnectionMeter, Lost> lost;
+    private final BoundedMap<String, Measured> groups;
+    private long sampledAt;
+
+    /**
+     * Creates a tracker that knows no connections.
+     *
+     * @param telemetry the share for live metrics, of which this object fills a part
+     */
+    public ActivityTracker(Attribution attribution, BrokerTracker brokers, HeapShare telemetry, LongSupplier nanoTime) {
+        this.attribution = attribution;
+        this.brokers = brokers;
+        this.nanoTime = nanoTime;
+        silentBrokers = new SilentBrokers(brokers);
+        HeapShare share = telemetry.part(HeapPart.ACTIVITY);
+        groups = new BoundedMap<>(share);
+        lost = new BoundedMap<>(share.part(HeapPart.LOST_CONNECTIONS));
+        sampledAt = nanoTime.getAsLong();
+    }
+
+    @Override
+    public List<Observer> observers(ClientConnection connection) {
+        MeasuredConnection measured = new MeasuredConnection(this, connection, attribution.of(connection));
+        return RequestObserver.Api.ALL.stream()
+                .<Observer>map(api -> api.observer(measured))
+                .toList();
+    }
+
+    long nanoTime() {
+        return nanoTime.getAsLong();
+    }
+
+    void opened(ConnectionMeter meter, Owner owner) {
+        open.put(meter, owner);
+    }
+
+    void closed(ConnectionMeter meter) {
+        Owner owner = open.remove(meter);
+        if (owner != null) {
+            lost.put(meter, new Lost(owner, nanoTime()));
+        }
+    }
+
+    /** Reads all meters. Call it every five seconds, while no observer runs. */
+    public void sample() {
+        long now = nanoTime();
+        long period = Math.max(1, now - sampledAt);
+        sampledAt = now;
+        Map<String, Sample> samples = new HashMap<>();
+        open.forEach((meter, owner) -> {
+            Reading reading = meter.read(period, now);
+            samples.computeIfAbsent(owner.groupId(), first -> new Sample()).add(owner, reading, true);
+            silentBrokers.add(owner.broker(), owner.groupId(), reading);
+        });
+        silentBrokers.report();
+        for (Map.Entry<ConnectionMeter, Lost> entry : lost.entries()) {
+            Owner owner = entry.getValue().owner;
+            Reading reading = entry.getKey().read(period, now);
+            Optional<Duration> failed =
+                    owner.broker().flatMap(broker -> brokers.sinceLastFailure(owner.groupId(), broker.id()));
+            if (failed.filter(ago -> ago.compareTo(RECONNECT) <= 0).isPresent()) {
+                Wait wait = reading.hasFetched() ? Wait.FETCH : Wait.REQUEST;
+                samples.computeIfAbsent(owner.groupId(), first -> new Sample())
+                        .add(owner, new Reading(Map.of(wait, 100), 0, 0, Duration.ZERO, false, false), false);
+            } else if (failed.isEmpty() && now - entry.getValue().at > RECONNECT.toNanos()) {
+                lost.remove(entry.getKey());
+            }
+        }
+        groups.keys().stream().filter(id -> !samples.containsKey(id)).forEach(groups::remove);
+        samples.forEach(this::keep);
+    }
+
+    private void keep(String groupId, Sample sample) {
+        Measured known = groups.get(groupId);
+        List<List<BrokerTime>> earlier = known == null ? List.of() : known.samples;
+        List<BrokerTime> latest = sample.brokers();
+        List<BrokerTime> all = Stream.concat(earlier.stream().flatMap(List::stream), latest.stream())
+                .toList();
+        List<BrokerTime> answered = latest.stream()
+                .map(time ->
+                        new BrokerTime(time.broker(), time.address(), time.responses(), time.usual(), Duration.ZERO))
+                .toList();
+        Measured measured = new Measured(
+                new GroupWaits(ThreadWaits.byThread(sample.threads), GroupWaits.byBroker(all)),
+                Stream.concat(earlier.stream(), Stream.of(answered))
+                        .skip(earlier.size() == SAMPLES_PER_BROKER - 1 ? 1 : 0)
+                        .toList());
+        if (!groups.tryPut(groupId, measured)) {
+            groups.remove(groupId);
+        }
+    }
+
+    /** Returns the last sample of an application. */
+    public Optional<GroupWaits> waits(String groupId) {
+        return Optional.ofNullable(groups.get(groupId)).map(Measured::waits);
+    }
+
+    /** The readings of the connections of one application. */
+    private static final class Sample {
+        private final List<ThreadWaits> threads = new ArrayList<>();
+        private final Map<Broker, List<Reading>> readings = new HashMap<>();
+
+        void add(Owner owner, Reading reading, boolean isOpen) {
+            owner.broker()
+                    .filter(any -> isOpen)
+                    .ifPresent(broker -> readings.computeIfAbsent(broker, first -> new ArrayList<>())
+                            .add(reading));
+            ClientRole role = owner.source().role();
+            // A stream thread does not wait for the changelogs of its standby tasks.
+            if (role == ClientRole.RESTORE_CONSUMER) {
+                return;
+            }
+            OptionalInt broker = owner.broker().stream().mapToInt(Broker::id).findAny();
+            List<Share> shares = reading.percents().entrySet().stream()
+                    // The broker that reports an error is seldom its cause.
+                    .map(each -> new Share(
+                            each.getKey(), each.getValue(), each.getKey() == Wait.RETRY ? OptionalInt.empty() : broker))
+                    .toList();
+            boolean isProducer = role == ClientRole.PRODUCER;
+            threads.add(new ThreadWaits(
+                    isProducer ? PRODUCER.matcher(owner.clientId()).replaceFirst("-consumer") : owner.clientId(),
+                    owner.source().address(),
+                    owner.source().instance(),
+                    isOpen && !isProducer,
+                    reading.hasFetched(),
+                    shares));
+        }
+
+        List<BrokerTime> brokers() {
+            return readings.entrySet().stream()
+                    .map(each -> timeOf(each.getKey(), each.getValue()))
+                    .toList();
+        }
+
+        private static BrokerTime timeOf(Broker broker, List<Reading> readings) {
+            long responses = readings.stream().mapToLong(Reading::responses).sum();
+            long nanos = readings.stream().mapToLong(Reading::responseNanos).sum();
+            return new BrokerTime(
+                    broker.id(),
+                    broker.address().toString(),
+                    responses,
+                    Duration.ofNanos(nanos / Math.max(1, responses)),
+                    readings.stream()
+                            .map(Reading::overdue)
+                            .max(Duration::compareTo)
+                            .orElseThrow());
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package dev.topoxy.monitor.observe.activity;
+
+import dev.topoxy.monitor.observe.activity.ThreadActivity.Span;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Where the time of one application goes.
+ *
+ * @param threads sorted by instance and thread
+ * @param brokers sorted by node id
+ * @param lastOutage the last time in which a broker that it needs was unreachable, whatever its threads did meanwhile
+ * @param connected empty if no member was seen with a connection
+ */
+public record GroupActivity(
+        List<ThreadActivity> threads,
+        List<BrokerTime> brokers,
+        Optional<Span> lastOutage,
+        Optional<Connected> connected) {
+
+    public static final GroupActivity NONE =
+            new GroupActivity(List.of(), List.of(), Optional.empty(), Optional.empty());
+
+    /**
+     * The last time at which a present or former member had a connection.
+     *
+     * @param sawClose false while it is open, and if its proxy has vanished
+     */
+    public record Connected(Instant until, boolean sawClose) {}
+
+    public GroupActivity {
+        threads = List.copyOf(threads);
+        brokers = List.copyOf(brokers);
+    }
+}

@@ -1,0 +1,41 @@
+package dev.topoxy.monitor.observe.activity;
+
+import java.util.List;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/** The requests that a thread may wait for, and what the time around them means. Heartbeats have their own thread. */
+enum RequestKind {
+    FETCH(Wait.POLL, Wait.FETCH, Wait.BETWEEN_FETCHES, ApiKeys.FETCH, ApiKeys.SHARE_FETCH),
+    PRODUCE(Wait.OTHER, Wait.PRODUCE, Wait.OTHER, ApiKeys.PRODUCE),
+    /** Before the next request, the leader computes the assignment. */
+    JOIN(Wait.JOIN, Wait.JOIN, Wait.JOIN, ApiKeys.JOIN_GROUP),
+    SYNC(Wait.JOIN, Wait.JOIN, Wait.OTHER, ApiKeys.SYNC_GROUP),
+    OTHER(
+            Wait.OTHER,
+            Wait.REQUEST,
+            Wait.OTHER,
+            ApiKeys.METADATA,
+            ApiKeys.FIND_COORDINATOR,
+            ApiKeys.LIST_OFFSETS,
+            ApiKeys.OFFSET_FETCH,
+            ApiKeys.OFFSET_COMMIT,
+            ApiKeys.INIT_PRODUCER_ID,
+            ApiKeys.ADD_PARTITIONS_TO_TXN,
+            ApiKeys.ADD_OFFSETS_TO_TXN,
+            ApiKeys.TXN_OFFSET_COMMIT,
+            ApiKeys.END_TXN);
+
+    final Wait untilDue;
+    final Wait whileDue;
+    final Wait afterResponse;
+
+    @SuppressWarnings("ImmutableEnumChecker") // List.of
+    final List<ApiKeys> apis;
+
+    RequestKind(Wait untilDue, Wait whileDue, Wait afterResponse, ApiKeys... apis) {
+        this.untilDue = untilDue;
+        this.whileDue = whileDue;
+        this.afterResponse = afterResponse;
+        this.apis = List.of(apis);
+    }
+}

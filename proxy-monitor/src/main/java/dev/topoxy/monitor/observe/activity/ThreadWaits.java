@@ -1,0 +1,128 @@
+package dev.topoxy.monitor.observe.activity;
+
+import dev.topoxy.monitor.observe.traffic.Failure;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What the connections of one thread have spent the last few seconds on. Proxies share these records, so their names must
+ * stay.
+ *
+ * @param clientId that of the thread's consumer
+ * @param instance the name of its process, as in a {@link Failure.Source}
+ * @param connected whether its consumer has a connection
+ * @param fetches whether it has fetched on one of them. Otherwise its silence means nothing.
+ */
+public record ThreadWaits(
+        String clientId, String address, String instance, boolean connected, boolean fetches, List<Share> shares) {
+
+    private static final int HALF = 50;
+
+    /** The last criteria only make the order total. */
+    private static final Comparator<Share> BY_SIZE = Comparator.comparingInt(Share::percent)
+            .thenComparing(Share::cause)
+            .thenComparingInt(share -> share.broker.orElse(-1));
+
+    /** A part of the time, and the broker that has taken most of it. */
+    record Share(Wait cause, int percent, OptionalInt broker) {}
+
+    /** A main activity, and the broker that it names. */
+    public record Verdict(Activity activity, OptionalInt broker) {
+        public static Verdict of(Activity activity) {
+            return new Verdict(activity, OptionalInt.empty());
+        }
+    }
+
+    public ThreadWaits {
+        shares = List.copyOf(shares);
+    }
+
+    /** Combines the parts that belong to the same thread. Their order does not matter. */
+    public static List<ThreadWaits> byThread(Collection<ThreadWaits> parts) {
+        return parts.stream()
+                .collect(Collectors.groupingBy(part -> List.of(part.clientId, part.address, part.instance)))
+                .values()
+                .stream()
+                .map(ThreadWaits::merge)
+                .toList();
+    }
+
+    private static ThreadWaits merge(List<ThreadWaits> parts) {
+        List<Share> merged = new ArrayList<>();
+        parts.stream()
+                .flatMap(part -> part.shares.stream())
+                .collect(Collectors.groupingBy(Share::cause, TreeMap::new, Collectors.toList()))
+                .forEach((cause, all) -> {
+                    Share largest = Collections.max(all, BY_SIZE);
+                    merged.add(cause.addsUp() ? new Share(cause, sum(all.stream()), largest.broker) : largest);
+                });
+        ThreadWaits any = parts.get(0);
+        return new ThreadWaits(
+                any.clientId,
+                any.address,
+                any.instance,
+                parts.stream().anyMatch(ThreadWaits::connected),
+                parts.stream().anyMatch(ThreadWaits::fetches),
+                merged);
+    }
+
+    /**
+     * Returns what has taken most of the time. The thread's own code has what nothing else explains.
+     *
+     * @param isBehind whether records in its partitions are overdue. It is then not idle, even if its library fetches ahead.
+     */
+    public Verdict judge(boolean isBehind) {
+        int held = percent(Wait.FETCH, Wait.RETRY, Wait.QUOTA, Wait.JOIN);
+        // A fetch may wait at one broker while the thread works on the records of another, or waits for them.
+        int idle = isBehind ? 0 : Math.min(percent(Wait.POLL), 100 - percent(Wait.BETWEEN_FETCHES));
+        idle = Math.min(idle, 100 - held);
+        // A thread that keeps polling does not wait for its writes and commits.
+        int blocked = Math.min(percent(Wait.PRODUCE, Wait.REQUEST), 100 - idle);
+        int own = Math.max(0, 100 - idle - held - blocked);
+
+        int broker = percent(Wait.FETCH, Wait.RETRY) + blocked;
+        int most = Math.max(Math.max(idle, own), Math.max(broker, Math.max(percent(Wait.QUOTA), percent(Wait.JOIN))));
+        // A client that is throttled or joins can still use its other connections.
+        if (percent(Wait.JOIN) >= Math.min(most, HALF)) {
+            return Verdict.of(Activity.REBALANCING);
+        } else if (percent(Wait.QUOTA) >= Math.min(most, HALF)) {
+            return new Verdict(Activity.THROTTLED, brokerOf(Wait.QUOTA));
+        } else if (broker == most) {
+            return new Verdict(
+                    Activity.WAITING_FOR_BROKER, brokerOf(Wait.FETCH, Wait.RETRY, Wait.PRODUCE, Wait.REQUEST));
+        } else if (!fetches || percent(Wait.REJECTED) >= HALF) {
+            return Verdict.of(Activity.UNKNOWN);
+        } else if (percent(Wait.REFETCH) >= HALF) {
+            return Verdict.of(Activity.REFETCHING);
+        }
+        return Verdict.of(idle == most ? Activity.IDLE : Activity.PROCESSING);
+    }
+
+    /** Returns whether it has neither asked for records nor got any. */
+    public boolean isSilent() {
+        return percent(Wait.POLL, Wait.FETCH, Wait.BETWEEN_FETCHES) == 0;
+    }
+
+    private Stream<Share> of(Wait... causes) {
+        return shares.stream().filter(share -> List.of(causes).contains(share.cause));
+    }
+
+    private int percent(Wait... causes) {
+        return sum(of(causes));
+    }
+
+    private OptionalInt brokerOf(Wait... causes) {
+        return of(causes).max(BY_SIZE).map(Share::broker).orElse(OptionalInt.empty());
+    }
+
+    private static int sum(Stream<Share> shares) {
+        return (int) Math.min(100, shares.mapToLong(Share::percent).sum());
+    }
+}

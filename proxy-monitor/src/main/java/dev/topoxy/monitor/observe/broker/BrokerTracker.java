@@ -1,0 +1,246 @@
+package dev.topoxy.monitor.observe.broker;
+
+import dev.topoxy.core.address.Broker;
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.filter.ObservingFeature;
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.monitor.observe.traffic.Attribution;
+import dev.topoxy.monitor.observe.traffic.Traffic;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Follows the outages of one cluster's brokers, and the stalls of this proxy. Thread-safe; no method blocks.
+ *
+ * <ol>
+ *   <li>A broker is unreachable from a failed attempt to reach it, until it responds or the attempts end. A request that it
+ *       does not answer is such an attempt, too.
+ *   <li>It is down if the cluster does not list it, although it is unreachable or has replicas, until it is listed again.
+ * </ol>
+ */
+public final class BrokerTracker implements ObservingFeature {
+
+    /** Clients that need a broker try to connect more often, and ask for their leaders each time. */
+    private static final Duration RETRY = Duration.ofMinutes(1);
+
+    /** Clients refresh their metadata more often. A broker that none of it names any more has left the cluster. */
+    private static final Duration REMOVAL = Duration.ofMinutes(15);
+
+    private record Referral(String groupId, int broker) {}
+
+    private final Traffic traffic;
+    private final ModelClock clock;
+    private final StallLog stalls;
+
+    /** When an application was last referred to an unreachable broker. */
+    private final BoundedMap<Referral, Instant> referrals;
+
+    // Clients cannot add to these, because all node ids come from the brokers.
+    private final Map<Integer, Broker> known = new HashMap<>();
+    private final Map<Integer, Outage> outages = new TreeMap<>();
+
+    private Optional<Instant> lastReturn = Optional.empty();
+
+    /**
+     * Since when all attempts have failed, so that nobody refers clients to their leaders and coordinators. In such a
+     * blackout, each client tries the brokers in turn, or only its bootstrap address (KIP-899).
+     */
+    private Optional<Instant> blackoutSince = Optional.empty();
+
+    /** The brokers to which a connection has ended since any broker last responded to a new one, or with metadata. */
+    private final Set<Broker> disconnected = new HashSet<>();
+
+    /** The outages of brokers that are not down, for observers that take no lock. */
+    private volatile Set<Integer> unreachable = Set.of();
+
+    public BrokerTracker(Traffic traffic, HeapShare share, ModelClock clock) {
+        this.traffic = traffic;
+        this.clock = clock;
+        stalls = new StallLog(clock::nanoTime);
+        referrals = new BoundedMap<>(share, REMOVAL, clock::nanoTime);
+    }
+
+    /** A connection only gets observers after the broker has responded to its client. */
+    @Override
+    public List<Observer> observers(ClientConnection connection) {
+        connection.broker().ifPresentOrElse(this::responded, this::endBlackout);
+        Attribution.Link client = traffic.attribution().of(connection);
+        List<Observer> observers = new ArrayList<>(List.of(new MetadataObserver(this, connection)));
+        ReferralObserver.Fields.ALL.forEach(
+                fields -> observers.add(new ReferralObserver(fields, this, connection, client)));
+        return observers;
+    }
+
+    private synchronized void endBlackout() {
+        if (blackoutSince.isPresent() && outages.isEmpty()) {
+            // This proxy has started during the blackout, so it has known no broker.
+            lastReturn = Optional.of(clock.instant());
+        }
+        blackoutSince = Optional.empty();
+        disconnected.clear();
+    }
+
+    synchronized void disconnected(Broker broker) {
+        disconnected.add(broker);
+    }
+
+    /** Notes that a broker can be reached. */
+    public synchronized void responded(Broker broker) {
+        endBlackout();
+        known.put(broker.id(), broker);
+        if (unreachable.contains(broker.id())) {
+            end(broker.id());
+            publish();
+        }
+    }
+
+    @Override
+    public void connectFailed(Broker broker, String reason) {
+        attemptFailed(Optional.of(broker).filter(node -> node.id() != Broker.BOOTSTRAP), reason);
+    }
+
+    /**
+     * Notes that a broker was not reached.
+     *
+     * @param broker empty for the bootstrap address
+     */
+    public synchronized void attemptFailed(Optional<Broker> broker, String reason) {
+        Instant now = clock.instant();
+        blackoutSince = blackoutSince.or(() -> Optional.of(now));
+        outages.replaceAll((id, outage) -> isPartOfBlackout(outage) ? outage.seenAt(now) : outage);
+        // A client that has lost all its brokers at once may only try its bootstrap address.
+        broker.map(Set::of).orElse(disconnected).forEach(each -> markUnreachable(each, reason, now));
+        publish();
+    }
+
+    private void markUnreachable(Broker broker, String reason, Instant now) {
+        Optional<Outage> before = Optional.ofNullable(outages.get(broker.id()))
+                .filter(outage -> outage.down() || isWithin(RETRY, outage.last(), now));
+        boolean down = before.filter(Outage::down).isPresent();
+        Instant since = before.map(Outage::since).orElse(now);
+        outages.put(broker.id(), new Outage(broker.id(), broker.address().toString(), down, reason, since, now));
+    }
+
+    @Override
+    public void relayStalled(Duration length) {
+        stalls.add(length);
+    }
+
+    /**
+     * Learns which brokers the cluster lists.
+     *
+     * @param offline brokers that hold offline replicas; a listed one has lost a disk
+     */
+    public synchronized void listed(Set<Integer> running, Set<Integer> offline) {
+        if (running.isEmpty()) {
+            // The broker that has responded is still starting.
+            return;
+        }
+        endBlackout();
+        Instant now = clock.instant();
+        for (int broker : offline) {
+            if (!running.contains(broker)) {
+                String address = Optional.ofNullable(known.get(broker))
+                        .map(each -> each.address().toString())
+                        .orElse("");
+                outages.merge(broker, new Outage(broker, address, true, "", now, now), (old, any) -> old.seenAt(now));
+            }
+        }
+        for (Outage outage : List.copyOf(outages.values())) {
+            if (running.contains(outage.broker())) {
+                if (outage.down() || !isWithin(RETRY, outage.last(), now)) {
+                    end(outage.broker());
+                }
+            } else if (isWithin(REMOVAL, outage.last(), now)) {
+                outages.put(outage.broker(), outage.asDown());
+            } else {
+                outages.remove(outage.broker());
+            }
+        }
+        publish();
+    }
+
+    private void end(int broker) {
+        outages.remove(broker);
+        lastReturn = Optional.of(clock.instant());
+    }
+
+    private void publish() {
+        unreachable = outages.values().stream()
+                .filter(outage -> !outage.down())
+                .map(Outage::broker)
+                .collect(Collectors.toSet());
+    }
+
+    boolean hasUnreachable() {
+        return !unreachable.isEmpty();
+    }
+
+    /** Notes that a client of an application was told to use a broker, or waits for it. */
+    public void referred(String groupId, int broker) {
+        if (unreachable.contains(broker)) {
+            referrals.tryPutQuietly(new Referral(groupId, broker), clock.instant());
+        }
+    }
+
+    /** Returns whether the cluster misses a broker, as far as this proxy knows. */
+    public synchronized boolean hasDown() {
+        return outages.values().stream().anyMatch(Outage::down);
+    }
+
+    /** Returns how long ago the last attempt has failed, if a broker is unreachable and an application needs it. */
+    public Optional<Duration> sinceLastFailure(String groupId, int broker) {
+        if (!unreachable.contains(broker)) {
+            return Optional.empty();
+        }
+        return obstacles(groupId).stream()
+                .flatMap(obstacles -> obstacles.outages().stream())
+                .filter(outage -> outage.broker() == broker)
+                .findFirst()
+                .map(outage -> Duration.between(outage.last(), clock.instant()));
+    }
+
+    /** Returns what keeps an application from its brokers at this proxy, or empty if there has been nothing. */
+    public Optional<Obstacles> obstacles(String groupId) {
+        Instant now = clock.instant();
+        Instant active = traffic.lastActive(groupId).orElse(Instant.EPOCH);
+        Stalls suffered = isWithin(RETRY, active, now) ? stalls.lastMinute() : Stalls.NONE;
+        synchronized (this) {
+            List<Outage> relevant = outages.values().stream()
+                    .filter(outage ->
+                            outage.down() || (isWithin(RETRY, outage.last(), now) && needs(groupId, active, outage)))
+                    .toList();
+            return Optional.of(new Obstacles(relevant, lastReturn, suffered))
+                    .filter(found -> !found.equals(Obstacles.NONE));
+        }
+    }
+
+    /** A blackout hits each application that ran until it began. */
+    private boolean needs(String groupId, Instant active, Outage outage) {
+        Instant referred = referrals.get(new Referral(groupId, outage.broker()));
+        return (referred != null && isWithin(RETRY, referred, outage.last()))
+                || (isPartOfBlackout(outage)
+                        && isWithin(RETRY, active, blackoutSince.orElseThrow())
+                        && !active.isAfter(outage.since()));
+    }
+
+    private boolean isPartOfBlackout(Outage outage) {
+        return blackoutSince.filter(start -> !outage.since().isBefore(start)).isPresent();
+    }
+
+    private static boolean isWithin(Duration limit, Instant earlier, Instant later) {
+        return !earlier.plus(limit).isBefore(later);
+    }
+}

@@ -1,0 +1,43 @@
+package dev.topoxy.monitor.observe.broker;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * What keeps one application from its brokers. Proxies share this record.
+ *
+ * @param outages the brokers that are down, and the unreachable ones that the application needs, sorted by node id
+ * @param lastReturn when an outage of any broker last ended
+ * @param stalls those of the application's proxy that has stalled most
+ */
+public record Obstacles(List<Outage> outages, Optional<Instant> lastReturn, Stalls stalls) {
+
+    public static final Obstacles NONE = new Obstacles(List.of(), Optional.empty(), Stalls.NONE);
+
+    public Obstacles {
+        outages = List.copyOf(outages);
+    }
+
+    /** Returns whether all brokers are back, and the last one has returned after a time. */
+    public boolean haveEndedSince(Instant time) {
+        return outages.isEmpty() && lastReturn.filter(time::isBefore).isPresent();
+    }
+
+    /** Merges what several proxies have seen. The result depends neither on their order nor on repeats. */
+    public static Obstacles of(List<Obstacles> parts) {
+        return new Obstacles(
+                List.copyOf(parts.stream()
+                        .flatMap(part -> part.outages.stream())
+                        .collect(Collectors.toMap(Outage::broker, outage -> outage, Outage::merge, TreeMap::new))
+                        .values()),
+                parts.stream().flatMap(part -> part.lastReturn.stream()).max(Comparator.naturalOrder()),
+                parts.stream()
+                        .map(Obstacles::stalls)
+                        .max(Comparator.comparing(Stalls::repeated).thenComparing(Stalls::toString))
+                        .orElse(Stalls.NONE));
+    }
+}

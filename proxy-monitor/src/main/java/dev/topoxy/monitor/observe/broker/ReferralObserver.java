@@ -1,0 +1,69 @@
+package dev.topoxy.monitor.observe.broker;
+
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Exchange;
+import dev.topoxy.core.filter.FieldObserver;
+import dev.topoxy.core.wire.Field;
+import dev.topoxy.core.wire.FieldSelection;
+import dev.topoxy.monitor.observe.traffic.Attribution;
+import java.util.List;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads which leaders and coordinators a client is referred to, while a broker is unreachable. A failed attempt to connect
+ * does not show who the client is, but the client asks for its leader or coordinator again.
+ */
+record ReferralObserver(Fields fields, BrokerTracker tracker, ClientConnection connection, Attribution.Link client)
+        implements FieldObserver {
+
+    /** The group or transactional id whose coordinator was asked for. */
+    private static final Field KEY = Field.inResponse(ApiKeys.FIND_COORDINATOR, "coordinators.key");
+
+    /** Where a response names brokers. */
+    record Fields(Field array, Field broker, FieldSelection selection) {
+
+        static final List<Fields> ALL = List.of(
+                of(ApiKeys.METADATA, "topics.partitions", "leader_id"),
+                of(ApiKeys.FIND_COORDINATOR, "coordinators", "node_id"));
+
+        private static Fields of(ApiKeys api, String path, String name) {
+            Field array = Field.inResponse(api, path);
+            Field broker = Field.inResponse(api, path + "." + name);
+            return new Fields(
+                    array,
+                    broker,
+                    api == ApiKeys.METADATA ? FieldSelection.of(array, broker) : FieldSelection.of(array, broker, KEY));
+        }
+    }
+
+    @Override
+    public FieldSelection selection() {
+        return fields.selection;
+    }
+
+    @Override
+    public boolean isInterested() {
+        return tracker.hasUnreachable();
+    }
+
+    @Override
+    public void elementEnded(Field array, Exchange exchange) {
+        String groupId = array == fields.array ? groupOf(exchange) : null;
+        if (groupId != null) {
+            tracker.referred(groupId, (int) exchange.number(fields.broker));
+        }
+    }
+
+    /**
+     * A proxy that has started during the outage has seen no member. Default client ids contain their group, unlike those
+     * of tools that ask for the same coordinator.
+     */
+    private @Nullable String groupOf(Exchange exchange) {
+        if (client.groupId() != null || apiKey() != ApiKeys.FIND_COORDINATOR) {
+            return client.groupId();
+        }
+        String key = exchange.text(KEY);
+        return connection.client().id().contains(key) ? key : null;
+    }
+}

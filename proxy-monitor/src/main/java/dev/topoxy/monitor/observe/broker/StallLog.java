@@ -1,0 +1,47 @@
+package dev.topoxy.monitor.observe.broker;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LongSummaryStatistics;
+import java.util.function.LongSupplier;
+
+/** The recent stalls of this proxy's event loops. Those that overlap count as one. Thread-safe. */
+final class StallLog {
+
+    private static final long WINDOW_NANOS = Duration.ofMinutes(1).toNanos();
+
+    private record Stall(long from, long to) {}
+
+    private final LongSupplier nanoTime;
+    private final Deque<Stall> stalls = new ArrayDeque<>();
+
+    StallLog(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+    }
+
+    /** Adds a stall that has lasted until now. */
+    synchronized void add(Duration length) {
+        long now = nanoTime.getAsLong();
+        long from = now - length.toNanos();
+        while (!stalls.isEmpty() && stalls.getLast().to - from >= 0) {
+            from += Math.min(0, stalls.removeLast().from - from);
+        }
+        stalls.removeIf(stall -> now - stall.to > WINDOW_NANOS);
+        stalls.add(new Stall(from, now));
+    }
+
+    synchronized Stalls lastMinute() {
+        long start = nanoTime.getAsLong() - WINDOW_NANOS;
+        LongSummaryStatistics lengths = stalls.stream()
+                .mapToLong(stall -> Math.min(stall.to - stall.from, stall.to - start))
+                .filter(length -> length > 0)
+                .summaryStatistics();
+        return lengths.getCount() == 0
+                ? Stalls.NONE
+                : new Stalls(
+                        (int) lengths.getCount(),
+                        Duration.ofNanos(lengths.getSum()),
+                        Duration.ofNanos(lengths.getMax()));
+    }
+}

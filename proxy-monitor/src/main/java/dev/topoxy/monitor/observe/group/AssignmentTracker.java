@@ -1,0 +1,131 @@
+package dev.topoxy.monitor.observe.group;
+
+import dev.topoxy.filters.group.GroupKind;
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.MemberEvent.Assignment;
+import dev.topoxy.filters.group.MemberEvent.Work;
+import dev.topoxy.filters.group.Partitions;
+import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.group.Rebalance.Cause;
+import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.monitor.observe.group.MemberTable.TrackedMember;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Follows how the work of a group moves between its members, and logs which of it pauses. Not thread-safe. */
+final class AssignmentTracker {
+
+    /** Longer than the usual heartbeat interval of the classic protocol, and shorter than its session timeouts. */
+    private static final Duration MISSED_HEARTBEAT = Duration.ofSeconds(5);
+
+    private final MemberTable table;
+    private final RebalanceLog rebalances;
+    private final Supplier<GroupKind> kind;
+
+    AssignmentTracker(MemberTable table, RebalanceLog rebalances, Supplier<GroupKind> kind) {
+        this.table = table;
+        this.rebalances = rebalances;
+        this.kind = kind;
+    }
+
+    /** Records a new member. */
+    void arrived(TrackedMember tracked, Protocol protocol, Trigger trigger, Instant now) {
+        Optional<String> instanceId = tracked.member().instanceId();
+        // A static member takes the place of its predecessor.
+        List<TrackedMember> replaced = protocol == Protocol.CLASSIC && instanceId.isPresent()
+                ? table.matching(other -> !other.id().equals(tracked.id())
+                        && other.member().instanceId().equals(instanceId))
+                : List.of();
+        replaced.forEach(table::remove);
+        log(Cause.JOINED, replaced.isEmpty() ? trigger : Trigger.RETURNED, tracked, now);
+        replaced.forEach(
+                old -> rebalances.stopped(exclusive(old.member()), old.session().lastSeen(), now));
+    }
+
+    /** Records which work the member loses, and which other members have lost the work that it gets. */
+    TrackedMember assigned(TrackedMember tracked, Assignment assignment, Instant now) {
+        Set<String> gained = new HashSet<>(assignment.work().exclusive(kind.get()));
+        List<String> before = exclusive(tracked.member());
+        Optional<Instant> released = tracked.session().releasedAt();
+        List<String> lost = released.isPresent()
+                ? before
+                : before.stream().filter(each -> !gained.contains(each)).toList();
+        rebalances.stopped(lost, released.orElse(now), now);
+        tracked.session().assigned(assignment);
+        before.forEach(gained::remove);
+        if (!gained.isEmpty()) {
+            owners(gained, assignment.work(), tracked).forEach(other -> takeAway(other, gained, assignment, now));
+        }
+        return table.replace(tracked, tracked.member().with(assignment.work(), now));
+    }
+
+    /** Returns the members that still have some of the work that another has gained. Allocates no names of partitions. */
+    private List<TrackedMember> owners(Set<String> gained, Work assigned, TrackedMember receiver) {
+        if (kind.get() == GroupKind.STREAMS) {
+            return table.matching(
+                    other -> !Collections.disjoint(gained, other.member().active()));
+        }
+        Partitions partitions =
+                assigned.without(receiver.member().work()).partitions().orElse(Partitions.NONE);
+        return table.matching(
+                other -> partitions.overlaps(other.member().partitions().orElse(Partitions.NONE)));
+    }
+
+    /** Records the first assignment in a round of the classic protocol. All members have joined by then. */
+    void startRound(int generation, Instant now) {
+        table.matching(any -> true).forEach(each -> each.session().roundStarted(generation, now));
+        // Only static members stay in the group without a join. One that was just seen may use another proxy now.
+        table.matching(each -> each.session().epoch() != generation
+                        && each.member().instanceId().isEmpty()
+                        && each.session().lastSeen().plus(MISSED_HEARTBEAT).isBefore(now))
+                .forEach(absent -> timedOut(absent, now));
+        Instant since = table.matching(each -> each.session().epoch() == generation).stream()
+                .map(each -> each.session().joinSent())
+                .min(Comparator.naturalOrder())
+                .orElse(now);
+        rebalances.round(since, now);
+    }
+
+    private void takeAway(TrackedMember owner, Set<String> taken, Assignment assignment, Instant now) {
+        Member member = owner.member();
+        List<String> lost = exclusive(member).stream().filter(taken::contains).toList();
+        Instant lastSeen = owner.session().lastSeen();
+        if (assignment.heartbeatInterval().isEmpty()) {
+            // The owner's assignment of this round is still to come.
+            rebalances.stopped(lost, owner.session().releasedAt().orElse(now), now);
+            table.replace(owner, member.with(member.work().without(assignment.work()), member.tasksChanged()));
+        } else if (lastSeen.plus(assignment.heartbeatInterval().get()).isBefore(now)) {
+            // Members release their work before others get it. This one did not, so the broker has removed it.
+            timedOut(owner, now);
+        } else {
+            // Or it now uses another proxy.
+            rebalances.stopped(lost, lastSeen, now);
+            table.remove(owner);
+        }
+    }
+
+    void timedOut(TrackedMember tracked, Instant now) {
+        remove(tracked, Cause.TIMED_OUT, Trigger.UNKNOWN, tracked.session().lastSeen(), now);
+    }
+
+    void remove(TrackedMember tracked, Cause cause, Trigger trigger, Instant workedUntil, Instant now) {
+        log(cause, trigger, tracked, now);
+        table.remove(tracked);
+        rebalances.stopped(exclusive(tracked.member()), workedUntil, now);
+    }
+
+    void log(Cause cause, Trigger trigger, TrackedMember tracked, Instant now) {
+        rebalances.changed(cause, trigger, tracked.id(), table.instanceOf(tracked), now);
+    }
+
+    List<String> exclusive(Member member) {
+        return member.work().exclusive(kind.get());
+    }
+}

@@ -1,0 +1,365 @@
+package dev.topoxy.monitor.observe.group;
+
+import dev.topoxy.filters.group.GroupKind;
+import dev.topoxy.filters.group.InstanceNames;
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.MemberEvent.Accepted;
+import dev.topoxy.filters.group.MemberEvent.Assignment;
+import dev.topoxy.filters.group.MemberEvent.Join;
+import dev.topoxy.filters.group.MemberEvent.Origin;
+import dev.topoxy.filters.group.MemberEvent.Profile;
+import dev.topoxy.filters.group.MemberEvent.Work;
+import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.group.Rebalance.Cause;
+import dev.topoxy.filters.group.Rebalance.Reason;
+import dev.topoxy.filters.group.Roster;
+import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.monitor.observe.group.MemberTable.TrackedMember;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members of one group and their work, as learned from events. Clients and brokers only send what has changed, so
+ * the work of a member may be unknown for a while after the proxy has started. Thread-safe.
+ */
+public final class GroupMembers {
+
+    /** Members with a longer id are not tracked. That of a classic member contains its client id. */
+    private static final int MAX_ID_CHARS = 2 * Member.MAX_CHARS;
+
+    /** Heartbeats look for expired members at most this often. */
+    private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
+
+    /** Joins and assignments do so more often, because a timeout may have caused them. All members send them at once. */
+    private static final Duration SWEEP_INTERVAL_IN_REBALANCE = Duration.ofMillis(100);
+
+    private final MemberTable table = new MemberTable();
+    private final PendingJoins pending = new PendingJoins();
+    private final RebalanceLog rebalances = new RebalanceLog();
+    private final AssignmentTracker assignments = new AssignmentTracker(table, rebalances, this::kind);
+    private final DescribeSchedule schedule = new DescribeSchedule();
+
+    private volatile @Nullable Protocol protocol;
+
+    /** Null until a join or the broker has shown it, because a classic heartbeat does not. */
+    private volatile @Nullable GroupKind kind;
+
+    private Optional<Instant> nextProbe = Optional.empty();
+    private int generation;
+    private long requests;
+    private Instant lastSweep = Instant.MIN;
+
+    /** Records that the coordinator has accepted a member. */
+    public synchronized void accepted(Accepted event, Instant now) {
+        identify(event);
+        schedule.seen(event.epoch(), event.join().isPresent(), now);
+        pending.remove(event.origin().memberId());
+        TrackedMember tracked = track(event, now);
+        if (tracked == null) {
+            return;
+        }
+        if (!event.hasNews()) {
+            tracked.session().measureInterval(now);
+        }
+        tracked.session().seen(event.epoch(), requests++, now);
+        sweepIfDue(event.hasNews() ? SWEEP_INTERVAL_IN_REBALANCE : SWEEP_INTERVAL, now);
+        if (event.join().isPresent()) {
+            tracked = joined(tracked, event.join().get(), now);
+        }
+        if (event.assignment().isPresent()) {
+            tracked = assigned(tracked, event.assignment().get(), now);
+        } else if (event.owned().isPresent() && event.join().isEmpty()) {
+            Work known = tracked.member().work();
+            tracked = table.replace(
+                    tracked,
+                    tracked.member()
+                            .with(known.isKnown() ? known : event.owned().get(), now));
+        }
+        if (event.owned().isPresent()) {
+            Set<String> started = new HashSet<>(event.owned().get().exclusive(kind()));
+            started.retainAll(new HashSet<>(assignments.exclusive(tracked.member())));
+            rebalances.started(started, now);
+        }
+    }
+
+    private void identify(Accepted event) {
+        Protocol used = event.origin().protocol();
+        if (event.join().isPresent()) {
+            protocol = used;
+            kind = event.join().get().kind();
+        } else if (protocol != used && !contains(event.origin().memberId())) {
+            // During a migration, a consumer group has members with the classic protocol.
+            kind = switch (used) {
+                case STREAMS -> GroupKind.STREAMS;
+                case CLASSIC -> kind;
+                case CONSUMER, SHARE -> GroupKind.CONSUMER;
+            };
+            protocol = used;
+        }
+    }
+
+    /** Returns the sender, which is added if necessary. Returns null if it cannot be tracked. */
+    private @Nullable TrackedMember track(Accepted event, Instant now) {
+        Origin origin = event.origin();
+        TrackedMember tracked = table.get(origin.memberId());
+        boolean arrives =
+                event.join().filter(join -> join.trigger().isArrival()).isPresent();
+        if (tracked != null
+                && arrives
+                && !assignments.exclusive(tracked.member()).isEmpty()) {
+            // The member has released its work, because the broker had removed it from the group.
+            assignments.timedOut(tracked, now);
+        } else if (tracked != null) {
+            boolean missedRound = origin.protocol() == Protocol.CLASSIC
+                    && event.join().isEmpty()
+                    && event.epoch() > tracked.session().epoch();
+            return missedRound ? withUnknownWork(tracked, now) : tracked;
+        }
+        if (table.isFull() || origin.memberId().length() > MAX_ID_CHARS) {
+            return null;
+        }
+        sweepIfDue(SWEEP_INTERVAL_IN_REBALANCE, now);
+        TrackedMember added = table.add(Member.of(
+                origin.memberId(),
+                origin.client().id(),
+                origin.client().address().getHostAddress(),
+                event.join().map(Join::profile).orElse(Profile.UNKNOWN),
+                now));
+        if (arrives) {
+            assignments.arrived(added, origin.protocol(), event.join().get().trigger(), now);
+        }
+        return event.join().isPresent() ? added : withUnknownWork(added, now);
+    }
+
+    private TrackedMember withUnknownWork(TrackedMember tracked, Instant now) {
+        // Members of a streams group are described soon enough, with the delay for a new epoch.
+        if (protocol != Protocol.STREAMS) {
+            schedule.gapFound(now);
+        }
+        return table.replace(tracked, tracked.member().with(Work.UNKNOWN, now));
+    }
+
+    /** Records the first join of a member of a classic group, for which the coordinator has just given it an id. */
+    synchronized void joining(Origin origin, Join join, Instant now) {
+        if (kind == null) {
+            kind = join.kind();
+            protocol = origin.protocol();
+        }
+        if (!contains(origin.memberId()) && origin.memberId().length() <= MAX_ID_CHARS) {
+            pending.add(origin, join, now);
+        }
+    }
+
+    /** Records that a member of a classic group has asked to join again. */
+    synchronized void rejoining(String memberId, Trigger trigger, Instant now) {
+        TrackedMember tracked = table.get(memberId);
+        if (tracked != null) {
+            rejoining(tracked, trigger, now);
+        }
+    }
+
+    private void rejoining(TrackedMember tracked, Trigger trigger, Instant now) {
+        if (trigger.startsRebalance()) {
+            assignments.log(Cause.ASSIGNMENT, trigger, tracked, now);
+        }
+        tracked.session().rejoining(now);
+    }
+
+    private TrackedMember joined(TrackedMember tracked, Join join, Instant now) {
+        rejoining(tracked, join.trigger(), now);
+        tracked.session().joined(join, now);
+        join.subtopologies().ifPresent(rebalances::forgetWaitingOutside);
+        if (protocol == Protocol.CLASSIC) {
+            schedule.invalidate();
+        }
+        return table.replace(tracked, tracked.member().with(join.profile()));
+    }
+
+    private TrackedMember assigned(TrackedMember tracked, Assignment assignment, Instant now) {
+        if (assignment.heartbeatInterval().isEmpty() && tracked.session().epoch() != generation) {
+            generation = tracked.session().epoch();
+            nextProbe = Optional.empty();
+            // The coordinator answers all joins together.
+            pending.removeIf(any -> true);
+            assignments.startRound(generation, now);
+        }
+        nextProbe = assignment.nextProbe().or(() -> nextProbe);
+        return assignment.work().isKnown()
+                ? assignments.assigned(tracked, assignment, now)
+                : withUnknownWork(tracked, now);
+    }
+
+    /** Returns the group's epoch if the caller must ask the broker to describe it. Only one caller at a time gets it. */
+    public synchronized OptionalInt startDescribing(Instant now) {
+        return schedule.start(now);
+    }
+
+    /** Records how the broker describes the group. */
+    public synchronized void described(Roster roster, Instant now) {
+        kind = roster.kind();
+        nextProbe = roster.nextProbe().or(() -> nextProbe);
+        schedule.described(roster);
+        for (Roster.Entry described : roster.members()) {
+            TrackedMember tracked = table.get(described.memberId());
+            if (tracked != null) {
+                Member member = tracked.member().with(described.profile());
+                boolean isCurrent =
+                        protocol != Protocol.CLASSIC || tracked.session().epoch() == roster.epoch();
+                if (!member.work().isKnown() && isCurrent) {
+                    member = member.with(described.work(), member.tasksChanged());
+                    rebalances.started(new HashSet<>(assignments.exclusive(member)), member.tasksChanged());
+                }
+                table.replace(tracked, member);
+            }
+        }
+    }
+
+    synchronized boolean contains(String memberId) {
+        return table.get(memberId) != null;
+    }
+
+    /** Records that a member has left the group. */
+    public synchronized void left(String memberId, Trigger trigger, Instant now) {
+        pending.remove(memberId);
+        TrackedMember tracked = table.get(memberId);
+        if (tracked != null) {
+            assignments.remove(
+                    tracked,
+                    Cause.LEFT,
+                    trigger,
+                    trigger == Trigger.REMOVED ? tracked.session().lastSeen() : now,
+                    now);
+        }
+    }
+
+    /** Records that the broker has removed a member from the group. */
+    public synchronized void removed(String memberId, Instant now) {
+        pending.remove(memberId);
+        TrackedMember tracked = table.get(memberId);
+        if (tracked != null) {
+            assignments.timedOut(tracked, now);
+        }
+    }
+
+    /**
+     * Records that the broker has removed a member that used another proxy.
+     *
+     * @param remaining the members at all proxies, which have taken over its work
+     */
+    public synchronized void removedElsewhere(Member member, List<Member> remaining, Instant now) {
+        rebalances.changed(Cause.TIMED_OUT, Trigger.UNKNOWN, member.id(), member.instance(), now);
+        rebalances.stopped(assignments.exclusive(member), member.lastSeen(), now);
+        endInterruptions(remaining);
+    }
+
+    /** Records members that now send their heartbeats through other proxies. They are still in the group, and work. */
+    public synchronized void seenElsewhere(List<Member> others) {
+        for (Member other : others) {
+            if (other.joiningSince().isEmpty()) {
+                pending.remove(other.id());
+            }
+            TrackedMember tracked = table.get(other.id());
+            if (tracked != null && tracked.session().lastSeen().isBefore(other.lastSeen())) {
+                table.remove(tracked);
+            }
+        }
+        endInterruptions(others);
+    }
+
+    private void endInterruptions(List<Member> owners) {
+        if (rebalances.isWaiting()) {
+            owners.forEach(
+                    owner -> rebalances.started(new HashSet<>(assignments.exclusive(owner)), owner.tasksChanged()));
+        }
+    }
+
+    /**
+     * Records the tasks that are being restored, as reported by clients. All other tasks count as restored.
+     *
+     * @param tasks tasks with the reason {@code RESTORING} or {@code STUCK}
+     */
+    public synchronized void restoring(Map<String, Reason> tasks, Instant now) {
+        rebalances.restoring(tasks, now);
+    }
+
+    /** Records a jump of the clock, which makes no member more or less silent. */
+    synchronized void clockJumped(long millis) {
+        table.matching(any -> true).forEach(tracked -> tracked.session().shift(millis));
+        schedule.shift(millis);
+    }
+
+    /** Records the end of a pause of this proxy, which could see no heartbeats meanwhile. */
+    synchronized void resumed(Instant time) {
+        table.matching(any -> true).forEach(tracked -> tracked.session().restartSession(time));
+    }
+
+    private void sweepIfDue(Duration interval, Instant now) {
+        if (!now.isBefore(lastSweep.plus(interval)) || now.isBefore(lastSweep)) {
+            removeExpired(now);
+        }
+    }
+
+    private void removeExpired(Instant now) {
+        lastSweep = now;
+        pending.removeExpired(now);
+        table.matching(tracked -> tracked.session().isExpired(now))
+                .forEach(tracked -> assignments.timedOut(tracked, now));
+        if (table.matching(tracked -> tracked.session().isWaiting()).isEmpty()) {
+            rebalances.forgetWaiting(now.minus(Member.ASSUMED_SESSION_TIMEOUT));
+        }
+    }
+
+    private GroupKind kind() {
+        return Objects.requireNonNullElse(kind, GroupKind.STREAMS);
+    }
+
+    Optional<GroupKind> knownKind() {
+        return Optional.ofNullable(kind);
+    }
+
+    synchronized boolean usesStreamsProtocol() {
+        return protocol == Protocol.STREAMS;
+    }
+
+    /**
+     * Returns whether a client can be a member, as far as heartbeats show. Returns true if there were none recently, or
+     * if there are too many members to know all of them.
+     */
+    public synchronized boolean mayContain(String memberId, Instant now) {
+        return count(now) == 0 || table.isFull() || contains(memberId);
+    }
+
+    /** Returns the number of members. */
+    public synchronized int count(Instant now) {
+        removeExpired(now);
+        return table.size();
+    }
+
+    Membership peek() {
+        Optional<Protocol> used = Optional.ofNullable(protocol);
+        return new Membership(table.peek(), List.of(), OptionalInt.empty(), used, knownKind(), Optional.empty());
+    }
+
+    /** Returns the members and the last rebalances. */
+    public synchronized Membership view(Instant now) {
+        removeExpired(now);
+        List<Member> members = InstanceNames.distinct(
+                Stream.concat(table.view().stream(), pending.view().stream()).toList());
+        return new Membership(
+                members,
+                InstanceNames.current(rebalances.newestFirst(), members),
+                schedule.processes(),
+                Optional.ofNullable(protocol),
+                knownKind(),
+                nextProbe.filter(any -> !members.isEmpty()));
+    }
+}

@@ -1,0 +1,246 @@
+package dev.topoxy.monitor.observe.group;
+
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.MessageObserver;
+import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.filter.ObservingFeature;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.group.AcceptedMembers;
+import dev.topoxy.filters.group.ClassicLayout;
+import dev.topoxy.filters.group.GroupKind;
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.MemberEvent;
+import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.group.Rebalance;
+import dev.topoxy.filters.group.Roster;
+import dev.topoxy.filters.group.StreamsObserver;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The members and rebalances of one cluster's groups, with all protocols. It learns them from {@link MemberEvent}s, and
+ * {@link Memberships} says for how long. When memory is low, the least recently seen groups are evicted, and learned again
+ * when they return.
+ *
+ * <p>Thread-safe; no method blocks.
+ */
+public final class GroupRegistry implements ObservingFeature {
+
+    /**
+     * A partial topology may use at most the heap share divided by this number. A larger one would evict too many
+     * groups.
+     */
+    private static final int PARTIAL_TOPOLOGY_SHARE_DIVISOR = 64;
+
+    private final AcceptedMembers accepted;
+    private final long maxPartialTopologyBytes;
+    private final LongSupplier nanoTime;
+    private final InstantSource clock;
+    private final List<Consumer<MemberEvent>> listeners = new CopyOnWriteArrayList<>();
+    private final Memberships memberships;
+    private final PauseDetector pauses;
+    private final Gaps gaps;
+
+    /**
+     * Creates an empty registry.
+     *
+     * @param share the heap share that is charged for the groups
+     * @param nanoTime a clock like {@link System#nanoTime}
+     * @param clock the clock for members and rebalances
+     */
+    public GroupRegistry(HeapShare share, LongSupplier nanoTime, InstantSource clock) {
+        this.pauses = new PauseDetector(clock);
+        this.gaps = new Gaps(share);
+        this.memberships = new Memberships(share, nanoTime, clock, pauses);
+        this.accepted = new AcceptedMembers(share, nanoTime);
+        this.maxPartialTopologyBytes = share.capacity() / PARTIAL_TOPOLOGY_SHARE_DIVISOR;
+        this.nanoTime = nanoTime;
+        this.clock = clock;
+    }
+
+    @Override
+    public List<Observer> observers(ClientConnection connection) {
+        return List.of(
+                new StreamsObserver(connection.id(), this::record),
+                MessageObserver.of(ApiKeys.DELETE_GROUPS, this::removeDeleted));
+    }
+
+    private void removeDeleted(DeleteGroupsRequestData request, DeleteGroupsResponseData response) {
+        response.results().stream()
+                .filter(result -> result.errorCode() == Errors.NONE.code()
+                        || result.errorCode() == Errors.GROUP_ID_NOT_FOUND.code())
+                .forEach(result -> memberships.remove(result.groupId()));
+    }
+
+    /** Records what a coordinator has said about a member. */
+    public void record(MemberEvent event) {
+        if (event.origin().protocol() != Protocol.STREAMS || accepted.record(event)) {
+            memberships.record(event, now());
+        }
+        if (memberships.isFromConsumer(event)) {
+            listeners.forEach(listener -> listener.accept(event));
+        }
+    }
+
+    /**
+     * Records that a new member of a classic group waits for the answer to its join. The coordinator must have given it its
+     * id, which proves that it may read the group.
+     */
+    public void joining(MemberEvent.Origin origin, MemberEvent.Join join) {
+        memberships.joining(origin, join, now());
+    }
+
+    /** Adds a listener. It gets each event after this registry has recorded it, and must return at once. */
+    public void subscribe(Consumer<MemberEvent> listener) {
+        listeners.add(listener);
+    }
+
+    /** Returns what assignments show of the topology of a Streams application with the classic protocol. */
+    public Optional<ClassicLayout> layout(String groupId) {
+        return memberships.peek(groupId).flatMap(Memberships.Entry::layout);
+    }
+
+    /** Changes the layout of a known group, unless the new one is too large. */
+    public void updateLayout(String groupId, Function<Optional<ClassicLayout>, ClassicLayout> change) {
+        memberships.changeLayout(groupId, change, maxPartialTopologyBytes);
+    }
+
+    /** Records that the members of a classic group are no consumers. They are not tracked. */
+    public void ignore(String groupId) {
+        memberships.markForeign(groupId);
+    }
+
+    /** Returns whether a tool or an interactive query has made up the id for one run. */
+    public static boolean isSingleUse(String groupId) {
+        return Memberships.SINGLE_USE.matcher(groupId).matches();
+    }
+
+    /** Returns what the members of a group are, if that is known. */
+    public Optional<GroupKind> kind(String groupId) {
+        return members(groupId).flatMap(GroupMembers::knownKind);
+    }
+
+    /** Returns the ids of all groups whose members are or were known, with any protocol. */
+    public Set<String> groupIds() {
+        return memberships.groupIds();
+    }
+
+    /** Removes the short-lived groups whose time is over. Call it regularly. */
+    public void sweep() {
+        memberships.sweep(now());
+    }
+
+    public PauseDetector pauses() {
+        return pauses;
+    }
+
+    public Gaps gaps() {
+        return gaps;
+    }
+
+    /** Returns the group's epoch if the caller must ask the broker for its members. Only one caller at a time gets it. */
+    OptionalInt startCounting(String groupId) {
+        return members(groupId).map(members -> members.startDescribing(now())).orElse(OptionalInt.empty());
+    }
+
+    /** Records the whole group, to count members that use other proxies and to complete those that use this one. */
+    public void described(String groupId, Roster roster) {
+        memberships.changeMembers(groupId, members -> members.described(roster, now()));
+    }
+
+    /**
+     * Returns whether a member can be part of a group, as far as accepted heartbeats show. Returns true if this proxy
+     * has seen no heartbeats of the streams protocol for the group recently.
+     */
+    public boolean mayHaveMember(String groupId, String memberId) {
+        return streamsMembers(groupId)
+                .map(members -> members.mayContain(memberId, now()))
+                .orElse(true);
+    }
+
+    /** Returns whether members of the group have sent heartbeats of the streams protocol through this proxy recently. */
+    public boolean hasMembers(String groupId) {
+        return streamsMembers(groupId).map(members -> members.count(now())).orElse(0) > 0;
+    }
+
+    /** Returns whether the brokers have accepted members of a group through this proxy. They may have left since. */
+    public boolean hasAcceptedMembers(String groupId) {
+        return memberships.peek(groupId).filter(Memberships.Entry::isListed).isPresent();
+    }
+
+    /**
+     * Like {@link #membership}, but takes no lock of the group. It has no rebalances, first joins or times of heartbeats,
+     * and an expired member stays until the next diagnosis.
+     */
+    public Optional<Membership> peek(String groupId) {
+        return memberships
+                .peek(groupId)
+                .filter(Memberships.Entry::isListed)
+                .map(group -> group.members().peek());
+    }
+
+    /** Returns the members and rebalances of a group with any protocol, if the group is known. */
+    public Optional<Membership> membership(String groupId) {
+        return memberships
+                .find(groupId)
+                .filter(Memberships.Entry::isListed)
+                .map(group -> group.members().view(now()));
+    }
+
+    /** Records that the broker has removed a member of another proxy, and that the remaining ones have its tasks. */
+    public void removedElsewhere(String groupId, Member member, List<Member> remaining) {
+        memberships.changeMembers(groupId, members -> members.removedElsewhere(member, remaining, now()));
+    }
+
+    /** Records members of a group that now send their heartbeats through other proxies. */
+    public void seenElsewhere(String groupId, List<Member> others) {
+        members(groupId).ifPresent(members -> members.seenElsewhere(others));
+    }
+
+    /**
+     * Records the tasks of a group that are being restored, as reported by clients.
+     *
+     * @param tasks tasks with the reason {@code RESTORING} or {@code STUCK}
+     */
+    public void restoring(String groupId, Map<String, Rebalance.Reason> tasks) {
+        members(groupId).ifPresent(members -> members.restoring(tasks, now()));
+    }
+
+    /** Removes a streams group that was deleted. A classic group with its id stays. */
+    public void forget(String groupId) {
+        streamsMembers(groupId).ifPresent(any -> memberships.remove(groupId));
+    }
+
+    /** Returns the members of a group without marking it as used. The caller must not let them grow. */
+    private Optional<GroupMembers> members(String groupId) {
+        return memberships.find(groupId).map(Memberships.Entry::members);
+    }
+
+    private Optional<GroupMembers> streamsMembers(String groupId) {
+        return members(groupId).filter(GroupMembers::usesStreamsProtocol);
+    }
+
+    /** Returns the time of a clock like {@link System#nanoTime}. */
+    public long nanoTime() {
+        return nanoTime.getAsLong();
+    }
+
+    /** Returns the time for members and rebalances. */
+    public Instant now() {
+        return clock.instant().truncatedTo(ChronoUnit.MILLIS);
+    }
+}

@@ -1,0 +1,89 @@
+package dev.topoxy.monitor.observe.group;
+
+import dev.topoxy.core.limit.MeasuredMap;
+import dev.topoxy.filters.group.InstanceNames;
+import dev.topoxy.filters.group.Member;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The current members of one group. Only {@link #peek} is thread-safe. */
+final class MemberTable {
+
+    private static final int MAX_MEMBERS = 1_000;
+
+    /** A member. The time of its last heartbeat is that of its session. */
+    record TrackedMember(Member member, MemberSession session) {
+        String id() {
+            return member.id();
+        }
+
+        Member view() {
+            return session.addTo(member);
+        }
+    }
+
+    private final MeasuredMap<String, TrackedMember> table = new MeasuredMap<>();
+    private final transient Map<String, Member> published = new ConcurrentHashMap<>();
+
+    @Nullable
+    TrackedMember get(String memberId) {
+        return table.get(memberId);
+    }
+
+    TrackedMember add(Member member) {
+        return replace(new TrackedMember(member, new MemberSession()), member);
+    }
+
+    /** Changes a member, and returns its new entry. */
+    TrackedMember replace(TrackedMember tracked, Member changed) {
+        TrackedMember replacement = new TrackedMember(changed, tracked.session);
+        if (!replacement.equals(table.get(changed.id()))) {
+            table.replace(changed.id(), replacement);
+            published.put(changed.id(), changed);
+        }
+        return replacement;
+    }
+
+    void remove(TrackedMember tracked) {
+        table.remove(tracked.id());
+        published.remove(tracked.id());
+    }
+
+    List<Member> peek() {
+        return List.copyOf(published.values());
+    }
+
+    /** Returns a copy of the matching members, in the order of their last heartbeats. */
+    List<TrackedMember> matching(Predicate<TrackedMember> condition) {
+        return table.values().stream()
+                .filter(condition)
+                .sorted(Comparator.comparingLong(tracked -> tracked.session.order()))
+                .toList();
+    }
+
+    int size() {
+        return table.size();
+    }
+
+    boolean isFull() {
+        return table.size() == MAX_MEMBERS;
+    }
+
+    /** Returns the name under which the instance of a member is shown. */
+    String instanceOf(TrackedMember tracked) {
+        List<Member> namesakes = table.values().stream()
+                .map(TrackedMember::member)
+                .filter(other -> other.instance().equals(tracked.member.instance()))
+                .toList();
+        return InstanceNames.among(namesakes).apply(tracked.member);
+    }
+
+    /** Returns the members in the order of their last heartbeats. */
+    List<Member> view() {
+        return matching(any -> true).stream().map(TrackedMember::view).toList();
+    }
+}

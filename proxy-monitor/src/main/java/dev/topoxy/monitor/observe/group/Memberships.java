@@ -1,0 +1,255 @@
+package dev.topoxy.monitor.observe.group;
+
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapPart;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.Measured;
+import dev.topoxy.filters.group.ClassicLayout;
+import dev.topoxy.filters.group.GroupKind;
+import dev.topoxy.filters.group.MemberEvent;
+import dev.topoxy.filters.group.MemberEvent.Accepted;
+import dev.topoxy.filters.group.Protocol;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The members of all groups of a cluster, with any protocol. A group stays for a week after its last heartbeat, like its
+ * offsets at the broker, unless it was short-lived. Each access first follows a jump of the wall clock, so that members
+ * expire by the steady one, and restarts their sessions after a pause. Thread-safe.
+ */
+final class Memberships {
+
+    /** A group that was active for less time is short-lived. Unless it is an application, it only stays this long. */
+    private static final Duration SHORT = Duration.ofMinutes(10);
+
+    /** The most short-lived groups of one kind that stay after they have stopped. */
+    private static final int MAX_SHORT_LIVED = 50;
+
+    /** The ids of groups that are never used again. */
+    static final Pattern SINGLE_USE = Pattern.compile(
+            "(console|perf)-consumer-\\d+|anonymous\\.[\\p{XDigit}-]{36}|_confluent-ksql-.*transient_.*");
+
+    /** A smaller difference between the two clocks is no jump. */
+    private static final long MIN_JUMP_MS = 1_000;
+
+    /** One group. */
+    static final class Entry {
+        private final GroupMembers members = new GroupMembers();
+        private final long firstSeen;
+        private final boolean isSingleUse;
+        private volatile long lastSeen;
+
+        /** Whether its members are no consumers, such as the workers of Kafka Connect. */
+        private volatile boolean isForeign;
+
+        private volatile Optional<Measured<ClassicLayout>> layout = Optional.empty();
+
+        /** By how many milliseconds the wall clock was ahead of the steady one, for the times of the members. */
+        private long clockOffset;
+
+        private Instant resumedAt = Instant.EPOCH;
+
+        private Entry(String groupId, long now, long clockOffset) {
+            this.clockOffset = clockOffset;
+            firstSeen = now;
+            lastSeen = now;
+            isSingleUse = SINGLE_USE.matcher(groupId).matches();
+        }
+
+        private synchronized Entry follow(long offset, Instant resumed) {
+            if (Math.abs(offset - clockOffset) >= MIN_JUMP_MS) {
+                members.clockJumped(offset - clockOffset);
+                clockOffset = offset;
+            }
+            if (!resumed.equals(resumedAt)) {
+                members.resumed(resumed);
+                resumedAt = resumed;
+            }
+            return this;
+        }
+
+        GroupMembers members() {
+            return members;
+        }
+
+        Optional<ClassicLayout> layout() {
+            return layout.map(Measured::value);
+        }
+
+        /** Returns whether its members are known to be consumers or stream threads. */
+        boolean isListed() {
+            return members.knownKind().isPresent();
+        }
+
+        private boolean isApplication() {
+            return !isSingleUse && members.knownKind().equals(Optional.of(GroupKind.STREAMS));
+        }
+
+        private boolean isShortLived() {
+            return isSingleUse || !isListed() || lastSeen - firstSeen < SHORT.toNanos();
+        }
+    }
+
+    private final BoundedMap<String, Entry> applications;
+    private final BoundedMap<String, Entry> others;
+    private final LongSupplier nanoTime;
+    private final InstantSource clock;
+    private final PauseDetector pauses;
+
+    Memberships(HeapShare share, LongSupplier nanoTime, InstantSource clock, PauseDetector pauses) {
+        this.applications = new BoundedMap<>(share, Retention.GROUP, nanoTime);
+        this.others = new BoundedMap<>(share.part(HeapPart.PLAIN_CONSUMERS), Retention.GROUP, nanoTime);
+        this.nanoTime = nanoTime;
+        this.clock = clock;
+        this.pauses = pauses;
+    }
+
+    private Entry upToDate(Entry entry) {
+        return entry.follow(clockOffset(), pauses.resumedAt());
+    }
+
+    private long clockOffset() {
+        // In this order, a pause between the two readings cannot make members look older.
+        long steady = TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong());
+        return clock.millis() - steady;
+    }
+
+    void record(MemberEvent event, Instant now) {
+        String groupId = event.origin().groupId();
+        String memberId = event.origin().memberId();
+        if (event instanceof Accepted alive) {
+            accepted(alive, now);
+        } else if (event instanceof MemberEvent.Rejoining rejoining) {
+            changeMembers(groupId, members -> members.rejoining(memberId, rejoining.trigger(), now));
+        } else if (event instanceof MemberEvent.Left left) {
+            changeMembers(groupId, members -> members.left(memberId, left.trigger(), now));
+        } else if (event instanceof MemberEvent.Rejected rejected && rejected.endsMembership()) {
+            changeMembers(groupId, members -> members.removed(memberId, now));
+        }
+    }
+
+    /** Returns false for workers of Kafka Connect and the like, and for classic heartbeats until their group is identified. */
+    boolean isFromConsumer(MemberEvent event) {
+        return event.origin().protocol() != Protocol.CLASSIC
+                || peek(event.origin().groupId()).map(Entry::isListed).orElse(event instanceof MemberEvent.Rejected);
+    }
+
+    private void accepted(Accepted event, Instant now) {
+        String groupId = event.origin().groupId();
+        Entry known = applications.use(groupId);
+        known = known == null ? others.use(groupId) : known;
+        boolean isConsumer = event.join().isPresent() || event.origin().protocol() != Protocol.CLASSIC;
+        if (known != null && known.isForeign && !isConsumer) {
+            known.lastSeen = nanoTime.getAsLong();
+        } else if (known == null
+                || event.hasNews()
+                || !known.members.contains(event.origin().memberId())) {
+            change(groupId, entry -> {
+                entry.isForeign = false;
+                entry.lastSeen = nanoTime.getAsLong();
+                entry.members.accepted(event, now);
+            });
+        } else {
+            known.lastSeen = nanoTime.getAsLong();
+            upToDate(known).members.accepted(event, now);
+        }
+    }
+
+    void joining(MemberEvent.Origin origin, MemberEvent.Join join, Instant now) {
+        change(origin.groupId(), entry -> {
+            entry.isForeign = false;
+            entry.lastSeen = nanoTime.getAsLong();
+            entry.members.joining(origin, join, now);
+        });
+    }
+
+    /** Records that the members of a group are no consumers, so that their heartbeats are ignored. */
+    synchronized void markForeign(String groupId) {
+        remove(groupId);
+        change(groupId, entry -> entry.isForeign = true);
+    }
+
+    /** Returns a group without marking it as used. The caller must not let it grow. */
+    Optional<Entry> find(String groupId) {
+        return peek(groupId).map(this::upToDate);
+    }
+
+    /** Like {@link #find}, but takes no lock of the group, so its times may be wrong. */
+    Optional<Entry> peek(String groupId) {
+        return Optional.ofNullable(applications.get(groupId)).or(() -> Optional.ofNullable(others.get(groupId)));
+    }
+
+    /** Changes the layout of a known group, unless the new one is too large. */
+    synchronized void changeLayout(
+            String groupId, Function<Optional<ClassicLayout>, ClassicLayout> change, long maxBytes) {
+        find(groupId)
+                .map(Entry::layout)
+                .flatMap(
+                        before -> Optional.of(change.apply(before)).filter(after -> !before.equals(Optional.of(after))))
+                .map(Measured::of)
+                .filter(layout -> layout.bytes() <= maxBytes)
+                .ifPresent(layout -> change(groupId, group -> group.layout = Optional.of(layout)));
+    }
+
+    /** Changes the members of a known group, and updates its size. */
+    synchronized void changeMembers(String groupId, Consumer<GroupMembers> change) {
+        if (find(groupId).isPresent()) {
+            change(groupId, group -> change.accept(group.members));
+        }
+    }
+
+    private synchronized void change(String groupId, Consumer<Entry> change) {
+        Entry entry = find(groupId).orElseGet(() -> new Entry(groupId, nanoTime.getAsLong(), clockOffset()));
+        change.accept(entry);
+        boolean isApplication = entry.isApplication();
+        (isApplication ? applications : others).put(groupId, entry);
+        (isApplication ? others : applications).remove(groupId);
+    }
+
+    synchronized void remove(String groupId) {
+        applications.remove(groupId);
+        others.remove(groupId);
+    }
+
+    /** Returns the ids of the listed groups. */
+    Set<String> groupIds() {
+        return Stream.concat(applications.entries().stream(), others.entries().stream())
+                .filter(group -> group.getValue().isListed())
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+
+    void sweep(Instant now) {
+        sweep(applications, now);
+        sweep(others, now);
+    }
+
+    private void sweep(BoundedMap<String, Entry> groups, Instant now) {
+        List<Map.Entry<String, Entry>> newestFirst = new ArrayList<>(groups.entries());
+        Collections.reverse(newestFirst);
+        long time = nanoTime.getAsLong();
+        int stopped = 0;
+        for (Map.Entry<String, Entry> group : newestFirst) {
+            Entry entry = upToDate(group.getValue());
+            boolean isOld = !entry.isApplication() && time - entry.lastSeen > SHORT.toNanos();
+            boolean hasStopped = entry.isShortLived() && !entry.isForeign && entry.members.count(now) == 0;
+            if (entry.isForeign ? isOld : hasStopped && (isOld || ++stopped > MAX_SHORT_LIVED)) {
+                groups.remove(group.getKey());
+            }
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package dev.topoxy.monitor.observe.group;
+
+import dev.topoxy.core.limit.MeasuredMap;
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.MemberEvent.Join;
+import dev.topoxy.filters.group.MemberEvent.Origin;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * The new members of a classic group that wait for the answer to their first join. That takes a whole session if the
+ * coordinator waits for a predecessor that has not left. Not thread-safe.
+ */
+final class PendingJoins {
+
+    private static final int MAX_MEMBERS = 1_000;
+
+    private final MeasuredMap<String, Member> members = new MeasuredMap<>();
+
+    void add(Origin origin, Join join, Instant now) {
+        if (members.size() < MAX_MEMBERS) {
+            Member member = Member.of(
+                    origin.memberId(),
+                    origin.client().id(),
+                    origin.client().address().getHostAddress(),
+                    join.profile(),
+                    now);
+            members.replace(
+                    member.id(),
+                    member.toBuilder()
+                            .sessionTimeout(join.sessionTimeout())
+                            .rebalanceTimeout(join.rebalanceTimeout())
+                            .joiningSince(Optional.of(now))
+                            .build());
+        }
+    }
+
+    void remove(String memberId) {
+        members.remove(memberId);
+    }
+
+    void removeIf(Predicate<Member> condition) {
+        view().stream().filter(condition).forEach(member -> remove(member.id()));
+    }
+
+    /** Removes the members whose join the coordinator must have answered by now. They have died while they waited. */
+    void removeExpired(Instant now) {
+        removeIf(member -> member.sessionEnd().plus(member.longestJoin()).isBefore(now));
+    }
+
+    List<Member> view() {
+        return List.copyOf(members.values());
+    }
+}

@@ -1,0 +1,298 @@
+package dev.topoxy.monitor.observe.group;
+
+import dev.topoxy.core.limit.MeasuredMap;
+import dev.topoxy.filters.group.Rebalance;
+import dev.topoxy.filters.group.Rebalance.Cause;
+import dev.topoxy.filters.group.Rebalance.Interruption;
+import dev.topoxy.filters.group.Rebalance.Reason;
+import dev.topoxy.filters.group.Tasks;
+import dev.topoxy.filters.group.Trigger;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last rebalances of one group. It is measured after each join and assignment, so members and tasks are in maps that
+ * know their size. Not thread-safe.
+ */
+final class RebalanceLog {
+
+    private static final int MAX_REBALANCES = 20;
+
+    /**
+     * Maximum number of members in a rebalance, and of interrupted tasks in the whole log. Further ones are ignored.
+     */
+    private static final int MAX_MEMBERS = 100;
+
+    private static final int MAX_TASKS = 1_000;
+
+    /** Changes with the same cause within this time belong to one rebalance, such as all threads of an instance. */
+    private static final Duration SAME_CAUSE = Duration.ofSeconds(10);
+
+    /** Tasks that move more than this long after the last change of a rebalance start a new one. */
+    private static final Duration SETTLED = Duration.ofSeconds(30);
+
+    /** Time until clients have reported that a task is being restored. */
+    private static final Duration RESTORE_REPORTED = Duration.ofMinutes(1);
+
+    private static final int COOPERATIVE_ROUNDS = 2;
+
+    private final ArrayDeque<Entry> newestFirst = new ArrayDeque<>();
+    private int last;
+
+    /** An interruption of any number of tasks. */
+    private record Stop(Instant from, Optional<Instant> to, Reason reason) {
+        /** Returns whether the tasks have no member. */
+        boolean isWaiting() {
+            return to.isEmpty() && reason == Reason.MOVED;
+        }
+
+        /** Returns this interruption with its end. */
+        Stop until(Instant time) {
+            // If another proxy noticed the end, it may seem to be before the start.
+            return new Stop(from, Optional.of(time.isBefore(from) ? from : time), reason);
+        }
+
+        /** Returns this interruption after the state of the tasks was reported. */
+        Stop restoring(@Nullable Reason now, Instant time) {
+            if (now == null) {
+                return to.isEmpty() && reason != Reason.MOVED ? until(time) : this;
+            }
+            boolean restoresAfterMove =
+                    to.isEmpty() || to.get().plus(RESTORE_REPORTED).isAfter(time);
+            return restoresAfterMove ? new Stop(from, Optional.empty(), now) : this;
+        }
+    }
+
+    private static final class Entry {
+        private final int number;
+        private final Instant time;
+        private final Cause cause;
+        private final Trigger trigger;
+        private final MeasuredMap<String, String> instanceByMember = new MeasuredMap<>();
+        private final MeasuredMap<String, Stop> stops = new MeasuredMap<>();
+        private Instant changed;
+
+        /** The rounds of the classic protocol since the last of its members was added. */
+        private int rounds;
+
+        private Entry(int number, Cause cause, Trigger trigger, Instant time) {
+            this.trigger = trigger;
+            this.number = number;
+            this.time = time;
+            this.cause = cause;
+            this.changed = time;
+        }
+
+        private boolean continuesWith(Cause next, Trigger reason, Instant now) {
+            // A member asks for a rebalance when it sends its join. The others may take minutes to send theirs.
+            return cause == next
+                    && trigger == reason
+                    && (cause == Cause.ASSIGNMENT ? rounds == 0 : !isOver(this, SAME_CAUSE, now));
+        }
+
+        private void forgetWaiting(Predicate<String> isForgotten) {
+            stops.asMap().entrySet().stream()
+                    .filter(each -> each.getValue().isWaiting() && isForgotten.test(each.getKey()))
+                    .map(Map.Entry::getKey)
+                    .toList()
+                    .forEach(stops::remove);
+        }
+
+        private Rebalance view() {
+            Map<Stop, List<String>> tasks = new LinkedHashMap<>();
+            stops.asMap()
+                    .forEach((task, stop) -> tasks.computeIfAbsent(stop, first -> new ArrayList<>())
+                            .add(task));
+            return new Rebalance(
+                    number,
+                    time,
+                    cause,
+                    List.copyOf(instanceByMember.asMap().keySet()),
+                    instanceByMember.values().stream().distinct().toList(),
+                    tasks.entrySet().stream()
+                            .map(each -> new Interruption(
+                                    each.getValue(), each.getKey().from, each.getKey().to, each.getKey().reason))
+                            .toList(),
+                    trigger);
+        }
+    }
+
+    /** Records that a member joined, left or asked for a rebalance. */
+    void changed(Cause cause, Trigger trigger, String memberId, String instance, Instant now) {
+        Entry newest = newestFirst.peekFirst();
+        if (newest == null || !newest.continuesWith(cause, trigger, now)) {
+            newest = add(cause, trigger, now);
+        }
+        newest.rounds = 0;
+        newest.changed = now;
+        if (newest.instanceByMember.size() < MAX_MEMBERS) {
+            newest.instanceByMember.replace(memberId, instance);
+        }
+    }
+
+    /**
+     * Records a round of the classic protocol. It belongs to the newest rebalance if that has had no round yet, or if it
+     * hands over the tasks that an earlier round has revoked. Otherwise, this proxy has not seen what started it.
+     *
+     * @param since time of the first join for this round
+     */
+    void round(Instant since, Instant now) {
+        Entry newest = newestFirst.peekFirst();
+        if (newest == null || isOver(newest, SETTLED, since) || (newest.rounds >= COOPERATIVE_ROUNDS && !isWaiting())) {
+            newest = add(Cause.ASSIGNMENT, Trigger.UNKNOWN, now);
+        }
+        newest.rounds++;
+        newest.changed = now;
+    }
+
+    private static boolean isOver(Entry entry, Duration time, Instant now) {
+        return entry.changed.plus(time).isBefore(now);
+    }
+
+    private Entry add(Cause cause, Trigger trigger, Instant now) {
+        Entry added = new Entry(++last, cause, trigger, now);
+        newestFirst.addFirst(added);
+        int tasks = 0;
+        int rebalances = 0;
+        for (Entry each : List.copyOf(newestFirst)) {
+            tasks += each.stops.size();
+            if (++rebalances > MAX_REBALANCES || tasks > MAX_TASKS) {
+                newestFirst.removeLast();
+            }
+        }
+        return added;
+    }
+
+    /**
+     * Records that a member no longer processes its tasks.
+     *
+     * @param from last time when it did
+     */
+    void stopped(List<String> tasks, Instant from, Instant now) {
+        if (tasks.isEmpty()) {
+            return;
+        }
+        Entry newest = newestFirst.peekFirst();
+        if (newest == null || isOver(newest, SETTLED, now)) {
+            newest = add(Cause.ASSIGNMENT, Trigger.UNKNOWN, now);
+        }
+        newest.changed = now;
+        Stop stop = new Stop(from, Optional.empty(), Reason.MOVED);
+        for (String task : tasks) {
+            if (newest.stops.size() < MAX_TASKS && !isInterrupted(task)) {
+                newest.stops.replace(task, stop);
+            }
+        }
+    }
+
+    private boolean isInterrupted(String task) {
+        for (Entry each : newestFirst) {
+            Stop known = each.stops.get(task);
+            if (known != null && known.to.isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether a task waits for its next member. */
+    boolean isWaiting() {
+        return newestFirst.stream()
+                .anyMatch(each -> each.stops.values().stream().anyMatch(Stop::isWaiting));
+    }
+
+    /** Records that a member has taken over tasks at the given time. */
+    void started(Set<String> tasks, Instant time) {
+        for (Entry each : newestFirst) {
+            for (String task : tasks) {
+                Stop stop = each.stops.get(task);
+                if (stop != null && stop.isWaiting()) {
+                    each.stops.replace(task, stop.until(time));
+                }
+            }
+        }
+    }
+
+    /**
+     * Records which tasks are being restored. A task that was taken over shortly before counts as interrupted until it
+     * is restored.
+     *
+     * @param tasks tasks that are being restored, with the reason {@code RESTORING} or {@code STUCK}
+     */
+    void restoring(Map<String, Reason> tasks, Instant now) {
+        Set<String> newer = new HashSet<>();
+        for (Entry each : newestFirst) {
+            each.stops.asMap().forEach((task, stop) -> {
+                Stop changed = newer.add(task) ? stop.restoring(tasks.get(task), now) : stop;
+                if (!changed.equals(stop)) {
+                    each.stops.replace(task, changed);
+                }
+            });
+        }
+    }
+
+    /**
+     * Forgets tasks that were interrupted before the given time and that no known member has taken over. A member that
+     * uses another proxy probably has them.
+     */
+    void forgetWaiting(Instant before) {
+        for (Entry each : newestFirst) {
+            if (each.changed.isBefore(before)) {
+                each.forgetWaiting(any -> true);
+            }
+        }
+    }
+
+    /** Forgets waiting tasks that no member will take over, because the topology no longer has their subtopology. */
+    void forgetWaitingOutside(Set<String> subtopologies) {
+        for (Entry each : newestFirst) {
+            each.forgetWaiting(task -> !subtopologies.contains(Tasks.subtopology(task)));
+        }
+    }
+
+    /**
+     * Merges the rebalances in the logs of several proxies. Only one of them notices that an instance joins or leaves.
+     * Others notice that their members lose tasks because of it.
+     *
+     * @return merged rebalances, newest first
+     */
+    static List<Rebalance> merge(List<Rebalance> oldestFirst) {
+        ArrayDeque<Rebalance> newestFirst = new ArrayDeque<>();
+        Instant changed = Instant.EPOCH;
+        for (Rebalance next : oldestFirst) {
+            Rebalance newest = newestFirst.peekFirst();
+            boolean movesTasks = next.cause() == Cause.ASSIGNMENT && next.trigger() == Trigger.UNKNOWN;
+            Instant over = changed.plus(movesTasks ? SETTLED : SAME_CAUSE);
+            if (newest != null && (movesTasks || isSameCause(newest, next)) && !over.isBefore(next.time())) {
+                newestFirst.removeFirst();
+                newestFirst.addFirst(newest.and(next));
+            } else {
+                newestFirst.addFirst(next.withNumber(newestFirst.size() + 1));
+            }
+            changed = next.time();
+        }
+        return List.copyOf(newestFirst);
+    }
+
+    private static boolean isSameCause(Rebalance one, Rebalance other) {
+        // Older proxies send no triggers.
+        return one.cause() == other.cause()
+                && (one.trigger() == other.trigger()
+                        || one.trigger() == Trigger.UNKNOWN
+                        || other.trigger() == Trigger.UNKNOWN);
+    }
+
+    List<Rebalance> newestFirst() {
+        return newestFirst.stream().map(Entry::view).toList();
+    }
+}

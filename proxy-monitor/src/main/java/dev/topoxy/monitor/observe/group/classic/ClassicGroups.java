@@ -1,0 +1,31 @@
+package dev.topoxy.monitor.observe.group.classic;
+
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.filter.ObservingFeature;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.monitor.observe.group.GroupRegistry;
+import java.util.List;
+
+/** Follows the consumers and Streams applications that use the classic group protocol. */
+public final class ClassicGroups implements ObservingFeature {
+
+    private final GroupRegistry groups;
+    private final Drafts drafts;
+
+    /** Creates the feature. The share is charged for what it holds during rebalances. */
+    public ClassicGroups(GroupRegistry groups, HeapShare share) {
+        this.groups = groups;
+        this.drafts = new Drafts(share, groups::nanoTime);
+    }
+
+    @Override
+    public List<Observer> observers(ClientConnection connection) {
+        MemberConnection member = new MemberConnection(connection, groups);
+        return List.of(
+                new JoinObserver(member, groups, drafts),
+                new SyncObserver(member, groups, drafts),
+                new HeartbeatObserver(member),
+                new LeaveObserver(connection.id(), groups));
+    }
+}

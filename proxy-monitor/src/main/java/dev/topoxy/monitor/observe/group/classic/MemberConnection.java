@@ -1,0 +1,143 @@
+package dev.topoxy.monitor.observe.group.classic;
+
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Exchange;
+import dev.topoxy.core.log.ConnectionId;
+import dev.topoxy.core.wire.Field;
+import dev.topoxy.filters.group.GroupKind;
+import dev.topoxy.filters.group.GroupQueries;
+import dev.topoxy.filters.group.MemberEvent.Accepted;
+import dev.topoxy.filters.group.MemberEvent.Origin;
+import dev.topoxy.filters.group.MemberEvent.Rejected;
+import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.group.classic.ClassicDescription;
+import dev.topoxy.filters.group.classic.MemberAssignment;
+import dev.topoxy.monitor.observe.group.GroupRegistry;
+import dev.topoxy.monitor.observe.group.RosterQuery;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/** The member on one client connection, as the observers of the four APIs know it. */
+final class MemberConnection {
+
+    /** Field observers only get the beginning of a longer text. */
+    private static final int MAX_ID_BYTES = 500;
+
+    /** The clocks of the leader, the member and the proxy may differ by this much. */
+    private static final Duration CLOCK_SKEW = Duration.ofSeconds(5);
+
+    /** A description has the assignments of all members. For each of these bytes in its own, a member waits up to 1 s. */
+    private static final int BYTES_PER_SECOND_OF_DELAY = 200;
+
+    private final ClientConnection connection;
+    private final GroupRegistry groups;
+    private final RosterQuery roster;
+
+    /** The member that the coordinator has last accepted. */
+    private @Nullable Origin member;
+
+    private boolean needsHandover;
+    private Optional<Instant> nextProbe = Optional.empty();
+
+    MemberConnection(ClientConnection connection, GroupRegistry groups) {
+        this.roster = new RosterQuery(groups);
+        this.connection = connection;
+        this.groups = groups;
+    }
+
+    ConnectionId id() {
+        return connection.id();
+    }
+
+    /** Returns whether a group id is short enough to be observed. */
+    static boolean isObserved(Exchange exchange, Field groupId) {
+        return exchange.number(groupId) <= MAX_ID_BYTES;
+    }
+
+    Origin origin(String groupId, String memberId) {
+        return acceptedAs(groupId)
+                .filter(known -> known.memberId().equals(memberId))
+                .orElseGet(() -> new Origin(groupId, memberId, Protocol.CLASSIC, id(), connection.client()));
+    }
+
+    /** Returns the member of a group that was last accepted on this connection. It may have left since. */
+    Optional<Origin> acceptedAs(String groupId) {
+        return Optional.ofNullable(member).filter(known -> known.groupId().equals(groupId));
+    }
+
+    void accepted(Accepted event) {
+        member = event.origin();
+        groups.record(event);
+    }
+
+    /** Reports an error, unless it is a normal step of a rebalance. */
+    void rejected(Origin origin, Errors error) {
+        if (error != Errors.REBALANCE_IN_PROGRESS && error != Errors.MEMBER_ID_REQUIRED) {
+            groups.record(new Rejected(origin, error));
+        }
+    }
+
+    void heartbeat(Origin origin, int generation, Errors error) {
+        // Coordinators check the member before they report a rebalance.
+        if (error == Errors.NONE || error == Errors.REBALANCE_IN_PROGRESS) {
+            boolean isFirst = member == null;
+            accepted(Accepted.alive(origin, generation));
+            // By the second heartbeat, the other members are known too, and one description completes them all.
+            if (!isFirst && error == Errors.NONE) {
+                roster.askIfDue(origin.groupId(), epoch -> describe(origin.groupId(), epoch));
+            }
+        } else {
+            rejected(origin, error);
+        }
+    }
+
+    /** Records the member's assignment, and its size in the response. */
+    void assigned(Optional<MemberAssignment> assignment, long bytes) {
+        needsHandover = assignment.filter(MemberAssignment::needsHandover).isPresent();
+        nextProbe = assignment.flatMap(MemberAssignment::nextProbe);
+        // The sidecars of a large group must not all ask for megabytes at the same time.
+        roster.postpone(Duration.ofSeconds(
+                ThreadLocalRandom.current().nextLong(1 + Math.max(0, bytes) / BYTES_PER_SECOND_OF_DELAY)));
+    }
+
+    /** Returns why the member joins again. Old clients give no reason, but their last assignment may show it. */
+    Trigger explain(Trigger stated) {
+        if (needsHandover && (stated == Trigger.UNKNOWN || stated == Trigger.PROBING)) {
+            return Trigger.HANDOVER;
+        }
+        boolean isProbeDue =
+                nextProbe.filter(groups.now().plus(CLOCK_SKEW)::isAfter).isPresent();
+        return stated == Trigger.UNKNOWN && isProbeDue ? Trigger.PROBING : stated;
+    }
+
+    private CompletableFuture<Void> describe(String groupId, int generation) {
+        ApiMessage request = new DescribeGroupsRequestData().setGroups(List.of(groupId));
+        return connection
+                .<DescribeGroupsResponseData>ask(request, GroupQueries.DESCRIBE_GROUPS_VERSION)
+                .thenAccept(response ->
+                        described(groupId, generation, response.groups().get(0)));
+    }
+
+    private void described(String groupId, int generation, DescribedGroup group) {
+        if (!group.protocolType().isEmpty() && !group.protocolType().equals(ClassicDescription.CONSUMER_TYPE)) {
+            groups.ignore(groupId);
+        }
+        ClassicDescription.of(group).ifPresent(description -> {
+            groups.described(groupId, description.roster(generation));
+            if (description.kind() == GroupKind.STREAMS) {
+                groups.updateLayout(groupId, before -> description.layout(before, groups.now()));
+            }
+        });
+    }
+}

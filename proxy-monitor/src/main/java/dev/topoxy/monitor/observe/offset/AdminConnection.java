@@ -1,0 +1,199 @@
+package dev.topoxy.monitor.observe.offset;
+
+import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.filters.support.Backoff;
+import dev.topoxy.filters.support.FeatureLoggers;
+import dev.topoxy.filters.support.KafkaAccess;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
+
+/**
+ * The admin client for {@link BrokerQueries}. It is created when it is first needed, and closed when it is idle or has
+ * failed, because an open one reconnects all the time. Thread-safe.
+ */
+public final class AdminConnection implements AutoCloseable {
+
+    private static final RateLimitedLog log =
+            new RateLimitedLog(FeatureLoggers.of(AdminConnection.class), Duration.ofHours(1));
+
+    private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+    /** The time that a query has beyond that for one response, to connect and to retry. */
+    private static final Duration RETRIES = Duration.ofSeconds(3);
+
+    private static final Map<String, Object> SETTINGS = Map.of(
+            AdminClientConfig.CLIENT_ID_CONFIG, "topoxy-queries",
+            AdminClientConfig.RETRY_BACKOFF_MS_CONFIG, 500,
+            AdminClientConfig.RECONNECT_BACKOFF_MS_CONFIG, 2_000,
+            AdminClientConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG, 10_000,
+            AdminClientConfig.METRIC_REPORTER_CLASSES_CONFIG, "");
+
+    /** For brokers that have answered before, and are probably restarting. */
+    private static final Backoff OUTAGE = Backoff.of(5_000, 30_000, 0.2);
+
+    /** For brokers that have never let Topoxy in. Each attempt leaves a line in their log. */
+    private static final Backoff REJECTION = Backoff.of(15_000, 600_000, 0.2);
+
+    private static final String OFF = "Topoxy does not ask the brokers. Set `broker.queries: true`.";
+    private static final String NO_CREDENTIALS =
+            "Topoxy has no credentials to ask the brokers. Set `upstream.command.config` or `--command-config`.";
+
+    private final String cluster;
+    private final Map<String, Object> settings = new HashMap<>(SETTINGS);
+    private final LongSupplier nanoTime;
+    private final QueryBudget budget;
+    private volatile Optional<KafkaAccess> access = Optional.empty();
+    private volatile boolean loginRequired;
+    private volatile @Nullable Failure failure;
+
+    private volatile @Nullable Open open;
+    private @Nullable KafkaAccess answered;
+    private long usedAt;
+
+    private record Open(KafkaAccess access, Admin admin) {}
+
+    private record Failure(KafkaAccess access, String reason, int attempt, long retryAt) {}
+
+    /** Creates a connection for a proxy, which asks again soon. */
+    public AdminConnection(String cluster, LongSupplier nanoTime) {
+        this(cluster, Duration.ofSeconds(5), nanoTime);
+    }
+
+    /** Creates a connection that is off until it is configured, and that waits for each response until a timeout. */
+    public AdminConnection(String cluster, Duration timeout, LongSupplier nanoTime) {
+        this.cluster = cluster;
+        this.nanoTime = nanoTime;
+        budget = new QueryBudget(nanoTime);
+        settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) timeout.toMillis());
+        settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, (int)
+                timeout.plus(RETRIES).toMillis());
+    }
+
+    /** Sets how to reach the brokers, or turns the connection off. Does not block. */
+    public void configure(Optional<KafkaAccess> next) {
+        access = next;
+    }
+
+    /** Learns from a relayed client whether the brokers ask for a SASL login, so that an attempt without one is pointless. */
+    void sawClient(SecurityProtocol protocol) {
+        loginRequired = protocol == SecurityProtocol.SASL_PLAINTEXT || protocol == SecurityProtocol.SASL_SSL;
+    }
+
+    public QueryBudget budget() {
+        return budget;
+    }
+
+    boolean isOpen() {
+        return open != null;
+    }
+
+    /** Returns why there is no client. Does not block. */
+    Optional<String> whyUnavailable() {
+        Optional<KafkaAccess> current = access;
+        if (current.isEmpty()) {
+            return Optional.of(OFF);
+        }
+        return lacksLogin(current.get())
+                ? Optional.of(NO_CREDENTIALS)
+                : failureOf(current.get()).map(Failure::reason);
+    }
+
+    private boolean lacksLogin(KafkaAccess current) {
+        return loginRequired && current.login().isEmpty();
+    }
+
+    private Optional<Failure> failureOf(KafkaAccess current) {
+        return Optional.ofNullable(failure).filter(last -> last.access.equals(current));
+    }
+
+    /** Returns the client, and connects if necessary. Empty if the brokers must not be asked now. */
+    synchronized Optional<Admin> admin() {
+        closeIfIdle();
+        usedAt = nanoTime.getAsLong();
+        if (open == null) {
+            access.filter(current -> !lacksLogin(current))
+                    .filter(current -> failureOf(current).stream().allMatch(last -> usedAt - last.retryAt >= 0))
+                    .ifPresent(this::connect);
+        }
+        return Optional.ofNullable(open).map(Open::admin);
+    }
+
+    private void connect(KafkaAccess current) {
+        try {
+            open = new Open(current, current.admin(settings));
+            check();
+        } catch (KafkaException e) {
+            fail(current, e);
+        }
+    }
+
+    /** Checks whether the brokers answer at all. Closes the client for a while if they do not. */
+    synchronized void check() {
+        Open checked = open;
+        if (checked == null) {
+            return;
+        }
+        try {
+            budget.spend(1);
+            checked.admin.describeCluster().nodes().get();
+            answered = checked.access;
+            failure = null;
+        } catch (ExecutionException e) {
+            fail(checked.access, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void fail(KafkaAccess current, Exception error) {
+        close();
+        Throwable cause = error.getCause() == null ? error : error.getCause();
+        boolean outage = current.equals(answered) && !(cause instanceof AuthenticationException);
+        int attempt = failureOf(current).map(last -> last.attempt + 1).orElse(0);
+        String reason = outage
+                ? "The brokers do not answer Topoxy's queries."
+                : cause instanceof AuthenticationException
+                        ? "Topoxy's login or TLS handshake fails. Check its credentials with `topoxy doctor`."
+                        : "Topoxy cannot connect to the brokers to ask them. `topoxy doctor` finds out why.";
+        long delay = (outage ? OUTAGE : REJECTION).delayMs(attempt);
+        failure = new Failure(current, reason, attempt, nanoTime.getAsLong() + TimeUnit.MILLISECONDS.toNanos(delay));
+        log.log(
+                outage ? Level.INFO : Level.WARN,
+                cluster + outage,
+                "The lag of stopped and blocked applications in cluster {} is unknown. {} Cause: {}",
+                cluster,
+                reason,
+                cause.toString());
+    }
+
+    /** Closes the client if it has not been used for a while, or if its settings are no longer valid. */
+    synchronized void closeIfIdle() {
+        Open current = open;
+        if (current != null
+                && (nanoTime.getAsLong() - usedAt > IDLE_NANOS || !access.equals(Optional.of(current.access)))) {
+            close();
+        }
+    }
+
+    /** Closes the client. The next query opens another one. */
+    @Override
+    public synchronized void close() {
+        Open closing = open;
+        open = null;
+        if (closing != null) {
+            closing.admin.close(Duration.ZERO);
+        }
+    }
+}

@@ -1,0 +1,294 @@
+package dev.topoxy.monitor.observe.offset;
+
+import dev.topoxy.monitor.observe.offset.BrokerQueries.ShareOffset;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.ListGroupsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.ListTransactionsOptions;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.ShareGroupDescription;
+import org.apache.kafka.clients.admin.StreamsGroupDescription;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+
+/** Asks the brokers with Kafka's admin client. */
+public final class AdminQueries implements BrokerQueries {
+
+    /** A broker searches its logs for a time one partition after another, and must answer within the time limit. */
+    private static final int SEARCHES_PER_REQUEST = 1_000;
+
+    private final AdminConnection connection;
+
+    public AdminQueries(AdminConnection connection) {
+        this.connection = connection;
+    }
+
+    @Override
+    public Optional<String> whyUnavailable() {
+        return connection.whyUnavailable();
+    }
+
+    @Override
+    public void sawClient(SecurityProtocol protocol) {
+        connection.sawClient(protocol);
+    }
+
+    @Override
+    public TopicQueries topics() {
+        return new AdminTopicQueries(this);
+    }
+
+    @Override
+    public QueryBudget budget() {
+        return connection.budget();
+    }
+
+    @Override
+    public boolean isConnected() {
+        return connection.isOpen();
+    }
+
+    @Override
+    public void disconnectIfIdle() {
+        connection.closeIfIdle();
+    }
+
+    @Override
+    public Answers<String, Map<TopicPartition, Optional<OffsetAndMetadata>>> commits(
+            Map<String, Set<TopicPartition>> partitions) {
+        return ask(partitions.keySet(), admin -> {
+            Map<String, ListConsumerGroupOffsetsSpec> specs = new HashMap<>();
+            partitions.forEach((group, asked) -> specs.put(
+                    group, new ListConsumerGroupOffsetsSpec().topicPartitions(asked.isEmpty() ? null : asked)));
+            var result = admin.listConsumerGroupOffsets(specs);
+            return group ->
+                    result.partitionsToOffsetAndMetadata(group).thenApply(offsets -> mapValues(offsets, Optional::of));
+        });
+    }
+
+    @Override
+    public Answers<String, Map<TopicPartition, Optional<ShareOffset>>> shareOffsets(
+            Map<String, Set<TopicPartition>> partitions) {
+        return ask(partitions.keySet(), admin -> {
+            Map<String, ListShareGroupOffsetsSpec> specs = new HashMap<>();
+            partitions.forEach((group, asked) ->
+                    specs.put(group, new ListShareGroupOffsetsSpec().topicPartitions(asked.isEmpty() ? null : asked)));
+            var result = admin.listShareGroupOffsets(specs);
+            return group -> result.partitionsToOffsetInfo(group)
+                    .thenApply(offsets -> mapValues(
+                            offsets, each -> each.lag().map(lag -> new ShareOffset(each.startOffset(), lag))));
+        });
+    }
+
+    /** The admin client returns null for a partition without an offset. */
+    private static <T, R> Map<TopicPartition, Optional<R>> mapValues(
+            Map<TopicPartition, T> offsets, Function<T, Optional<R>> convert) {
+        return offsets.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey,
+                        each -> Optional.ofNullable(each.getValue()).flatMap(convert)));
+    }
+
+    @Override
+    public Answers<TopicPartition, Long> offsets(Set<TopicPartition> partitions, Bound bound) {
+        return ask(partitions, admin -> {
+            OffsetSpec spec = bound == Bound.START ? OffsetSpec.earliest() : OffsetSpec.latest();
+            var result = admin.listOffsets(
+                    partitions.stream().collect(Collectors.toMap(each -> each, each -> spec)),
+                    new ListOffsetsOptions(
+                            bound == Bound.LAST_STABLE
+                                    ? IsolationLevel.READ_COMMITTED
+                                    : IsolationLevel.READ_UNCOMMITTED));
+            return partition -> result.partitionResult(partition).thenApply(info -> info.offset());
+        });
+    }
+
+    @Override
+    public Answers<TopicPartition, Optional<Stamp>> firstRecords(Map<TopicPartition, Instant> times) {
+        return inBatches(times.keySet(), SEARCHES_PER_REQUEST, (admin, batch) -> {
+            Map<TopicPartition, OffsetSpec> specs = new HashMap<>();
+            batch.forEach(partition -> specs.put(
+                    partition,
+                    OffsetSpec.forTimestamp(
+                            times.getOrDefault(partition, Instant.EPOCH).toEpochMilli())));
+            var result = admin.listOffsets(specs);
+            return partition -> result.partitionResult(partition)
+                    .thenApply(info -> info.offset() < 0
+                            ? Optional.empty()
+                            : Optional.of(new Stamp(info.offset(), Instant.ofEpochMilli(info.timestamp()))));
+        });
+    }
+
+    /** Consumers that assign their partitions themselves are never members, so their groups are empty while they run. */
+    @Override
+    public Optional<Set<String>> emptyGroups() {
+        var options = new ListGroupsOptions().inGroupStates(Set.of(GroupState.EMPTY));
+        return ask(Set.of(options), admin -> asked -> admin.listGroups(asked).all()).values().values().stream()
+                .findAny()
+                .map(groups -> groups.stream()
+                        .filter(group ->
+                                !group.isSimpleConsumerGroup() && !group.type().equals(Optional.of(GroupType.SHARE)))
+                        .map(GroupListing::groupId)
+                        .collect(Collectors.toSet()));
+    }
+
+    @Override
+    public Set<Integer> runningBrokers() {
+        return ask(
+                        Set.of(new DescribeClusterOptions()),
+                        admin -> asked -> admin.describeCluster(asked).nodes())
+                .values()
+                .values()
+                .stream()
+                .flatMap(Collection::stream)
+                .map(Node::id)
+                .collect(Collectors.toSet());
+    }
+
+    /** Each kind of group has its own request. The others fail as if the group did not exist. */
+    @Override
+    public Map<String, Boolean> haveMembers(Set<String> groups) {
+        Map<String, Boolean> found = new HashMap<>();
+        Set<String> others = describe(
+                groups,
+                (admin, ids) -> admin.describeConsumerGroups(ids).describedGroups(),
+                ConsumerGroupDescription::members,
+                found);
+        others = describe(
+                others,
+                (admin, ids) -> admin.describeStreamsGroups(ids).describedGroups(),
+                StreamsGroupDescription::members,
+                found);
+        describe(
+                others,
+                (admin, ids) -> admin.describeShareGroups(ids).describedGroups(),
+                ShareGroupDescription::members,
+                found);
+        return found;
+    }
+
+    /** Adds whether the groups of one kind have members, and returns the groups that are not of this kind. */
+    private <D> Set<String> describe(
+            Set<String> groups,
+            BiFunction<Admin, Set<String>, Map<String, KafkaFuture<D>>> send,
+            Function<D, Collection<?>> members,
+            Map<String, Boolean> found) {
+        Answers<String, D> answers = ask(groups, admin -> {
+            Map<String, KafkaFuture<D>> result = send.apply(admin, groups);
+            return group -> future(result, group);
+        });
+        answers.values()
+                .forEach((id, group) -> found.put(id, !members.apply(group).isEmpty()));
+        return groups.stream()
+                .filter(id -> answers.errors().get(id) instanceof GroupIdNotFoundException)
+                .collect(Collectors.toSet());
+    }
+
+    static <K, T> KafkaFuture<T> future(Map<K, KafkaFuture<T>> futures, K key) {
+        return Optional.ofNullable(futures.get(key)).orElseThrow();
+    }
+
+    @Override
+    public Map<TopicPartition, String> transactions(Map<TopicPartition, Long> firstOffsets) {
+        Map<TopicPartition, Long> producers = new HashMap<>();
+        ask(firstOffsets.keySet(), admin -> admin.describeProducers(firstOffsets.keySet())::partitionResult)
+                .values()
+                .forEach((partition, state) -> state.activeProducers().stream()
+                        .filter(each -> each.currentTransactionStartOffset()
+                                .equals(OptionalLong.of(firstOffsets.getOrDefault(partition, -1L))))
+                        .forEach(each -> producers.put(partition, each.producerId())));
+        Set<Long> ids = Set.copyOf(producers.values());
+        Map<TopicPartition, String> names = new HashMap<>();
+        ask(ids, admin -> {
+                    var listed = admin.listTransactions(new ListTransactionsOptions().filterProducerIds(ids));
+                    return id -> listed.all();
+                })
+                .values()
+                .forEach((id, listings) -> listings.stream()
+                        .filter(each -> each.producerId() == id)
+                        .forEach(each -> producers.forEach((partition, producer) -> {
+                            if (producer.equals(id)) {
+                                names.put(partition, each.transactionalId());
+                            }
+                        })));
+        return names;
+    }
+
+    /**
+     * Sends a batch, and waits for the answer to each of its questions.
+     *
+     * @param send sends the request, and returns a function that finds the answer for a key
+     */
+    <K, V> Answers<K, V> ask(Collection<K> keys, Function<Admin, Function<K, KafkaFuture<V>>> send) {
+        Optional<Admin> admin = keys.isEmpty() ? Optional.empty() : connection.admin();
+        if (admin.isEmpty()) {
+            return Answers.none();
+        }
+        budget().spend(1);
+        Function<K, KafkaFuture<V>> futures = send.apply(admin.get());
+        Map<K, V> values = new HashMap<>();
+        Map<K, Throwable> errors = new HashMap<>();
+        for (K key : keys) {
+            try {
+                values.put(key, futures.apply(key).get());
+            } catch (ExecutionException e) {
+                errors.put(key, e.getCause() == null ? e : e.getCause());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return Answers.none();
+            }
+        }
+        if (values.isEmpty()
+                && errors.values().stream()
+                        .anyMatch(error ->
+                                error instanceof TimeoutException || error instanceof AuthenticationException)) {
+            connection.check();
+        }
+        return new Answers<>(values, errors);
+    }
+
+    /** Like {@link #ask}, with one request for each batch of a size. */
+    <K, V> Answers<K, V> inBatches(
+            Set<K> keys, int size, BiFunction<Admin, List<K>, Function<K, KafkaFuture<V>>> send) {
+        List<K> all = List.copyOf(keys);
+        Map<K, V> values = new HashMap<>();
+        Map<K, Throwable> errors = new HashMap<>();
+        for (int from = 0; from < all.size(); from += size) {
+            List<K> asked = all.subList(from, Math.min(all.size(), from + size));
+            Answers<K, V> batch = ask(asked, admin -> send.apply(admin, asked));
+            if (batch.equals(Answers.none())) {
+                // The brokers cannot be asked any more. A part of the answers would pass for all.
+                return batch;
+            }
+            values.putAll(batch.values());
+            errors.putAll(batch.errors());
+        }
+        return new Answers<>(values, errors);
+    }
+}

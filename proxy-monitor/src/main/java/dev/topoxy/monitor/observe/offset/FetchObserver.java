@@ -1,0 +1,260 @@
+package dev.topoxy.monitor.observe.offset;
+
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Exchange;
+import dev.topoxy.core.filter.FieldObserver;
+import dev.topoxy.core.wire.Batches;
+import dev.topoxy.core.wire.Field;
+import dev.topoxy.core.wire.FieldSelection;
+import dev.topoxy.monitor.observe.traffic.Attribution;
+import dev.topoxy.monitor.observe.traffic.ClientRole;
+import dev.topoxy.monitor.observe.traffic.TopicNames;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes a consumer's position from its Fetch requests, and the bounds of its partitions from the responses. Allocates
+ * nothing for partitions that are known.
+ */
+final class FetchObserver implements FieldObserver {
+
+    private static final FieldSelection.Builder FETCH = FieldSelection.builder(ApiKeys.FETCH);
+    private static final Field ISOLATION = FETCH.request("isolation_level");
+    private static final Field EPOCH = FETCH.request("session_epoch");
+    private static final Field TOPICS = FETCH.request("topics");
+    private static final Field WANTED_TOPIC = FETCH.request("topics.topic");
+    private static final Field WANTED_TOPIC_ID = FETCH.request("topics.topic_id");
+    private static final Field WANTED = FETCH.request("topics.partitions");
+    private static final Field WANTED_NUMBER = FETCH.request("topics.partitions.partition");
+    private static final Field WANTED_OFFSET = FETCH.request("topics.partitions.fetch_offset");
+    private static final Field FORGOTTEN_TOPIC = FETCH.request("forgotten_topics_data.topic");
+    private static final Field FORGOTTEN_TOPIC_ID = FETCH.request("forgotten_topics_data.topic_id");
+    private static final Field FORGOTTEN = FETCH.request("forgotten_topics_data.partitions");
+
+    private static final Field THROTTLE = FETCH.response("throttle_time_ms");
+    private static final Field SESSION_ERROR = FETCH.response("error_code");
+    private static final Field SESSION = FETCH.response("session_id");
+    private static final Field TOPIC = FETCH.response("responses.topic");
+    private static final Field TOPIC_ID = FETCH.response("responses.topic_id");
+    private static final Field PARTITIONS = FETCH.response("responses.partitions");
+    private static final Field NUMBER = FETCH.response("responses.partitions.partition_index");
+    private static final Field ERROR = FETCH.response("responses.partitions.error_code");
+    private static final Field END = FETCH.response("responses.partitions.high_watermark");
+    private static final Field LAST_STABLE = FETCH.response("responses.partitions.last_stable_offset");
+    private static final Field START = FETCH.response("responses.partitions.log_start_offset");
+    private static final FieldSelection FIELDS = FETCH.build();
+
+    private final OffsetTracker tracker;
+    private final TopicNames names;
+    private final EarlyFetches early;
+    private final ClientConnection connection;
+    private final Attribution.Link link;
+    private final ReaderGroups groups;
+
+    private FetchSession session = new FetchSession();
+    private long firstFetchAt = Uptime.NEVER;
+    private boolean hasEarlyFetches;
+
+    /** Whether the topics of the early fetches are ids instead of names. */
+    private boolean usesTopicIds;
+
+    private long now;
+
+    // The current topic of the request and of the response, which may pass at the same time.
+    private final Topic requested = new Topic();
+    private final Topic returned = new Topic();
+
+    private static final class Topic {
+        private String name = "";
+        private @Nullable TrackedOffsets group;
+    }
+
+    FetchObserver(
+            OffsetTracker tracker,
+            TopicNames names,
+            EarlyFetches early,
+            ClientConnection connection,
+            Attribution.Link link) {
+        this.tracker = tracker;
+        this.names = names;
+        this.early = early;
+        this.connection = connection;
+        this.link = link;
+        this.groups = new ReaderGroups(tracker, link);
+    }
+
+    @Override
+    public FieldSelection selection() {
+        return FIELDS;
+    }
+
+    @Override
+    public boolean isInterested() {
+        if (link.role() != ClientRole.CONSUMER && link.role() != ClientRole.OTHER) {
+            return false;
+        }
+        now = tracker.millis();
+        firstFetchAt = firstFetchAt == Uptime.NEVER ? now : firstFetchAt;
+        return groups.refresh(now) || isEarly();
+    }
+
+    private boolean isEarly() {
+        return now - firstFetchAt < EarlyFetches.WINDOW_MS;
+    }
+
+    @Override
+    public void arrayStarted(Field array, Exchange exchange) {
+        if (array == PARTITIONS) {
+            enter(returned, exchange, TOPIC, TOPIC_ID);
+        } else if (array == WANTED) {
+            enter(requested, exchange, WANTED_TOPIC, WANTED_TOPIC_ID);
+        } else if (array == FORGOTTEN) {
+            enter(requested, exchange, FORGOTTEN_TOPIC, FORGOTTEN_TOPIC_ID);
+        } else if (array == TOPICS) {
+            startRequest(exchange);
+        }
+    }
+
+    private void startRequest(Exchange exchange) {
+        if (exchange.number(EPOCH) <= 0 && session.answeredAt() != Uptime.NEVER) {
+            session = new FetchSession();
+        }
+        hasEarlyFetches = hasEarlyFetches && early.handOver(connection.id(), this::handOver);
+    }
+
+    private void enter(Topic topic, Exchange exchange, Field nameField, Field idField) {
+        String name = names.nameIn(exchange, nameField, idField);
+        topic.group = groupReading(name);
+        if (topic.group == null && isEarly()) {
+            hasEarlyFetches = true;
+            if (usesTopicIds != exchange.has(idField)) {
+                // The change needs a new fetch session, which lists all partitions again.
+                usesTopicIds = !usesTopicIds;
+                early.forget(connection.id());
+            }
+            name = usesTopicIds ? exchange.uuid(idField).toString() : name;
+            topic.group = early.of(connection.id());
+        }
+        topic.name = name == null ? "" : name;
+    }
+
+    private @Nullable TrackedOffsets groupReading(@Nullable String topic) {
+        ReaderGroups.Candidate candidate = topic == null ? null : groups.reading(topic);
+        return candidate == null ? null : candidate.get();
+    }
+
+    @Override
+    public void elementEnded(Field array, Exchange exchange) {
+        if (array == PARTITIONS) {
+            endPartition(exchange);
+        } else if (array == WANTED) {
+            request((int) exchange.number(WANTED_NUMBER), exchange.number(WANTED_OFFSET));
+        } else if (array == FORGOTTEN) {
+            request((int) exchange.number(FORGOTTEN), -1);
+        }
+    }
+
+    /** Records the offset from which a partition is fetched, or with -1 that it is no longer fetched. */
+    private void request(int number, long offset) {
+        TrackedOffsets group = requested.group;
+        if (group == null) {
+            return;
+        }
+        synchronized (group) {
+            TrackedPartition known =
+                    offset >= 0 && isEarly() ? group.add(requested.name, number) : group.find(requested.name, number);
+            if (known != null && offset < 0) {
+                known.leave(session);
+            } else if (known != null) {
+                group.fetch(known, offset, connection.client().id(), session, now);
+            }
+        }
+    }
+
+    @Override
+    public void requestEnded(Exchange exchange) {
+        requested.group = null;
+    }
+
+    @Override
+    public void responseStarted(Exchange exchange) {
+        now = tracker.millis();
+    }
+
+    private void endPartition(Exchange exchange) {
+        int number = (int) exchange.number(NUMBER);
+        long error = exchange.number(ERROR);
+        TrackedOffsets group = returned.group;
+        if (group == null) {
+            return;
+        }
+        synchronized (group) {
+            TrackedPartition known = group.find(returned.name, number);
+            if (error != Errors.NONE.code()) {
+                if (known != null) {
+                    known.failed(session, error == Errors.OFFSET_OUT_OF_RANGE.code());
+                }
+                return;
+            }
+            TrackedPartition partition = known == null ? group.add(returned.name, number) : known;
+            if (partition != null) {
+                group.readsCommitted(readsCommitted(exchange));
+                partition.endsAt(
+                        exchange.number(END), readsCommitted(exchange) ? exchange.number(LAST_STABLE) : -1, now);
+                if (partition.served(exchange.has(START) ? exchange.number(START) : -1, now)) {
+                    group.markGrown();
+                }
+                fetched(group, partition, exchange.batches());
+            }
+        }
+    }
+
+    private static boolean readsCommitted(Exchange exchange) {
+        return exchange.number(ISOLATION) == IsolationLevel.READ_COMMITTED.id();
+    }
+
+    private void fetched(TrackedOffsets group, TrackedPartition partition, Batches batches) {
+        if (!partition.fetch().hasOffset()) {
+            // The request has been missed. A response without batches is for a fetch at the end.
+            long from = batches.from() < 0 ? partition.readableEnd() : batches.from();
+            group.fetch(partition, from, connection.client().id(), session, now);
+            // That is no beginning, because the missed offset may lie anywhere in the batch.
+            partition.fetch().served();
+        }
+        partition.fetch().received(batches, partition.readableEnd());
+    }
+
+    /** Gives its group a partition that was fetched before that was known. Returns false if it still is not. */
+    private boolean handOver(TrackedPartition fetched, boolean readsCommitted) {
+        String key = fetched.name().topic();
+        String topic = usesTopicIds ? names.nameOf(Uuid.fromString(key)).orElse(null) : key;
+        TrackedOffsets group = groupReading(topic);
+        if (topic == null || group == null) {
+            return false;
+        }
+        synchronized (group) {
+            if (fetched.readableEnd() >= 0) {
+                group.readsCommitted(readsCommitted);
+                group.change(new TopicPartition(topic, fetched.name().partition()), known -> known.adopt(fetched));
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public void responseEnded(Exchange exchange) {
+        returned.group = null;
+        // The response to a throttled request is empty, whatever has changed.
+        if (exchange.number(SESSION) != 0 && exchange.number(SESSION_ERROR) == 0 && exchange.number(THROTTLE) == 0) {
+            session.answered(now);
+        }
+        groups.measure();
+        if (hasEarlyFetches) {
+            early.measure(connection.id());
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package dev.topoxy.monitor.observe.offset;
+
+import java.util.Comparator;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+
+/** A record about one partition. Shared and stored records cannot contain a {@link TopicPartition}. */
+public interface OfPartition {
+
+    Comparator<OfPartition> BY_NAME = Comparator.comparing(OfPartition::topic).thenComparingInt(OfPartition::partition);
+
+    Comparator<TopicPartition> NAME_ORDER =
+            Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
+
+    String topic();
+
+    int partition();
+
+    default TopicPartition name() {
+        return new TopicPartition(topic(), partition());
+    }
+
+    /** Rejects a partition that cannot exist. Anyone may have written its record. */
+    static void check(String topic, int partition) {
+        if (!Topic.isValid(topic) || partition < 0) {
+            throw new IllegalArgumentException("Invalid partition");
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package dev.topoxy.monitor.observe.offset;
+
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.filter.ObservingFeature;
+import dev.topoxy.core.limit.HeapPart;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.filters.support.FeatureLoggers;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.filters.support.TaskQueue;
+import dev.topoxy.filters.support.TaskRunner;
+import dev.topoxy.monitor.observe.traffic.Attribution;
+import dev.topoxy.monitor.observe.traffic.Traffic;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/** Feeds the {@link OffsetTracker} of a cluster from the traffic and from Topoxy's own queries. Thread-safe. */
+public final class OffsetFeature implements ObservingFeature, AutoCloseable {
+
+    private static final RateLimitedLog log =
+            new RateLimitedLog(FeatureLoggers.of(OffsetFeature.class), Duration.ofHours(1));
+
+    private final String cluster;
+
+    private final Traffic traffic;
+    private final OffsetTracker tracker;
+    private final PendingCommits pending;
+    private final EarlyFetches early;
+
+    private final BrokerQueries queries;
+    private final TaskQueue asker;
+
+    public OffsetFeature(String cluster, Traffic traffic, BrokerQueries queries, HeapShare share, TaskRunner runner) {
+
+        this.cluster = cluster;
+
+        this.traffic = traffic;
+        this.queries = queries;
+        asker = runner.newQueue("queries-" + cluster);
+        ModelClock clock = runner.clock();
+        LongSupplier nanoTime = clock::nanoTime;
+        // Stopped groups stay for days, and must not displace members.
+        HeapShare part = share.part(HeapPart.OFFSETS);
+        tracker = new OffsetTracker(part, queries::whyUnavailable, nanoTime, clock);
+        pending = new PendingCommits(part.part(HeapPart.PENDING_COMMITS), nanoTime);
+        early = new EarlyFetches(part.part(HeapPart.EARLY_FETCHES), nanoTime);
+    }
+
+    public OffsetTracker tracker() {
+        return tracker;
+    }
+
+    @Override
+    public List<Observer> observers(ClientConnection client) {
+        Attribution.Link link = traffic.attribution().of(client);
+        List<Observer> observers =
+                new ArrayList<>(new OffsetObservers(tracker, pending, queries::sawClient, traffic, client, link).all());
+        observers.add(new FetchObserver(tracker, traffic.names(), early, client, link));
+        observers.add(new ProduceObserver(tracker, traffic.names(), link));
+        return observers;
+    }
+
+    /**
+     * Lets time pass, and starts a round of queries if there are questions. One thread calls this every five seconds.
+     *
+     * @param hasMembers returns whether a group has members at any proxy
+     * @param questions by group. Those that find no room in the round must be repeated.
+     */
+    public void tick(Predicate<String> hasMembers, Map<String, OffsetQuestions> questions) {
+        tracker.tick(hasMembers);
+        QueryRound round = new QueryRound(tracker, queries, traffic.transactions());
+        if (asker.isIdle() && (round.choose(questions) || queries.isConnected())) {
+            asker.execute(() -> ask(round));
+        }
+    }
+
+    private void ask(QueryRound round) {
+        try {
+            round.ask();
+            queries.disconnectIfIdle();
+        } catch (RuntimeException e) {
+            log.warn(
+                    cluster,
+                    "Cannot ask the brokers of cluster {} for offsets. Some lags are unknown. Cause: {}",
+                    cluster,
+                    e.toString());
+        }
+    }
+
+    @Override
+    public void close() {
+        asker.close();
+    }
+}

@@ -1,0 +1,293 @@
+package dev.topoxy.monitor.observe.offset;
+
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.MessageObserver;
+import dev.topoxy.core.filter.Observer;
+import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.monitor.observe.offset.PendingCommits.Committer;
+import dev.topoxy.monitor.observe.offset.PendingCommits.Producer;
+import dev.topoxy.monitor.observe.traffic.Attribution;
+import dev.topoxy.monitor.observe.traffic.ClientRole;
+import dev.topoxy.monitor.observe.traffic.Traffic;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.EndTxnResponseData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetDeleteResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+
+/**
+ * Watches the small requests of one connection that set, return or delete offsets. Only what succeeded counts.
+ *
+ * @param protocols gets the security protocol of each answered request
+ */
+record OffsetObservers(
+        OffsetTracker tracker,
+        PendingCommits pending,
+        Consumer<SecurityProtocol> protocols,
+        Traffic traffic,
+        ClientConnection connection,
+        Attribution.Link link) {
+
+    private static final short OK = Errors.NONE.code();
+
+    private final class Watch<Q extends ApiMessage, R extends ApiMessage> implements MessageObserver<Q, R> {
+        private final ApiKeys api;
+        private final BiConsumer<Q, R> action;
+
+        Watch(ApiKeys api, BiConsumer<Q, R> action) {
+            this.api = api;
+            this.action = action;
+        }
+
+        @Override
+        public ApiKeys apiKey() {
+            return api;
+        }
+
+        /** Tools list the offsets of whole clusters. */
+        @Override
+        public boolean isInterested() {
+            return api != ApiKeys.LIST_OFFSETS || link.isMainConsumer() || restoresStores();
+        }
+
+        @Override
+        public void observe(Q request, R response, AuthorizableRequestContext client) {
+            protocols.accept(client.securityProtocol());
+            action.accept(request, response);
+        }
+    }
+
+    List<Observer> all() {
+        return List.of(
+                // Shows whether clients log in before any group is known, and so before the first query.
+                new Watch<>(ApiKeys.FIND_COORDINATOR, (request, response) -> {}),
+                new Watch<>(ApiKeys.OFFSET_COMMIT, this::commit),
+                new Watch<>(ApiKeys.TXN_OFFSET_COMMIT, this::commitInTransaction),
+                new Watch<>(ApiKeys.END_TXN, this::endTransaction),
+                new Watch<>(ApiKeys.OFFSET_FETCH, this::fetchOffsets),
+                new Watch<>(ApiKeys.LIST_OFFSETS, this::listOffsets),
+                new Watch<>(ApiKeys.OFFSET_DELETE, this::deleteOffsets),
+                new Watch<>(ApiKeys.DELETE_GROUPS, this::deleteGroups));
+    }
+
+    /** Returns the name of a topic, or an empty one, which no partition has. */
+    private String name(String name, Uuid id) {
+        return name.isEmpty() ? traffic.names().nameOf(id).orElse("") : name;
+    }
+
+    private void commit(OffsetCommitRequestData request, OffsetCommitResponseData response) {
+        Set<TopicPartition> accepted = new HashSet<>();
+        response.topics()
+                .forEach(topic -> topic.partitions().stream()
+                        .filter(each -> each.errorCode() == OK)
+                        .forEach(each -> accepted.add(
+                                new TopicPartition(name(topic.name(), topic.topicId()), each.partitionIndex()))));
+        List<CommittedOffset> offsets = new ArrayList<>();
+        for (var topic : request.topics()) {
+            String name = name(topic.name(), topic.topicId());
+            topic.partitions()
+                    .forEach(each -> offsets.add(CommittedOffset.of(
+                            name, each.partitionIndex(), each.committedOffset(), each.committedMetadata())));
+        }
+        List<CommittedOffset> committed = only(accepted, offsets);
+        tracker.committed(request.groupId(), request.memberId(), committed);
+        if (request.memberId().isEmpty() && !committed.isEmpty() && tracker.isWithoutMembers(request.groupId())) {
+            traffic.committedWithoutMember(
+                    request.groupId(),
+                    connection.client(),
+                    committed.stream()
+                            .map(CommittedOffset::topic)
+                            .filter(Topic::isValid)
+                            .collect(Collectors.toSet()));
+        }
+    }
+
+    private void commitInTransaction(TxnOffsetCommitRequestData request, TxnOffsetCommitResponseData response) {
+        Set<TopicPartition> accepted = new HashSet<>();
+        response.topics()
+                .forEach(topic -> topic.partitions().stream()
+                        .filter(each -> each.errorCode() == OK)
+                        .forEach(each -> accepted.add(
+                                new TopicPartition(name(topic.name(), topic.topicId()), each.partitionIndex()))));
+        List<CommittedOffset> offsets = new ArrayList<>();
+        for (var topic : request.topics()) {
+            String name = name(topic.name(), topic.topicId());
+            topic.partitions()
+                    .forEach(each -> offsets.add(CommittedOffset.of(
+                            name, each.partitionIndex(), each.committedOffset(), each.committedMetadata())));
+        }
+        if (!accepted.isEmpty()) {
+            List<CommittedOffset> offered = only(accepted, offsets);
+            pending.add(
+                    new Producer(request.transactionalId(), request.producerId(), request.producerEpoch()),
+                    new Committer(request.groupId(), request.memberId()),
+                    offered);
+            tracker.offered(request.groupId(), offered);
+        }
+    }
+
+    private static List<CommittedOffset> only(Set<TopicPartition> accepted, List<CommittedOffset> offsets) {
+        return offsets.stream()
+                .filter(each -> each.offset() >= 0 && accepted.contains(each.name()))
+                .toList();
+    }
+
+    private void endTransaction(EndTxnRequestData request, EndTxnResponseData response) {
+        if (response.errorCode() == OK) {
+            var offsets =
+                    pending.end(new Producer(request.transactionalId(), request.producerId(), request.producerEpoch()));
+            if (request.committed()) {
+                offsets.forEach(
+                        (committer, each) -> tracker.committed(committer.groupId(), committer.memberId(), each));
+            } else {
+                offsets.forEach((committer, each) -> tracker.aborted(committer.groupId(), each));
+            }
+        }
+    }
+
+    /** Up to version 7, a request is for one group. */
+    private void fetchOffsets(OffsetFetchRequestData request, OffsetFetchResponseData response) {
+        if (response.groups().isEmpty() && response.errorCode() == OK) {
+            List<CommittedOffset> offsets = new ArrayList<>();
+            response.topics()
+                    .forEach(topic -> topic.partitions().stream()
+                            .filter(each -> each.errorCode() == OK)
+                            .forEach(each -> offsets.add(CommittedOffset.of(
+                                    topic.name(), each.partitionIndex(), each.committedOffset(), each.metadata()))));
+            brokerHas(request.groupId(), request.topics() != null, offsets);
+        }
+        for (var group : response.groups()) {
+            List<CommittedOffset> offsets = new ArrayList<>();
+            group.topics()
+                    .forEach(topic -> topic.partitions().stream()
+                            .filter(each -> group.errorCode() == OK && each.errorCode() == OK)
+                            .forEach(each -> offsets.add(CommittedOffset.of(
+                                    name(topic.name(), topic.topicId()),
+                                    each.partitionIndex(),
+                                    each.committedOffset(),
+                                    each.metadata()))));
+            brokerHas(group.groupId(), request.groups().stream().allMatch(each -> each.topics() != null), offsets);
+        }
+    }
+
+    /**
+     * Records committed offsets. A member asks for those of the partitions that it has just got.
+     *
+     * @param chosen false if the client has asked for all offsets of the group, as tools do
+     */
+    private void brokerHas(String groupId, boolean chosen, List<CommittedOffset> offsets) {
+        boolean isMember = (link.role() == ClientRole.CONSUMER || link.role() == ClientRole.OTHER)
+                && link.possibleGroupIds().contains(groupId);
+        tracker.returned(
+                groupId, chosen && isMember ? Optional.of(connection.client().id()) : Optional.empty(), offsets);
+    }
+
+    private void listOffsets(ListOffsetsRequestData request, ListOffsetsResponseData response) {
+        Set<TopicPartition> starts = asked(request, ListOffsetsRequest.EARLIEST_TIMESTAMP);
+        // With read_committed, the broker returns the last stable offset and hides the end.
+        Set<TopicPartition> ends = request.isolationLevel() == IsolationLevel.READ_COMMITTED.id()
+                ? Set.of()
+                : asked(request, ListOffsetsRequest.LATEST_TIMESTAMP);
+        String groupId = link.groupId();
+        if (groupId == null) {
+            return;
+        }
+        if (restoresStores()) {
+            listChangelogs(groupId, link.role() == ClientRole.RESTORE_CONSUMER ? starts : Set.of(), ends, response);
+            return;
+        }
+        long now = tracker.millis();
+        tracker.changeIfKnown(
+                groupId,
+                group -> response.topics()
+                        .forEach(topic -> topic.partitions().forEach(each -> {
+                            TrackedPartition partition =
+                                    each.errorCode() == OK ? group.find(topic.name(), each.partitionIndex()) : null;
+                            if (partition != null && starts.contains(partition.name())) {
+                                partition.startsAt(each.offset());
+                            } else if (partition != null && ends.contains(partition.name())) {
+                                partition.endsAt(each.offset(), -1, now);
+                            }
+                        })));
+    }
+
+    private boolean restoresStores() {
+        return link.role() == ClientRole.ADMIN || link.role() == ClientRole.RESTORE_CONSUMER;
+    }
+
+    /** Kafka Streams asks for the end of a changelog before each restore, and for its start if it has no local state. */
+    private void listChangelogs(
+            String groupId, Set<TopicPartition> starts, Set<TopicPartition> ends, ListOffsetsResponseData response) {
+        long now = tracker.millis();
+        for (var topic : response.topics()) {
+            if (InternalTopics.isChangelog(groupId, topic.name())) {
+                tracker.change(
+                        groupId,
+                        group -> topic.partitions().forEach(each -> {
+                            TopicPartition name = new TopicPartition(topic.name(), each.partitionIndex());
+                            if (each.errorCode() == OK
+                                    && each.offset() >= 0
+                                    && (starts.contains(name) || ends.contains(name))) {
+                                group.restores(
+                                        name.topic(), name.partition(), each.offset(), starts.contains(name), now);
+                            }
+                        }));
+            }
+        }
+    }
+
+    private static Set<TopicPartition> asked(ListOffsetsRequestData request, long timestamp) {
+        Set<TopicPartition> asked = new HashSet<>();
+        request.topics()
+                .forEach(topic -> topic.partitions().stream()
+                        .filter(each -> each.timestamp() == timestamp)
+                        .forEach(each -> asked.add(new TopicPartition(topic.name(), each.partitionIndex()))));
+        return asked;
+    }
+
+    private void deleteOffsets(OffsetDeleteRequestData request, OffsetDeleteResponseData response) {
+        Set<TopicPartition> deleted = new HashSet<>();
+        response.topics()
+                .forEach(topic -> topic.partitions().stream()
+                        .filter(each -> response.errorCode() == OK && each.errorCode() == OK)
+                        .forEach(each -> deleted.add(new TopicPartition(topic.name(), each.partitionIndex()))));
+        tracker.changeIfKnown(request.groupId(), group -> group.remove(deleted));
+        if (!deleted.isEmpty()) {
+            tracker.deletedByTool(request.groupId());
+        }
+    }
+
+    private void deleteGroups(DeleteGroupsRequestData request, DeleteGroupsResponseData response) {
+        response.results().stream().filter(each -> each.errorCode() == OK).forEach(each -> {
+            tracker.deleted(each.groupId());
+            tracker.deletedByTool(each.groupId());
+        });
+    }
+}

@@ -1,0 +1,51 @@
+package dev.topoxy.monitor.observe.offset;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * What the traffic has not shown about a group, so that the brokers must be asked.
+ *
+ * @param allCommits whether to ask for all committed offsets, because no partition is known
+ * @param starts is only asked where the committed offset stands, because only such a partition can lose records
+ * @param transactions the first offsets of open transactions whose producers are unknown
+ * @param members whether to ask if the group has members
+ * @param readsCommitted whether the last stable offsets belong to the ends
+ * @param isShareGroup whether its offsets need the requests of share groups
+ */
+public record OffsetQuestions(
+        boolean allCommits,
+        Set<TopicPartition> commits,
+        Set<TopicPartition> ends,
+        Set<TopicPartition> starts,
+        Map<TopicPartition, Long> transactions,
+        boolean members,
+        boolean readsCommitted,
+        boolean isShareGroup) {
+
+    /** Returns the number of partitions in the largest request, or 0 if there is nothing to ask. */
+    int size() {
+        return IntStream.of(allCommits || members ? 1 : 0, commits.size(), ends.size(), transactions.size())
+                .max()
+                .orElseThrow();
+    }
+
+    /** Returns the questions that the brokers have not just refused to answer. */
+    OffsetQuestions allowedBy(QueryHistory history, long now) {
+        boolean ofGroup = history.mayAsk(QueryHistory.GROUP, now);
+        return new OffsetQuestions(
+                ofGroup && allCommits && !history.isListed(),
+                ofGroup ? commits : Set.of(),
+                ends.stream()
+                        .filter(each -> ofGroup && history.mayAsk(each.topic(), now))
+                        .collect(Collectors.toSet()),
+                starts,
+                transactions,
+                ofGroup && members,
+                readsCommitted,
+                isShareGroup);
+    }
+}

@@ -1,0 +1,287 @@
+package dev.topoxy.monitor.observe.offset;
+
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.monitor.observe.group.Retention;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What this proxy has seen of the offsets of groups, in their traffic and in the answers to its own queries. It draws no
+ * conclusions. Thread-safe; no method blocks.
+ */
+public final class OffsetTracker {
+
+    /** As long as other proxies remember a group. */
+    private static final Duration DELETION_KNOWN = Duration.ofHours(2);
+
+    /** Enough for a partition that is read, and for one that is written. */
+    private static final int SHARE_BYTES_PER_PARTITION = 1_000;
+
+    private static final int MAX_GROUP_ID_CHARS = 320;
+
+    private final BoundedMap<String, TrackedOffsets> groups;
+    private final BoundedMap<String, Long> deletions;
+    private final BoundedMap<String, Long> toolDeletions;
+
+    private final StoppedGroups stopped;
+    private final HeapShare share;
+    private final Arrivals arrivals;
+    private final int maxPartitions;
+    private final Supplier<Optional<String>> whyNoQueries;
+    private final LongSupplier nanoTime;
+    private final InstantSource clock;
+    private final long startNanos;
+    private final long id = ThreadLocalRandom.current().nextLong();
+
+    /**
+     * Creates a tracker without groups.
+     *
+     * @param whyNoQueries returns why the brokers cannot be asked
+     * @param nanoTime a clock like {@link System#nanoTime}
+     */
+    public OffsetTracker(
+            HeapShare share, Supplier<Optional<String>> whyNoQueries, LongSupplier nanoTime, InstantSource clock) {
+        this.groups = new BoundedMap<>(share, Retention.GROUP, nanoTime);
+        this.deletions = new BoundedMap<>(share, DELETION_KNOWN, nanoTime);
+        this.toolDeletions = new BoundedMap<>(share, DELETION_KNOWN, nanoTime);
+        this.maxPartitions = (int) Math.min(Integer.MAX_VALUE, share.capacity() / SHARE_BYTES_PER_PARTITION);
+        this.share = share;
+        this.stopped = new StoppedGroups(this, maxPartitions);
+        this.arrivals = new Arrivals(share, nanoTime);
+        this.whyNoQueries = whyNoQueries;
+        this.nanoTime = nanoTime;
+        this.clock = clock;
+        this.startNanos = nanoTime.getAsLong();
+    }
+
+    /** Returns the groups with offsets. */
+    public List<String> groupIds() {
+        return groups.keys().stream().filter(this::hasOffsets).toList();
+    }
+
+    public boolean hasOffsets(String groupId) {
+        return read(groupId, group -> !group.isEmpty()).orElse(false);
+    }
+
+    /** Returns the topics in which a group has committed offsets. */
+    public Set<String> committedTopics(String groupId) {
+        return read(groupId, TrackedOffsets::committedTopics).orElse(Set.of());
+    }
+
+    /** Returns what this proxy itself has seen of a group. */
+    public Optional<GroupFacts> find(String groupId) {
+        Optional<String> why = whyNoQueries.get();
+        return read(groupId, group -> group.facts(id, why, now()));
+    }
+
+    /** Returns the facts of a group that this proxy has not seen. */
+    public GroupFacts nothingSeen() {
+        return new GroupFacts(
+                id, List.of(), List.of(), List.of(), false, false, false, Optional.empty(), false, whyNoQueries.get());
+    }
+
+    /** Returns whether the brokers have accepted a commit of the group's reader through this proxy. */
+    public boolean hasCommittedHere(String groupId) {
+        TrackedOffsets group = groups.get(groupId);
+        return group != null && group.hasCommittedHere();
+    }
+
+    /** Returns whether a group has offsets, but has never been seen with members. */
+    boolean isWithoutMembers(String groupId) {
+        return read(groupId, group -> !group.hasHadMembers()).orElse(false);
+    }
+
+    /** Returns whether a group was found in the brokers' list, and has not been seen to use a proxy. */
+    public boolean isOnlyListed(String groupId) {
+        return read(groupId, TrackedOffsets::isOnlyListed).orElse(false);
+    }
+
+    /** Returns when a group was last found to be deleted or expired. */
+    public Optional<Instant> deletedAt(String groupId) {
+        return Optional.ofNullable(deletions.get(groupId)).map(now()::toInstant);
+    }
+
+    /** Drops what is known about some partitions of a group. */
+    public void forget(String groupId, Set<TopicPartition> partitions) {
+        changeIfKnown(groupId, group -> group.remove(partitions));
+    }
+
+    public StoppedGroups stopped() {
+        return stopped;
+    }
+
+    public Arrivals arrivals() {
+        return arrivals;
+    }
+
+    /** Records offsets that the broker has committed. */
+    void committed(String groupId, String memberId, List<CommittedOffset> offsets) {
+        if (!offsets.isEmpty()) {
+            change(groupId, group -> group.commit(offsets, memberId, millis()));
+        }
+    }
+
+    /** Records offsets that the broker has accepted in a transaction, which may end at another proxy. */
+    void offered(String groupId, List<CommittedOffset> offsets) {
+        changeCommits(groupId, offsets, commit -> commit.offered(millis()));
+    }
+
+    /** Records that the transaction with these offsets was aborted. */
+    void aborted(String groupId, List<CommittedOffset> offsets) {
+        changeCommits(groupId, offsets, TrackedCommit::aborted);
+    }
+
+    private void changeCommits(String groupId, List<CommittedOffset> offsets, Consumer<TrackedCommit> change) {
+        change(
+                groupId,
+                group -> offsets.forEach(
+                        each -> group.change(each.name(), partition -> change.accept(partition.commit()))));
+    }
+
+    /**
+     * Records the committed offsets that the broker has returned to a client.
+     *
+     * @param reader the client id, if the client is a member that is about to read these partitions
+     */
+    void returned(String groupId, Optional<String> reader, List<CommittedOffset> offsets) {
+        long now = millis();
+        change(groupId, reader.isPresent() ? add(groupId) : get(groupId), group -> {
+            for (CommittedOffset each : offsets) {
+                TrackedPartition partition = reader.isPresent()
+                        ? group.add(each.topic(), each.partition())
+                        : group.find(each.topic(), each.partition());
+                if (partition != null) {
+                    partition.commit().named(each, now);
+                    reader.ifPresent(clientId -> group.lookedUp(partition, clientId, now));
+                    if (reader.isPresent() && each.offset() < 0) {
+                        partition.trail().foundNoCommit(now);
+                    }
+                }
+            }
+        });
+    }
+
+    /** Removes a group that the brokers no longer have. */
+    public void deleted(String groupId) {
+        groups.remove(groupId);
+        deletions.put(groupId, millis());
+    }
+
+    /** Records that a client has deleted committed offsets on purpose. */
+    void deletedByTool(String groupId) {
+        toolDeletions.put(groupId, millis());
+    }
+
+    /** Passes on the groups whose offsets a client has deleted since the last call, with the time. */
+    public void takeToolDeletions(BiConsumer<String, Instant> action) {
+        for (Map.Entry<String, Long> each : toolDeletions.entries()) {
+            toolDeletions.remove(each.getKey());
+            action.accept(each.getKey(), now().toInstant(each.getValue()));
+        }
+    }
+
+    /**
+     * Lets time pass. One thread calls this at regular intervals.
+     *
+     * @param hasMembers returns whether a group has members at any proxy
+     */
+    void tick(Predicate<String> hasMembers) {
+        long now = millis();
+        for (String groupId : groups.keys()) {
+            boolean any = hasMembers.test(groupId);
+            changeIfKnown(groupId, group -> group.tick(any, now));
+            if (isCrowded() && isOnlyListed(groupId)) {
+                // The mark stays, so that the problem of the group pages nobody while it ends.
+                changeIfKnown(groupId, group -> group.removeIf(partition -> true));
+            }
+            if (any) {
+                groups.use(groupId);
+            } else if (read(groupId, group -> group.isUnused(now) && !group.isOnlyListed())
+                    .orElse(false)) {
+                groups.remove(groupId);
+            }
+        }
+    }
+
+    /** Returns whether groups that are {@linkplain #isOnlyListed only listed} must leave the heap to the others. */
+    boolean isCrowded() {
+        return share.used() > share.capacity() / 2;
+    }
+
+    /** Returns a group for callers that lock it themselves, and that call {@link #measure} afterwards. */
+    @Nullable
+    TrackedOffsets get(String groupId) {
+        return groups.get(groupId);
+    }
+
+    /** Returns a group like {@link #get}, and adds it if necessary. Returns null if it cannot be kept. */
+    @Nullable
+    TrackedOffsets add(String groupId) {
+        TrackedOffsets group = groups.use(groupId);
+        if (group != null || groupId.length() > MAX_GROUP_ID_CHARS) {
+            return group;
+        }
+        return groups.compute(groupId, known -> known == null ? new TrackedOffsets(maxPartitions) : known);
+    }
+
+    /** Charges the heap share for what a group has added. */
+    void measure(String groupId, TrackedOffsets group) {
+        if (group.takeGrowth()) {
+            groups.compute(groupId, known -> known);
+        }
+    }
+
+    void change(String groupId, Consumer<TrackedOffsets> change) {
+        change(groupId, add(groupId), change);
+    }
+
+    void changeIfKnown(String groupId, Consumer<TrackedOffsets> change) {
+        change(groupId, groups.get(groupId), change);
+    }
+
+    private void change(String groupId, @Nullable TrackedOffsets group, Consumer<TrackedOffsets> change) {
+        if (group != null) {
+            synchronized (group) {
+                change.accept(group);
+            }
+            measure(groupId, group);
+        }
+    }
+
+    <T> Optional<T> read(String groupId, Function<TrackedOffsets, T> reader) {
+        TrackedOffsets group = groups.get(groupId);
+        if (group == null) {
+            return Optional.empty();
+        }
+        synchronized (group) {
+            return Optional.of(reader.apply(group));
+        }
+    }
+
+    /** Returns the time on the steady clock. */
+    long millis() {
+        return TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - startNanos);
+    }
+
+    /** Returns the present on the steady clock of this tracker, and on the wall clock. */
+    public Uptime now() {
+        return new Uptime(millis(), clock.instant().truncatedTo(ChronoUnit.MILLIS));
+    }
+}

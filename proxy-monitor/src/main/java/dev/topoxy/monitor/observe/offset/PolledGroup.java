@@ -1,0 +1,86 @@
+package dev.topoxy.monitor.observe.offset;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/** What polls have shown of one group in {@link PolledOffsets}. Thread-safe. */
+final class PolledGroup {
+    private final Map<TopicPartition, TrackedPartition> partitions = new HashMap<>();
+
+    private Optional<String> whyIncomplete = Optional.empty();
+    private long polledAt = Uptime.NEVER;
+
+    synchronized long polledAt() {
+        return polledAt;
+    }
+
+    /** Records why partitions are missing, or that none are. */
+    synchronized void isIncomplete(Optional<String> reason) {
+        whyIncomplete = reason;
+    }
+
+    /**
+     * Records the answers of a poll.
+     *
+     * @return the partitions whose start matters, because records seem to wait while the offset stands
+     */
+    synchronized Set<TopicPartition> update(
+            PolledOffsets.Reading reading,
+            Map<TopicPartition, Optional<OffsetAndMetadata>> commits,
+            Map<TopicPartition, Long> ends,
+            Uptime now) {
+        partitions.keySet().retainAll(reading.partitions().keySet());
+        Set<TopicPartition> standing = new HashSet<>();
+        reading.partitions().forEach((name, member) -> {
+            TrackedPartition partition = partitions.computeIfAbsent(name, TrackedPartition::new);
+            Optional<OffsetAndMetadata> commit = commits.get(name);
+            Long end = ends.get(name);
+            if (commit != null && end != null) {
+                CommittedOffset offset = CommittedOffset.of(name, commit);
+                boolean stands =
+                        partition.readableEnd() < 0 || partition.commit().offset() == offset.offset();
+                if (stands && end > Math.max(0, offset.offset())) {
+                    standing.add(name);
+                }
+                if (member.isEmpty()) {
+                    partition.commit().named(offset, now.millis());
+                } else {
+                    partition.commit().accepted(offset, member, now.millis());
+                }
+                partition.endsAt(end, -1, now.millis());
+            }
+        });
+        return standing;
+    }
+
+    /** Ends a poll with the starts of some partitions. */
+    synchronized void finish(Map<TopicPartition, Long> starts, Uptime now) {
+        polledAt = now.millis();
+        partitions.forEach((name, partition) -> partition.startsAt(starts.getOrDefault(name, -1L)));
+    }
+
+    /**
+     * Returns a snapshot.
+     *
+     * @param whyNoQueries why the brokers cannot be asked at all
+     */
+    synchronized GroupFacts facts(Optional<String> whyNoQueries, Uptime now) {
+        return new GroupFacts(
+                0,
+                partitions.values().stream().map(each -> each.facts(now)).toList(),
+                List.of(),
+                List.of(),
+                false,
+                true,
+                false,
+                Optional.empty(),
+                whyIncomplete.isPresent(),
+                whyIncomplete.or(() -> whyNoQueries));
+    }
+}

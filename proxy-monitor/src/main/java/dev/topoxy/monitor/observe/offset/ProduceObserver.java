@@ -1,0 +1,80 @@
+package dev.topoxy.monitor.observe.offset;
+
+import dev.topoxy.core.filter.Exchange;
+import dev.topoxy.core.filter.FieldObserver;
+import dev.topoxy.core.wire.Field;
+import dev.topoxy.core.wire.FieldSelection;
+import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.monitor.observe.traffic.Attribution;
+import dev.topoxy.monitor.observe.traffic.ClientRole;
+import dev.topoxy.monitor.observe.traffic.TopicNames;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Takes the growth of an application's output topics from the offsets that its records get. */
+final class ProduceObserver implements FieldObserver {
+
+    private static final FieldSelection.Builder PRODUCE = FieldSelection.builder(ApiKeys.PRODUCE);
+    private static final Field TOPIC = PRODUCE.response("responses.name");
+    private static final Field TOPIC_ID = PRODUCE.response("responses.topic_id");
+    private static final Field PARTITIONS = PRODUCE.response("responses.partition_responses");
+    private static final Field NUMBER = PRODUCE.response(PARTITIONS.path() + ".index");
+    private static final Field ERROR = PRODUCE.response(PARTITIONS.path() + ".error_code");
+    private static final Field OFFSET = PRODUCE.response(PARTITIONS.path() + ".base_offset");
+    private static final FieldSelection FIELDS = PRODUCE.build();
+
+    private final OffsetTracker tracker;
+    private final TopicNames names;
+    private final Attribution.Link link;
+    private final ReaderGroups groups;
+    private long now;
+
+    ProduceObserver(OffsetTracker tracker, TopicNames names, Attribution.Link link) {
+        this.tracker = tracker;
+        this.names = names;
+        this.link = link;
+        this.groups = new ReaderGroups(tracker, link);
+    }
+
+    @Override
+    public FieldSelection selection() {
+        return FIELDS;
+    }
+
+    /** Other producers share nothing with a consumer but a default client id. */
+    @Override
+    public boolean isInterested() {
+        return link.role() == ClientRole.PRODUCER && link.groupId() != null;
+    }
+
+    @Override
+    public void responseStarted(Exchange exchange) {
+        now = tracker.millis();
+        groups.refresh(now);
+    }
+
+    @Override
+    public void elementEnded(Field array, Exchange exchange) {
+        ReaderGroups.Candidate candidate = groups.only();
+        TrackedOffsets group = candidate == null ? null : candidate.get();
+        String topic = names.nameIn(exchange, TOPIC, TOPIC_ID);
+        if (candidate != null
+                && group != null
+                && topic != null
+                && exchange.number(ERROR) == Errors.NONE.code()
+                && exchange.number(OFFSET) >= 0) {
+            synchronized (group) {
+                int number = (int) exchange.number(NUMBER);
+                group.wrote(topic, number, exchange.number(OFFSET), now);
+                if (InternalTopics.isChangelog(candidate.id(), topic)) {
+                    group.logged(topic, number, exchange.number(OFFSET), now);
+                }
+            }
+        }
+    }
+
+    @Override
+    public void responseEnded(Exchange exchange) {
+        groups.measure();
+    }
+}

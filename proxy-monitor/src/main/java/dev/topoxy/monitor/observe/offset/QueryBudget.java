@@ -1,0 +1,63 @@
+package dev.topoxy.monitor.observe.offset;
+
+import java.util.function.LongSupplier;
+
+/**
+ * Limits Topoxy's own queries to a cluster. A query is one batch of questions to the brokers that it concerns. All
+ * queries are charged, and work that can wait only starts while enough is left. The lag of the proxy's applications never
+ * waits, because a {@link QueryRound} needs less than the budget grows between two rounds. Thread-safe.
+ */
+public final class QueryBudget {
+    /** The average number of queries. */
+    public static final int PER_SECOND = 5;
+
+    private static final int MAX_SAVED = 200;
+    private static final double NANOS_PER_SECOND = 1e9;
+
+    /** Whom work is for. */
+    public enum Priority {
+        /** Applications that use a proxy. */
+        PROXIED(0),
+        /** All other groups. They leave half of the savings to the former. */
+        OTHER(MAX_SAVED / 2);
+
+        private final int reserve;
+
+        Priority(int reserve) {
+            this.reserve = reserve;
+        }
+    }
+
+    private final LongSupplier nanoTime;
+    private double saved = MAX_SAVED;
+    private long savedAt;
+    private long spent;
+
+    public QueryBudget(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+        savedAt = nanoTime.getAsLong();
+    }
+
+    /** Returns whether work may start. If it then overdraws the budget, the next work waits longer. */
+    public synchronized boolean allows(Priority priority) {
+        refill();
+        return saved > priority.reserve;
+    }
+
+    public synchronized void spend(int queries) {
+        refill();
+        saved -= queries;
+        spent += queries;
+    }
+
+    /** Returns the number of all queries so far. */
+    public synchronized long spent() {
+        return spent;
+    }
+
+    private void refill() {
+        long now = nanoTime.getAsLong();
+        saved = Math.min(MAX_SAVED, saved + (now - savedAt) / NANOS_PER_SECOND * PER_SECOND);
+        savedAt = now;
+    }
+}

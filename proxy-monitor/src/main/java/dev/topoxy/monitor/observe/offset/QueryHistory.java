@@ -1,0 +1,84 @@
+package dev.topoxy.monitor.observe.offset;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.kafka.common.errors.AuthorizationException;
+
+/** How the brokers have answered this proxy's questions about one group. Not thread-safe. */
+final class QueryHistory {
+    /** Brokers log each request that they deny. */
+    private static final long AFTER_DENIAL_MS = 300_000;
+
+    private static final long AFTER_ERROR_MS = 15_000;
+
+    /** The key for questions about the group itself. No topic has this name. */
+    static final String GROUP = "";
+
+    private record Refusal(String reason, long retryAt) {}
+
+    /** By topic, until the question is repeated. */
+    private final Map<String, Refusal> refusals = new TreeMap<>();
+
+    private long askedAt = Uptime.NEVER;
+    private boolean listed;
+    private boolean hadMembers;
+    private long membersKnownAt = Uptime.NEVER;
+
+    long askedAt() {
+        return askedAt;
+    }
+
+    /** Records the start of a round, which repeats the questions whose time has come. */
+    void asked(long now) {
+        askedAt = now;
+        refusals.values().removeIf(each -> now >= each.retryAt);
+    }
+
+    /** Returns whether the brokers have been asked for all committed offsets of the group. */
+    boolean isListed() {
+        return listed;
+    }
+
+    void markListed() {
+        listed = true;
+    }
+
+    void brokerHasMembers(boolean any, long now) {
+        hadMembers = any;
+        membersKnownAt = now;
+    }
+
+    Optional<GroupFacts.Members> members(Uptime now) {
+        return now.toOptional(membersKnownAt).map(time -> new GroupFacts.Members(hadMembers, time));
+    }
+
+    /** Returns whether enough time has passed since the brokers failed to answer for a topic, or for {@link #GROUP}. */
+    boolean mayAsk(String topic, long now) {
+        Refusal last = refusals.get(topic);
+        return last == null || now >= last.retryAt;
+    }
+
+    /** Returns whether any question must not be repeated yet. */
+    boolean isWaiting(long now) {
+        return refusals.values().stream().anyMatch(each -> now < each.retryAt);
+    }
+
+    void failed(String topic, Throwable error, long now) {
+        String subject = topic.equals(GROUP) ? "the group" : "the topic " + topic;
+        refusals.put(
+                topic,
+                error instanceof AuthorizationException
+                        ? new Refusal(
+                                "Topoxy may not ask the brokers. Allow its user to DESCRIBE " + subject + ".",
+                                now + AFTER_DENIAL_MS)
+                        : new Refusal(
+                                "The brokers do not answer for " + subject + ": "
+                                        + error.getClass().getSimpleName() + ".",
+                                now + AFTER_ERROR_MS));
+    }
+
+    Optional<String> refusal() {
+        return refusals.values().stream().map(Refusal::reason).findFirst();
+    }
+}

@@ -1,0 +1,215 @@
+package dev.topoxy.monitor.observe.offset;
+
+import dev.topoxy.monitor.observe.offset.BrokerQueries.Answers;
+import dev.topoxy.monitor.observe.offset.BrokerQueries.Bound;
+import dev.topoxy.monitor.observe.traffic.OpenTransactions;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
+
+/**
+ * One round of questions about what the traffic has not shown. It sends each broker a few batches at most. With more to
+ * ask than fits into a round, groups take turns. Those that have not used a proxy come last.
+ */
+final class QueryRound {
+    private static final int MAX_GROUPS = 500;
+    private static final int MAX_PARTITIONS = 10_000;
+
+    private final OffsetTracker tracker;
+    private final BrokerQueries brokers;
+    private final OpenTransactions seen;
+    private final Map<String, OffsetQuestions> groups = new HashMap<>();
+
+    /** The partitions whose committed offset this round has found unchanged, by group. */
+    private final Map<String, Set<TopicPartition>> unchanged = new HashMap<>();
+
+    /** The topics whose committed offsets have just vanished. Brokers let a question about a deleted topic time out. */
+    private final Set<String> vanished = new HashSet<>();
+
+    /** Creates a round. The brokers are not asked about transactions that have been {@code seen} to pass this proxy. */
+    QueryRound(OffsetTracker tracker, BrokerQueries brokers, OpenTransactions seen) {
+        this.seen = seen;
+        this.tracker = tracker;
+        this.brokers = brokers;
+    }
+
+    /** Chooses the groups of this round, and returns whether there is anything to ask. Does not block. */
+    boolean choose(Map<String, OffsetQuestions> open) {
+        record Turn(String group, boolean isOnlyListed, long askedAt, OffsetQuestions questions) {}
+        long now = tracker.millis();
+        List<Turn> turns = new ArrayList<>();
+        open.forEach((id, questions) -> {
+            Turn turn = tracker.read(
+                            id,
+                            group -> new Turn(
+                                    id,
+                                    group.isOnlyListed(),
+                                    group.queries().askedAt(),
+                                    questions.allowedBy(group.queries(), now)))
+                    .orElse(new Turn(id, false, Uptime.NEVER, questions));
+            boolean isDropped = turn.isOnlyListed
+                    && tracker.read(id, TrackedOffsets::isEmpty).orElse(true);
+            if (turn.questions.size() > 0 && !isDropped) {
+                turns.add(turn);
+            }
+        });
+        turns.sort(Comparator.comparing(Turn::isOnlyListed).thenComparingLong(Turn::askedAt));
+        long partitions = 0;
+        for (int i = 0; i < Math.min(MAX_GROUPS, turns.size()) && partitions < MAX_PARTITIONS; i++) {
+            Turn turn = turns.get(i);
+            partitions += turn.questions.size();
+            groups.put(turn.group, turn.questions);
+            tracker.change(turn.group, group -> group.queries().asked(now));
+        }
+        return !groups.isEmpty()
+                || tracker.stopped().isDue()
+                || tracker.arrivals().isDue();
+    }
+
+    /** Asks the brokers about the chosen groups, and gives the answers to the tracker. Blocks. */
+    void ask() {
+        // Commits come first, because an end that is older than a commit would hide waiting records.
+        askForCommits();
+        askForEnds();
+        askForStarts();
+        askForTransactions();
+        askForMembers();
+        tracker.stopped().ask(brokers);
+        tracker.arrivals().ask(brokers, tracker.now().wall());
+    }
+
+    /** Returns the partitions that any group has a question about. */
+    private Set<TopicPartition> partitions(BiFunction<String, OffsetQuestions, Collection<TopicPartition>> ofGroup) {
+        Set<TopicPartition> all = new HashSet<>();
+        groups.forEach((id, questions) -> all.addAll(ofGroup.apply(id, questions)));
+        all.removeIf(each -> vanished.contains(each.topic()));
+        return all;
+    }
+
+    /** Records the answers for each group. */
+    private void record(BiConsumer<TrackedOffsets, OffsetQuestions> answers) {
+        groups.forEach((id, questions) -> tracker.changeIfKnown(id, group -> answers.accept(group, questions)));
+    }
+
+    private void askForCommits() {
+        Map<String, Set<TopicPartition>> asked = new HashMap<>();
+        groups.forEach((id, questions) -> {
+            if (questions.allCommits() || !questions.commits().isEmpty()) {
+                asked.put(id, questions.commits());
+            }
+        });
+        long askedAt = tracker.millis();
+        var answers = new GroupPositions(tracker, brokers).ask(asked, this::isShareGroup);
+        answers.errors()
+                .forEach((id, error) -> tracker.changeIfKnown(id, group -> fail(group, QueryHistory.GROUP, error)));
+        groups.keySet().removeAll(answers.errors().keySet());
+        answers.values()
+                .forEach((id, offsets) -> tracker.changeIfKnown(id, group -> {
+                    Set<TopicPartition> names = asked.getOrDefault(id, Set.of());
+                    group.isShareGroup(isShareGroup(id));
+                    if (names.isEmpty()) {
+                        group.queries().markListed();
+                        offsets.keySet()
+                                .forEach(name -> group.change(name, partition -> partition.lookedUp("", askedAt)));
+                    }
+                    offsets.forEach((name, offset) -> group.change(
+                            name, partition -> recordCommit(id, partition, CommittedOffset.of(name, offset), askedAt)));
+                    names.stream()
+                            .filter(name -> !offsets.containsKey(name) && !isShareGroup(id))
+                            .forEach(name -> fail(group, name.topic(), new AuthorizationException("skipped")));
+                }));
+    }
+
+    private boolean isShareGroup(String groupId) {
+        OffsetQuestions questions = groups.get(groupId);
+        return questions != null && questions.isShareGroup();
+    }
+
+    private void recordCommit(String groupId, TrackedPartition partition, CommittedOffset offset, long askedAt) {
+        long before = partition.commit().offset();
+        partition.commit().named(offset, askedAt);
+        if (partition.commit().offset() == before) {
+            unchanged.computeIfAbsent(groupId, first -> new HashSet<>()).add(partition.name());
+        } else if (partition.commit().offset() < 0) {
+            vanished.add(partition.name().topic());
+        }
+    }
+
+    private void askForEnds() {
+        long askedAt = tracker.millis();
+        Answers<TopicPartition, Long> stable = brokers.offsets(
+                partitions((id, questions) -> questions.readsCommitted() ? questions.ends() : Set.of()),
+                Bound.LAST_STABLE);
+        Answers<TopicPartition, Long> ends =
+                brokers.offsets(partitions((id, questions) -> questions.ends()), Bound.END);
+        record((group, questions) -> questions.ends().forEach(name -> {
+            Long end = ends.values().get(name);
+            Long lastStable = questions.readsCommitted() ? stable.values().get(name) : Long.valueOf(-1);
+            Throwable error = ends.errors().get(name);
+            if (end != null && lastStable != null) {
+                group.change(name, partition -> partition.endsAt(end, lastStable, askedAt));
+            } else if (error != null) {
+                fail(group, name.topic(), error);
+            }
+        }));
+    }
+
+    private void askForStarts() {
+        BiFunction<String, OffsetQuestions, Collection<TopicPartition>> standing =
+                (id, questions) -> questions.starts().stream()
+                        .filter(questions.ends()::contains)
+                        .filter(unchanged.getOrDefault(id, Set.of())::contains)
+                        .toList();
+        Map<TopicPartition, Long> starts =
+                brokers.offsets(partitions(standing), Bound.START).values();
+        groups.forEach((id, questions) -> tracker.changeIfKnown(
+                id,
+                group -> standing.apply(id, questions)
+                        .forEach(name ->
+                                group.change(name, partition -> partition.startsAt(starts.getOrDefault(name, -1L))))));
+    }
+
+    private void askForTransactions() {
+        Map<TopicPartition, String> ids = new HashMap<>();
+        Map<TopicPartition, Long> unseen = new HashMap<>();
+        groups.values()
+                .forEach(questions -> questions
+                        .transactions()
+                        .forEach((name, offset) -> seen.ownerOf(name.topic(), name.partition(), offset)
+                                .ifPresentOrElse(owner -> ids.put(name, owner), () -> unseen.put(name, offset))));
+        ids.putAll(brokers.transactions(unseen));
+        record((group, questions) -> questions.transactions().forEach((name, offset) -> {
+            group.change(name, partition -> partition.transactionAt(offset, Optional.ofNullable(ids.get(name))));
+            group.markGrown();
+        }));
+    }
+
+    private void askForMembers() {
+        long now = tracker.millis();
+        Set<String> asked = new HashSet<>(unchanged.keySet());
+        asked.removeIf(id -> !Optional.ofNullable(groups.get(id))
+                .map(OffsetQuestions::members)
+                .orElse(false));
+        brokers.haveMembers(asked)
+                .forEach((id, any) -> tracker.changeIfKnown(id, group -> {
+                    // The summary that has shown its members will expire.
+                    group.expectMembers();
+                    group.queries().brokerHasMembers(any, now);
+                }));
+    }
+
+    private void fail(TrackedOffsets group, String topic, Throwable error) {
+        group.queries().failed(topic, error, tracker.millis());
+        group.markGrown();
+    }
+}

@@ -1,0 +1,43 @@
+package dev.topoxy.monitor.observe.offset;
+
+import dev.topoxy.monitor.observe.offset.BrokerQueries.Answers;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Topoxy's questions about the settings and sizes of topics. They change nothing, block, and return no answers while the
+ * brokers cannot be asked.
+ */
+@NullMarked
+public interface TopicQueries {
+
+    /** The key of an answer that is about all of the cluster. */
+    String CLUSTER = "";
+
+    /** Needs DESCRIBE_CONFIGS on the topics. */
+    Answers<String, LogSettings> settings(Set<String> topics);
+
+    /** Returns the lowest number of replicas that a partition of each topic has. Needs DESCRIBE on the topics. */
+    Answers<String, Integer> replicas(Set<String> topics);
+
+    /**
+     * Returns the changelog and repartition topics of groups with the streams protocol, with the settings that their
+     * members have asked for. Needs DESCRIBE on the groups and their topics.
+     */
+    Answers<String, RequestedTopics> requestedTopics(Set<String> groups);
+
+    /** Returns the ids of the brokers that run. */
+    Answers<String, Set<Integer>> brokers();
+
+    /** Returns for how long a broker keeps the offsets of an empty group. Needs DESCRIBE_CONFIGS on the cluster. */
+    Answers<String, Duration> offsetsRetention(int broker);
+
+    /** Returns the names of all topics that Topoxy may describe. */
+    Answers<String, Set<String>> topicNames();
+
+    /** Returns the bytes in the largest replica of each partition of the cluster. Needs DESCRIBE on the cluster. */
+    Answers<String, Map<TopicPartition, Long>> sizes(Set<Integer> brokers);
+}

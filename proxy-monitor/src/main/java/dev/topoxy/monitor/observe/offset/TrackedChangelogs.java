@@ -1,0 +1,61 @@
+package dev.topoxy.monitor.observe.offset;
+
+import io.netty.util.collection.IntObjectHashMap;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+import org.jspecify.annotations.Nullable;
+
+/** The changelog partitions that one group has recently written or restored, up to a maximum. Not thread-safe. */
+final class TrackedChangelogs {
+    private final Map<String, IntObjectHashMap<TrackedTrail>> topics = new HashMap<>();
+    private final int capacity;
+    private int size;
+
+    TrackedChangelogs(int capacity) {
+        this.capacity = capacity;
+    }
+
+    int size() {
+        return size;
+    }
+
+    /** Returns a partition, which is added if necessary and possible. Allocates nothing for one that is known. */
+    @Nullable
+    TrackedTrail add(String topic, int partition) {
+        IntObjectHashMap<TrackedTrail> partitions = topics.get(topic);
+        TrackedTrail trail = partitions == null ? null : partitions.get(partition);
+        if (trail == null && size < capacity && partition >= 0 && Topic.isValid(topic)) {
+            trail = new TrackedTrail();
+            topics.computeIfAbsent(topic, first -> new IntObjectHashMap<>()).put(partition, trail);
+            size++;
+        }
+        return trail;
+    }
+
+    /** Forgets what is old. Returns whether that has freed memory. */
+    boolean tick(long now) {
+        boolean freed = false;
+        int before = size;
+        size = 0;
+        for (IntObjectHashMap<TrackedTrail> partitions : topics.values()) {
+            for (TrackedTrail each : partitions.values()) {
+                freed |= each.tick(now);
+            }
+            partitions.values().removeIf(TrackedTrail::isEmpty);
+            size += partitions.size();
+        }
+        topics.values().removeIf(Map::isEmpty);
+        return freed || size < before;
+    }
+
+    List<Trail> facts(Uptime now) {
+        List<Trail> trails = new ArrayList<>();
+        topics.forEach((topic, partitions) -> partitions.forEach((partition, each) ->
+                each.facts(new TopicPartition(topic, partition), now).ifPresent(trails::add)));
+        return trails;
+    }
+}

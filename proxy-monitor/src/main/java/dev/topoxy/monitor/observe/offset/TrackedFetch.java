@@ -1,0 +1,142 @@
+package dev.topoxy.monitor.observe.offset;
+
+import dev.topoxy.core.wire.Batches;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** What this proxy has seen of the fetches of a group in one partition. Allocates nothing for them. Not thread-safe. */
+final class TrackedFetch {
+    /** Weight that the counts of offsets keep from one tick to the next. */
+    private static final float DECAY = 0.9f;
+
+    private String clientId = "";
+    private transient @Nullable FetchSession session;
+
+    /** The session of the last request, also if the partition has left it since. */
+    private transient @Nullable FetchSession lastSession;
+
+    /** Whether the last request does not continue the one before, and has not been served yet. */
+    private boolean isBeginning;
+
+    private long offset = -1;
+    private long fetchedAt = Uptime.NEVER;
+
+    private long seekOffset = -1;
+    private long seekAt = Uptime.NEVER;
+    private boolean seekAfterError;
+
+    /** The offset that the broker has rejected as out of range, until it serves a fetch. */
+    private long rejected = -1;
+
+    private long recordsTo = -1;
+    private long abortedTo;
+    private boolean expectsMarker;
+    private float recordOffsets;
+    private float emptyOffsets;
+
+    boolean hasOffset() {
+        return offset >= 0;
+    }
+
+    /** Records a request for records. Returns whether it is from another client than the last one. */
+    boolean requested(long from, String client, FetchSession in, long now) {
+        boolean jumped = rejected >= 0 && from != offset && from != rejected;
+        isBeginning |= jumped || in != lastSession || from < offset;
+        if (jumped || offset < 0 || from < seekOffset) {
+            seekOffset = from;
+            seekAt = now;
+            seekAfterError = jumped;
+            recordsTo = Math.min(recordsTo, from);
+        }
+        offset = from;
+        session = in;
+        lastSession = in;
+        fetchedAt = now;
+        if (client.equals(clientId)) {
+            return false;
+        }
+        clientId = client;
+        return true;
+    }
+
+    long offset() {
+        return offset;
+    }
+
+    /** Returns whether the consumer has just begun, or has jumped. */
+    boolean isBeginning() {
+        return isBeginning;
+    }
+
+    /** Records that a consumer has asked where to begin. One that is fetching only wants to know. */
+    void lookedUp() {
+        lastSession = session;
+    }
+
+    /** Records an error. The next fetch may reach another log of the same name, so it is a beginning. */
+    void failed(boolean outOfRange) {
+        lastSession = null;
+        rejected = outOfRange ? offset : rejected;
+    }
+
+    /** Records that the broker has served a fetch. Returns the offset that it had rejected before, or -1. */
+    long served() {
+        long before = rejected;
+        rejected = -1;
+        isBeginning = false;
+        return before;
+    }
+
+    /** Records the batches of a response, from a log that can be read up to the given end. */
+    void received(Batches batches, long end) {
+        if (batches.hasUnreadRest()) {
+            recordsTo = end;
+        } else if (batches.recordsTo() >= 0) {
+            recordsTo = batches.recordsTo();
+        }
+        abortedTo = batches.abortedTo() < 0 ? abortedTo : batches.abortedTo();
+        recordOffsets += (float) batches.recordOffsets();
+        emptyOffsets += (float) batches.emptyOffsets();
+        expectsMarker = batches.expectsMarker() || (expectsMarker && batches.emptyOffsets() == 0);
+    }
+
+    /** Returns the last time at which a response would have reported a change of the partition. */
+    long confirmedAt() {
+        return session == null ? Uptime.NEVER : session.answeredAt();
+    }
+
+    /** Returns the last time at which a fetch included the partition. */
+    long fetchedAt() {
+        return Math.max(fetchedAt, confirmedAt());
+    }
+
+    /** Records that a session no longer includes the partition. */
+    void leave(FetchSession left) {
+        if (session == left) {
+            fetchedAt = fetchedAt();
+            session = null;
+        }
+    }
+
+    /** Lets older batches count less. */
+    void tick() {
+        if (recordOffsets + emptyOffsets > 10) {
+            recordOffsets *= DECAY;
+            emptyOffsets *= DECAY;
+        }
+    }
+
+    Optional<PartitionFacts.Fetch> fetch(Uptime now) {
+        return now.toOptional(fetchedAt())
+                .map(time -> new PartitionFacts.Fetch(
+                        clientId,
+                        offset,
+                        time,
+                        time.toEpochMilli(),
+                        new PartitionFacts.Seek(seekOffset, now.toInstant(seekAt), seekAfterError),
+                        recordsTo,
+                        emptyOffsets == 0 ? 1 : recordOffsets / (recordOffsets + emptyOffsets),
+                        expectsMarker,
+                        abortedTo));
+    }
+}

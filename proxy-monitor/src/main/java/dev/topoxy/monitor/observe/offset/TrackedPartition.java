@@ -1,0 +1,169 @@
+package dev.topoxy.monitor.observe.offset;
+
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What this proxy has seen of one group in one partition. Unknown offsets are negative. Guarded by the monitor of its
+ * {@link TrackedOffsets}.
+ */
+final class TrackedPartition {
+    private static final int MAX_ID_CHARS = 320;
+
+    private final TopicPartition name;
+    private final TrackedCommit commit = new TrackedCommit();
+    private TrackedFetch fetch = new TrackedFetch();
+    private final TrackedTrail trail = new TrackedTrail();
+
+    private String lookupClient = "";
+    private long lookupAt = Uptime.NEVER;
+
+    private long start = -1;
+    private long lastStable = -1;
+    private long end = -1;
+    private long endKnownAt = Uptime.NEVER;
+    private long openSince = Uptime.NEVER;
+
+    private @Nullable Gap gap;
+    private PartitionFacts.@Nullable Transaction transaction;
+
+    /** Offsets that a consumer has skipped, because the broker no longer had the first of them. */
+    private record Gap(long from, long to, long noticedAt) {}
+
+    TrackedPartition(TopicPartition name) {
+        this.name = name;
+    }
+
+    TopicPartition name() {
+        return name;
+    }
+
+    TrackedCommit commit() {
+        return commit;
+    }
+
+    TrackedFetch fetch() {
+        return fetch;
+    }
+
+    TrackedTrail trail() {
+        return trail;
+    }
+
+    /** Returns the offset up to which the group can read. */
+    long readableEnd() {
+        return lastStable >= 0 ? lastStable : end;
+    }
+
+    /** Records that a client has asked for the committed offset in order to read the partition. */
+    void lookedUp(String clientId, long time) {
+        lookupClient = clientId;
+        lookupAt = time;
+        fetch.lookedUp();
+    }
+
+    /** Records a request for records. Returns whether it is from another client than the last one. */
+    boolean requested(long offset, String clientId, FetchSession session, long now) {
+        long before = fetch.offset();
+        boolean isOtherClient = fetch.requested(offset, clientId, session, now);
+        if (offset > before && !fetch.isBeginning()) {
+            trail.reach(offset, now);
+        }
+        return isOtherClient;
+    }
+
+    /** Records that the broker has served a fetch, from a log with this start. Returns whether it was a beginning. */
+    boolean served(long logStart, long now) {
+        startsAt(logStart);
+        boolean isBeginning = fetch.isBeginning();
+        long rejected = fetch.served();
+        if (rejected >= 0 && logStart > rejected) {
+            gap = new Gap(rejected, Math.max(logStart, fetch.offset()), now);
+        }
+        if (isBeginning) {
+            trail.begin(fetch.offset(), rejected, now);
+        }
+        return isBeginning;
+    }
+
+    /** Takes over what a consumer has fetched before its group was known, unless later fetches are. */
+    void adopt(TrackedPartition early) {
+        gap = early.gap == null ? gap : early.gap;
+        trail.adopt(early.trail);
+        if (early.fetch.fetchedAt() > fetch.fetchedAt()) {
+            fetch = early.fetch;
+            startsAt(early.start);
+            endsAt(early.end, early.lastStable, early.endKnownAt());
+        }
+    }
+
+    /** Records that the broker has rejected a fetch. */
+    void failed(FetchSession session, boolean outOfRange) {
+        leave(session);
+        fetch.failed(outOfRange);
+    }
+
+    /** Records that a session has stopped to report this partition. */
+    void leave(FetchSession session) {
+        endKnownAt = endKnownAt();
+        fetch.leave(session);
+    }
+
+    private long endKnownAt() {
+        return Math.max(endKnownAt, fetch.confirmedAt());
+    }
+
+    void startsAt(long offset) {
+        start = offset < 0 ? start : offset;
+    }
+
+    /**
+     * Records the end of the log, unless a later one is known.
+     *
+     * @param stable the last stable offset, or -1 if the group also reads open transactions
+     */
+    void endsAt(long offset, long stable, long time) {
+        if (offset >= 0 && time >= endKnownAt) {
+            // A lower end belongs to a new topic of the same name.
+            start = offset < start ? -1 : start;
+            boolean isOpen = stable >= 0 && stable < offset;
+            openSince = !isOpen ? Uptime.NEVER : stable == lastStable && openSince != Uptime.NEVER ? openSince : time;
+            lastStable = Math.min(stable, offset);
+            end = offset;
+            endKnownAt = time;
+        }
+    }
+
+    void transactionAt(long offset, Optional<String> id) {
+        transaction = new PartitionFacts.Transaction(
+                offset, id.map(text -> text.substring(0, Math.min(text.length(), MAX_ID_CHARS))));
+    }
+
+    PartitionFacts facts(Uptime now) {
+        return new PartitionFacts(
+                name.topic(),
+                name.partition(),
+                commit.commit(now),
+                commit.committer(now),
+                commit.offeredAt(now),
+                now.toOptional(lookupAt).map(time -> new PartitionFacts.Request(lookupClient, time)),
+                fetch.fetch(now),
+                end < 0
+                        ? Optional.empty()
+                        : Optional.of(new PartitionFacts.Log(
+                                known(start),
+                                known(lastStable),
+                                end,
+                                now.toInstant(endKnownAt()),
+                                now.toOptional(openSince))),
+                Optional.ofNullable(gap)
+                        .map(each -> new PartitionFacts.Loss(each.from, each.to, now.toInstant(each.noticedAt))),
+                Optional.ofNullable(transaction));
+    }
+
+    private static OptionalLong known(long offset) {
+        return offset < 0 ? OptionalLong.empty() : OptionalLong.of(offset);
+    }
+}

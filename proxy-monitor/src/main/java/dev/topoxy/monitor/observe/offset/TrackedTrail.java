@@ -1,0 +1,100 @@
+package dev.topoxy.monitor.observe.offset;
+
+import dev.topoxy.monitor.observe.offset.Trail.Beginning;
+import dev.topoxy.monitor.observe.offset.Trail.Point;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.kafka.common.TopicPartition;
+
+/** What this proxy has seen of a {@link Trail}. Only a beginning allocates. Not thread-safe. */
+final class TrackedTrail {
+    /** Long enough to reach all proxies, also one that is cut off or restarts. */
+    private static final long KEPT_MS = 180_000;
+
+    private static final int MAX_BEGINNINGS = 4;
+
+    private record Start(long id, long offset, long at, long rejected, long previous, long previousAt) {}
+
+    private long reached = -1;
+    private long reachedAt = Uptime.NEVER;
+    private long noCommitAt = Uptime.NEVER;
+    private List<Start> starts = List.of();
+
+    void reach(long offset, long now) {
+        reached = offset;
+        reachedAt = now;
+    }
+
+    void committed() {
+        reach(-1, Uptime.NEVER);
+    }
+
+    void foundNoCommit(long now) {
+        noCommitAt = now;
+    }
+
+    /**
+     * Records a beginning.
+     *
+     * @param rejected the offset that was out of range before, or -1
+     */
+    void begin(long offset, long rejected, long now) {
+        add(new Start(ThreadLocalRandom.current().nextLong(), offset, now, rejected, reached, reachedAt));
+        reach(-1, Uptime.NEVER);
+    }
+
+    /** The first beginnings of a series say the most, so the last one gives way. */
+    private void add(Start start) {
+        List<Start> more = new ArrayList<>(starts.subList(0, Math.min(starts.size(), MAX_BEGINNINGS - 1)));
+        more.add(start);
+        starts = List.copyOf(more);
+    }
+
+    /** Takes over the beginnings of a consumer whose group was not known yet. */
+    void adopt(TrackedTrail early) {
+        early.starts.forEach(this::add);
+    }
+
+    /** Forgets what is old. Returns whether any beginning was. */
+    boolean tick(long now) {
+        if (now - reachedAt > KEPT_MS) {
+            reach(-1, Uptime.NEVER);
+        }
+        if (starts.isEmpty() || now - starts.get(0).at <= KEPT_MS) {
+            return false;
+        }
+        // A missing commit matters until the consumer begins. Its task may restore for hours before that.
+        noCommitAt = noCommitAt <= starts.get(0).at ? Uptime.NEVER : noCommitAt;
+        starts = List.copyOf(starts.subList(1, starts.size()));
+        return true;
+    }
+
+    boolean isEmpty() {
+        return reached < 0 && noCommitAt == Uptime.NEVER && starts.isEmpty();
+    }
+
+    Optional<Trail> facts(TopicPartition name, Uptime now) {
+        if (isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Trail(
+                name.topic(),
+                name.partition(),
+                point(reached, reachedAt, now),
+                now.toOptional(noCommitAt),
+                starts.stream()
+                        .map(each -> new Beginning(
+                                each.id,
+                                each.offset,
+                                now.toInstant(each.at),
+                                each.rejected,
+                                point(each.previous, each.previousAt, now)))
+                        .toList()));
+    }
+
+    private static Point point(long offset, long time, Uptime now) {
+        return offset < 0 ? Point.NONE : new Point(offset, now.toInstant(time));
+    }
+}

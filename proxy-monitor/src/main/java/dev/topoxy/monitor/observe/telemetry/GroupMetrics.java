@@ -1,0 +1,271 @@
+package dev.topoxy.monitor.observe.telemetry;
+
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Total;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * The latest reports of one group, with their totals and history. A report expires if no other one follows. Expired
+ * reports are only used to continue the totals of members and processes that report again. Not thread-safe.
+ */
+final class GroupMetrics {
+
+    private static final int MAX_PROCESSES = 1_000;
+
+    /**
+     * Time for which expired reports are kept. Clients that lose their connection during a push report nothing for five
+     * minutes.
+     */
+    private static final Duration MAX_SILENCE = Duration.ofMinutes(10);
+
+    /** The longest time between two pushes that delays the expiry. It is the default of brokers. */
+    private static final Duration MAX_PERIOD = Duration.ofMinutes(5);
+
+    private final long minExpiryNanos;
+    private final transient ModelClock clock;
+    private final transient LatestReports<MemberMetrics> members;
+    private final transient LatestReports<ProcessMetrics> processes;
+    private final GroupTotals totals = new GroupTotals();
+    private final HistoryBuffer history;
+    private final long createdNanos;
+
+    /** Grows if the brokers ask for metrics at longer intervals than Topoxy would. */
+    private long expiryNanos;
+
+    /** Time of the last value in the history. */
+    private long sampledNanos;
+
+    /** Time of the last push to this proxy. */
+    private long receivedNanos;
+
+    /** Last time at which another proxy has sent reports. */
+    private long sharedNanos;
+
+    /** Last time at which reports of other proxies were dropped. */
+    private long droppedSharedNanos;
+
+    /** Last time at which any report may have been dropped, including those to this proxy. */
+    private long droppedAnyNanos;
+
+    /**
+     * Creates a group without members.
+     *
+     * @param expiry time after which a report is ignored
+     * @param share heap share for the reports
+     */
+    GroupMetrics(String groupId, Duration expiry, HeapShare share, ModelClock clock) {
+        this.minExpiryNanos = expiry.toNanos();
+        this.expiryNanos = minExpiryNanos;
+        this.clock = clock;
+        members = new LatestReports<>(share, expiry.plus(MAX_SILENCE), clock::nanoTime);
+        processes = new LatestReports<>(share, expiry.plus(MAX_SILENCE), clock::nanoTime);
+        history = new HistoryBuffer(groupId);
+        createdNanos = clock.nanoTime();
+        sampledNanos = createdNanos;
+        receivedNanos = longAgo();
+        sharedNanos = longAgo();
+        droppedSharedNanos = longAgo();
+        droppedAnyNanos = longAgo();
+    }
+
+    /**
+     * Replaces the latest report of a member. Ignores a push that a later one has overtaken, because its lower totals
+     * look like those of a restarted member.
+     *
+     * @return false if the report does not fit
+     */
+    boolean tryReport(String memberId, String clientId, PushedMetrics sent, long pushedNanos) {
+        advanceHistory(pushedNanos);
+        if (!members.isLatest(memberId, pushedNanos)) {
+            return true;
+        }
+        receivedNanos = pushedNanos;
+        if (sent.periodNanos() > 0) {
+            expectReportsEvery(sent.periodNanos());
+        }
+        MemberMetrics previous = members.get(memberId);
+        PushedMetrics pushed = sent.addedTo(
+                series -> previous == null ? 0 : previous.value(series).orElse(0));
+        pushed.values().forEach((series, total) -> {
+            double firstIncrease = isNew(pushed) ? total : 0;
+            totals.add(series, previous == null ? firstIncrease : previous.increaseUntil(series, total));
+        });
+        return members.tryPut(memberId, MemberMetrics.of(clientId, pushed, previous, isNew(pushed), pushedNanos));
+    }
+
+    /**
+     * Replaces the latest report of a process. Ignores a process until one of its threads has reported.
+     *
+     * @return false if the report does not fit
+     */
+    boolean tryReportProcess(String clientId, PushedMetrics pushed, long pushedNanos) {
+        advanceHistory(pushedNanos);
+        ProcessMetrics known = processes.get(pushed.processId());
+        boolean isAccepted = known == null
+                ? processes.size() < MAX_PROCESSES && hasThreadOf(clientId)
+                : processes.isLatest(pushed.processId(), pushedNanos);
+        PushedMetrics total = pushed.addedTo(series -> known == null ? 0 : known.failedSinceStart());
+        Optional<ProcessMetrics> process = ProcessMetrics.of(total, known, isNew(pushed), pushedNanos);
+        if (!isAccepted || process.isEmpty()) {
+            return true;
+        }
+        receivedNanos = pushedNanos;
+        return processes.tryPut(pushed.processId(), process.get());
+    }
+
+    /**
+     * Returns whether a client that was unknown has just started. An older one has reported its totals before: to
+     * another proxy, or before a restart of this one.
+     */
+    private boolean isNew(PushedMetrics pushed) {
+        return pushed.ageNanos() < expiryNanos;
+    }
+
+    /** Returns whether the group has a member whose client id begins like that of the admin client. */
+    private boolean hasThreadOf(String adminClientId) {
+        return members.matching(report -> true).values().stream()
+                .flatMap(member -> ProcessMetrics.adminClientId(member.clientId()).stream())
+                .anyMatch(adminClientId::equals);
+    }
+
+    /**
+     * Replaces the reports that another proxy received. Ignores those that are older than a report to this proxy. Keeps
+     * processes and members that no longer report to the other proxy, because they may continue here. Members whose
+     * report has not expired have left.
+     *
+     * @return false if some of the reports do not fit
+     */
+    boolean tryReplace(Uuid proxy, Reports reports) {
+        advanceHistory(clock.nanoTime());
+        if (!reports.isEmpty()) {
+            sharedNanos = clock.nanoTime();
+        }
+        // The other proxy only sends reports that it considers current.
+        reports.members().values().stream()
+                .filter(report -> !isRecent(report.reportedNanos()))
+                .forEach(report -> expectReportsEvery(clock.nanoTime() - report.reportedNanos()));
+        members.removeIf(report -> report.isFrom(proxy) && isRecent(report.reportedNanos()));
+        Map<String, ProcessMetrics> continued = new LinkedHashMap<>(reports.processes());
+        continued.replaceAll((id, process) -> process.after(processes.get(id)));
+        return members.tryMerge(reports.members()) && processes.tryMerge(continued);
+    }
+
+    private void expectReportsEvery(long periodNanos) {
+        expiryNanos = minExpiryNanos + 2 * Math.min(periodNanos, MAX_PERIOD.toNanos());
+    }
+
+    /** Removes a member that has left the group. */
+    void remove(String memberId) {
+        members.remove(memberId);
+    }
+
+    void removeIf(Predicate<Report> condition) {
+        members.removeIf(condition);
+        processes.removeIf(condition);
+    }
+
+    void removeExpired() {
+        removeIf(report -> !isRecent(report.reportedNanos()));
+    }
+
+    /** Removes the reports of other proxies. */
+    void dropShared() {
+        markSharedMissing();
+        sharedNanos = longAgo();
+        removeIf(report -> !report.isFrom(Report.HERE));
+    }
+
+    /** Makes the group incomplete until all other proxies have had time to send their reports again. */
+    void markSharedMissing() {
+        advanceHistory(clock.nanoTime());
+        droppedSharedNanos = clock.nanoTime();
+    }
+
+    /** Makes a new group incomplete until all its clients have had time to report. */
+    void markAnyMissing() {
+        droppedAnyNanos = clock.nanoTime();
+    }
+
+    /** Returns whether no report to any proxy has been dropped recently. */
+    boolean isComplete() {
+        return isCompleteAt(clock.nanoTime());
+    }
+
+    private boolean isCompleteAt(long nanos) {
+        return nanos - droppedAnyNanos > expiryNanos && nanos - droppedSharedNanos > expiryNanos;
+    }
+
+    /** Returns whether no report to this proxy has been dropped recently. */
+    boolean isCompleteHere() {
+        return !isRecent(droppedAnyNanos);
+    }
+
+    /** Returns whether clients have reported to this proxy recently. They may have left since. */
+    boolean isUsedHere() {
+        return isRecent(receivedNanos);
+    }
+
+    /** Returns whether other proxies have sent reports recently. */
+    boolean isUsedElsewhere() {
+        return isRecent(sharedNanos);
+    }
+
+    long createdNanos() {
+        return createdNanos;
+    }
+
+    private boolean isRecent(long nanos) {
+        return clock.nanoTime() - nanos <= expiryNanos;
+    }
+
+    private long longAgo() {
+        return clock.nanoTime() - minExpiryNanos - 2 * MAX_PERIOD.toNanos() - 1;
+    }
+
+    /** Returns the reports that have not expired. */
+    Reports current() {
+        return matching(report -> isRecent(report.reportedNanos()));
+    }
+
+    /** Returns the reports to this proxy that have not expired. */
+    Reports receivedHere() {
+        return matching(report -> isRecent(report.reportedNanos()) && report.isFrom(Report.HERE));
+    }
+
+    private Reports matching(Predicate<Report> condition) {
+        return new Reports(members.matching(condition), processes.matching(condition));
+    }
+
+    /** Returns the history until now. It has no values for times at which the group was incomplete. */
+    MetricsHistory history() {
+        long now = clock.nanoTime();
+        advanceHistory(now);
+        return history.read(clock.instant().minusNanos(now - sampledNanos));
+    }
+
+    /** Adds the values that are due to the history. Must be called before the reports change. */
+    private void advanceHistory(long now) {
+        long step = HistoryBuffer.STEP.toNanos();
+        sampledNanos += Math.max(0, ((now - sampledNanos) / step) - HistoryBuffer.LENGTH) * step;
+        while (now - sampledNanos >= step) {
+            sampledNanos += step;
+            Reports reports = isCompleteAt(sampledNanos)
+                    ? matching(report -> !report.isOlderThan(sampledNanos - expiryNanos))
+                    : Reports.NONE;
+            history.add(ApplicationMetricsBuilder.build(reports, nanos -> Instant.EPOCH));
+        }
+    }
+
+    /** Returns the totals of all members since the group was first seen, including those of former members. */
+    List<Total> totals() {
+        return totals.all();
+    }
+}

@@ -1,0 +1,51 @@
+package dev.topoxy.monitor.observe.telemetry;
+
+import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Direction;
+import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Total;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What the members of one group have processed since it was first seen, including former members. The tasks of a node
+ * are added up. Not thread-safe.
+ */
+final class GroupTotals {
+
+    /** Maximum number of flows with separate totals. Further ones share a total without topic and node. */
+    private static final int MAX_FLOWS = 500;
+
+    private record Flow(Direction direction, String topic, String node) {}
+
+    private record Sum(double records, double bytes) {
+
+        private Sum plus(Sum other) {
+            return new Sum(records + other.records, bytes + other.bytes);
+        }
+    }
+
+    private final Map<Flow, Sum> sums = new LinkedHashMap<>();
+
+    /** Adds the increase of a series, if it counts the records or bytes of a topic. */
+    void add(SeriesKey series, double increase) {
+        Optional<Direction> direction = series.metric().direction();
+        if (direction.isEmpty() || series.topic().isEmpty()) {
+            return;
+        }
+        Flow flow = new Flow(direction.get(), series.topic(), series.name());
+        boolean isSeparate = sums.size() < MAX_FLOWS || sums.containsKey(flow);
+        sums.merge(
+                isSeparate ? flow : new Flow(direction.get(), "", ""),
+                series.metric().countsBytes() ? new Sum(0, increase) : new Sum(increase, 0),
+                Sum::plus);
+    }
+
+    List<Total> all() {
+        List<Total> all = new ArrayList<>();
+        sums.forEach((flow, sum) ->
+                all.add(new Total(flow.direction, flow.topic, flow.node, (long) sum.records, (long) sum.bytes)));
+        return all;
+    }
+}

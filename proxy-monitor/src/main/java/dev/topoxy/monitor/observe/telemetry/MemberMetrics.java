@@ -1,0 +1,153 @@
+package dev.topoxy.monitor.observe.telemetry;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.OptionalDouble;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The latest report of one member, and how it differs from the previous one.
+ *
+ * @param restores progress of the tasks that restore their state, by task id
+ * @param drops the tasks that have dropped records recently; only known to the proxy that received the reports
+ * @param produced the records that sinks have written recently; likewise
+ */
+public record MemberMetrics(
+        Uuid proxy,
+        String clientId,
+        long reportedNanos,
+        Map<SeriesKey, Series> series,
+        Map<String, Restore> restores,
+        Map<SeriesKey, RecentDrops> drops,
+        Map<SeriesKey, RecentTotals> produced)
+        implements Report {
+
+    /** The ordinal of {@code StreamThread.State.RUNNING}. */
+    static final int RUNNING = 4;
+
+    private static final double NANOS_PER_SECOND = Duration.ofSeconds(1).toNanos();
+
+    /** Creates the report of a member of another proxy. */
+    public MemberMetrics(
+            Uuid proxy,
+            String clientId,
+            long reportedNanos,
+            Map<SeriesKey, Series> series,
+            Map<String, Restore> restores) {
+        this(proxy, clientId, reportedNanos, series, restores, Map.of(), Map.of());
+    }
+
+    /**
+     * One reported value.
+     *
+     * @param rate increase of a total per second; for dropped records, their number during the last minute;
+     *     {@link Float#NaN} if it is unknown or the value is not a total
+     */
+    public record Series(double value, float rate) {}
+
+    /**
+     * The progress of a task that restores its state. Only proxies of earlier releases use more than {@code remaining}.
+     *
+     * @param highest highest number of remaining records during this restore
+     * @param movedNanos time at which the number last changed
+     */
+    public record Restore(long remaining, long highest, long movedNanos) {
+
+        private Restore next(long left, long now) {
+            return new Restore(left, Math.max(left, highest), left == remaining ? movedNanos : now);
+        }
+    }
+
+    /**
+     * Returns the state of a member after a push to this proxy.
+     *
+     * @param previous state before the push, or null if the member was unknown
+     * @param isNew whether an unknown member has just started, so that all its drops are recent
+     */
+    static MemberMetrics of(
+            String clientId, PushedMetrics pushed, @Nullable MemberMetrics previous, boolean isNew, long now) {
+        Map<SeriesKey, Series> series = new LinkedHashMap<>();
+        Map<SeriesKey, RecentDrops> drops = new HashMap<>();
+        Map<SeriesKey, RecentTotals> produced = new HashMap<>();
+        pushed.values().forEach((key, value) -> {
+            double rate = Double.NaN;
+            if ((previous != null || isNew) && key.metric() == ClientMetric.RECORDS_DROPPED) {
+                RecentDrops recent = previous == null
+                        ? RecentDrops.NONE.with(new RecentDrops.Period(now, now, value))
+                        : previous.dropsUntil(key, value, now);
+                rate = recent.count(now);
+                if (rate > 0) {
+                    drops.put(key, recent);
+                }
+            } else if (key.metric().direction().isPresent() && pushed.periodNanos() > 0) {
+                // The previous push may have gone to another proxy.
+                double increase = previous == null ? value : previous.increaseUntil(key, value);
+                rate = increase * NANOS_PER_SECOND / pushed.periodNanos();
+            } else if (previous != null && key.metric() == ClientMetric.RECORDS_PRODUCED) {
+                RecentTotals recent = previous.totalsUntil(key, value, now);
+                rate = recent.rate(now, value);
+                produced.put(key, recent);
+            } else if (previous != null && key.metric().isTotal()) {
+                rate = previous.rateUntil(key, value, now);
+            }
+            series.put(key, new Series(value, (float) rate));
+        });
+        return new MemberMetrics(
+                HERE, clientId, now, series, restores(pushed, previous, now), Map.copyOf(drops), Map.copyOf(produced));
+    }
+
+    private static Map<String, Restore> restores(PushedMetrics pushed, @Nullable MemberMetrics previous, long now) {
+        // Kafka Streams 4.3.1 never counts some changelogs down to 0, but a thread only runs when all tasks are
+        // restored. While it then restores another task, the numbers of the others remain the same.
+        boolean isRunning =
+                Double.valueOf(RUNNING).equals(pushed.values().get(SeriesKey.of(ClientMetric.THREAD_STATE)));
+        Map<String, Restore> restores = new HashMap<>();
+        pushed.values().forEach((key, value) -> {
+            long remaining = value.longValue();
+            if (key.metric() != ClientMetric.RESTORE_REMAINING || isRunning || remaining <= 0) {
+                return;
+            }
+            Restore before = previous == null ? null : previous.restores.get(key.task());
+            if (before != null) {
+                restores.put(key.task(), before.next(remaining, now));
+            } else if (previous == null || !previous.value(key).equals(OptionalDouble.of(value))) {
+                restores.put(key.task(), new Restore(remaining, remaining, now));
+            }
+        });
+        return restores;
+    }
+
+    OptionalDouble value(SeriesKey key) {
+        Series known = series.get(key);
+        return known == null ? OptionalDouble.empty() : OptionalDouble.of(known.value);
+    }
+
+    OptionalDouble rate(SeriesKey key) {
+        Series known = series.get(key);
+        return known == null || Float.isNaN(known.rate) ? OptionalDouble.empty() : OptionalDouble.of(known.rate);
+    }
+
+    /** Returns how much a total has grown since this report. One that is new or has decreased is of a new task. */
+    double increaseUntil(SeriesKey key, double total) {
+        double before = value(key).orElse(0);
+        return before > total ? total : total - before;
+    }
+
+    private double rateUntil(SeriesKey key, double total, long now) {
+        return increaseUntil(key, total) * NANOS_PER_SECOND / Math.max(1, now - reportedNanos);
+    }
+
+    private RecentTotals totalsUntil(SeriesKey key, double total, long now) {
+        RecentTotals recent = value(key).orElse(0) > total ? null : produced.get(key);
+        return (recent == null ? RecentTotals.startingAt(reportedNanos, total - increaseUntil(key, total)) : recent)
+                .with(now, total);
+    }
+
+    private RecentDrops dropsUntil(SeriesKey key, double total, long now) {
+        return drops.getOrDefault(key, RecentDrops.NONE)
+                .with(new RecentDrops.Period(reportedNanos, now, increaseUntil(key, total)));
+    }
+}

@@ -1,0 +1,78 @@
+package dev.topoxy.monitor.observe.telemetry;
+
+import dev.topoxy.core.filter.BrokerApis;
+import dev.topoxy.core.filter.Call;
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.OversizedRequest;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.kafka.common.message.PushTelemetryRequestData;
+import org.apache.kafka.common.message.PushTelemetryResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Answers pushes for {@link PushObserver}. Responds immediately, because a client that loses its connection before the response
+ * sends no metrics for five minutes. Ignores metrics that it cannot use, because most errors stop a client from sending
+ * metrics until it restarts.
+ */
+final class PushTelemetryFilter extends TelemetryFilter<PushTelemetryRequestData, PushTelemetryResponseData> {
+
+    /** Maximum size of the compressed metrics. A consumer with 1,000 partitions sends about 25 KB. */
+    static final int MAX_BYTES = 256 * 1024;
+
+    private static final int MAX_HEADER_BYTES = 1024;
+
+    /** A request begins with the id of the client instance, which has 16 bytes. */
+    private static final int SUBSCRIPTION_ID_POSITION = 16;
+
+    private final Supplier<Subscription> subscription;
+    private final TelemetryListener listener;
+
+    PushTelemetryFilter(ClientConnection connection, Supplier<Subscription> subscription, TelemetryListener listener) {
+        super(connection);
+        this.subscription = subscription;
+        this.listener = listener;
+    }
+
+    @Override
+    public boolean isHandledByBroker(BrokerApis broker) {
+        return hasReceiver(broker);
+    }
+
+    @Override
+    public ApiKeys apiKey() {
+        return ApiKeys.PUSH_TELEMETRY;
+    }
+
+    @Override
+    public int maxRequestBytes() {
+        return MAX_BYTES + MAX_HEADER_BYTES;
+    }
+
+    @Override
+    public CompletableFuture<PushTelemetryResponseData> handleOversized(OversizedRequest request, Call call) {
+        listener.pushDropped(DropReason.TOO_LARGE);
+        ByteBuffer body = request.bodyStart().slice();
+        boolean isComplete = body.remaining() >= SUBSCRIPTION_ID_POSITION + Integer.BYTES;
+        return CompletableFuture.completedFuture(
+                isComplete ? response(body.getInt(SUBSCRIPTION_ID_POSITION)) : new PushTelemetryResponseData());
+    }
+
+    /**
+     * Returns the response to a client with this subscription. If it is outdated, the client requests the current one
+     * at once, and continues. It logs that, so this must not happen after each push.
+     */
+    private PushTelemetryResponseData response(int subscriptionId) {
+        boolean isCurrent = subscriptionId == subscription.get().id();
+        return new PushTelemetryResponseData()
+                .setErrorCode((isCurrent ? Errors.NONE : Errors.UNKNOWN_SUBSCRIPTION_ID).code());
+    }
+
+    @Override
+    public CompletableFuture<PushTelemetryResponseData> handle(PushTelemetryRequestData request, Call call) {
+        return call.respond(
+                request, request.terminating() ? new PushTelemetryResponseData() : response(request.subscriptionId()));
+    }
+}

@@ -1,0 +1,80 @@
+package dev.topoxy.monitor.observe.telemetry;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * The decoded metrics of one push.
+ *
+ * @param processId process id of a Streams application; empty if the client is not its admin client
+ * @param values values that were reported, without those that are not a number
+ * @param ageNanos time since the client started to count the records of its first topic, or its failed threads;
+ *     {@link Long#MAX_VALUE} if unknown
+ * @param hasIncreases whether the client counts from its previous push, as brokers ask it to
+ */
+record PushedMetrics(String processId, Map<SeriesKey, Double> values, long ageNanos, boolean hasIncreases) {
+
+    /** Returns the time that the increases cover, or 0 if the push has none or does not say. */
+    long periodNanos() {
+        return hasIncreases && ageNanos != Long.MAX_VALUE ? ageNanos : 0;
+    }
+
+    /**
+     * Returns this push with totals instead of increases.
+     *
+     * @param before returns the total of a series before this push
+     */
+    PushedMetrics addedTo(ToDoubleFunction<SeriesKey> before) {
+        if (!hasIncreases) {
+            return this;
+        }
+        Map<SeriesKey, Double> totals = new LinkedHashMap<>(values);
+        totals.replaceAll((series, value) -> {
+            ClientMetric metric = series.metric();
+            if (metric.isTotal() || metric == ClientMetric.FAILED_THREADS) {
+                return before.applyAsDouble(series) + Math.max(0, value);
+            }
+            // The changes of a gauge do not tell its value.
+            return metric == ClientMetric.RESTORE_REMAINING ? 0 : value;
+        });
+        return new PushedMetrics(processId, totals, ageNanos, true);
+    }
+
+    /**
+     * Returns these metrics with the true names of topics. Consumers before 4.0 only report names in which dots are
+     * underscores. Two topics whose names differ only in this cannot exist.
+     *
+     * @param topics returns the topics that the sender's group uses
+     */
+    PushedMetrics withTrueNames(Supplier<? extends Collection<String>> topics) {
+        if (values.keySet().stream().noneMatch(series -> series.topic().indexOf('_') >= 0)) {
+            return this;
+        }
+        Map<String, String> trueNames = new HashMap<>();
+        topics.get().forEach(topic -> trueNames.put(topic.replace('.', '_'), topic));
+        Map<SeriesKey, Double> renamed = new LinkedHashMap<>();
+        values.forEach((series, value) ->
+                renamed.put(series.withTopic(trueNames.getOrDefault(series.topic(), series.topic())), value));
+        return new PushedMetrics(processId, renamed, ageNanos, hasIncreases);
+    }
+
+    /**
+     * The member or process that sent a push.
+     *
+     * @param groupId consumer group, which has the application's id if the client belongs to a Streams application
+     * @param memberId member id; empty for the admin client of a Streams application
+     */
+    record Sender(String groupId, String memberId) {
+
+        /** A client that belongs to no group, such as a producer. */
+        static final Sender OTHER = new Sender("", "");
+
+        boolean isMember() {
+            return !memberId.isEmpty();
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package dev.topoxy.monitor.observe.telemetry;
+
+import dev.topoxy.monitor.observe.telemetry.PushedMetrics.Sender;
+import dev.topoxy.monitor.observe.telemetry.ReportAuthorizer.ReadCheck;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.PushTelemetryRequestData;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+
+/** Finds the sender of a push, and passes the push to the collector and the forwarder. */
+record ReportReceiver(
+        String clusterName,
+        ReportAuthorizer authorizer,
+        MetricsCollector collector,
+        Supplier<Optional<OtlpForwarder>> forwarder,
+        TelemetryListener listener) {
+
+    private static final int MAX_CLIENT_ID_LENGTH = 500;
+
+    /** Takes a push, or counts it as dropped. Never throws. */
+    void receive(PushTelemetryRequestData request, AuthorizableRequestContext client, ReadCheck mayRead) {
+        if (request.compressionType() != Payload.UNCOMPRESSED && request.compressionType() != Payload.GZIP) {
+            listener.pushDropped(DropReason.COMPRESSION);
+            return;
+        }
+        try {
+            submit(request, client, mayRead);
+        } catch (IOException | RuntimeException e) {
+            listener.pushDropped(DropReason.MALFORMED);
+        }
+    }
+
+    private void submit(PushTelemetryRequestData request, AuthorizableRequestContext client, ReadCheck mayRead)
+            throws IOException {
+        Payload payload = new Payload(Utils.toArray(request.metrics()), request.compressionType() == Payload.GZIP);
+        Uuid instanceId = request.clientInstanceId();
+        Sender sender = authorizer.identify(PushedMetricsReader.readSender(payload), instanceId, client);
+        String clientId =
+                client.clientId().substring(0, Math.min(client.clientId().length(), MAX_CLIENT_ID_LENGTH));
+        if (sender.groupId().isEmpty()) {
+            forward(payload, sender, instanceId, clientId);
+            return;
+        }
+        var push = new MetricsCollector.Push(sender, clientId, request.terminating(), payload, collector.nanoTime());
+        var unused = collector
+                .submit(push, authorizer.mayReport(sender, instanceId, client, mayRead))
+                .thenAccept(accepted -> {
+                    if (accepted) {
+                        forward(payload, sender, instanceId, clientId);
+                    }
+                });
+    }
+
+    private void forward(Payload payload, Sender sender, Uuid instanceId, String clientId) {
+        forwarder
+                .get()
+                .ifPresent(otlp -> otlp.submit(
+                        payload,
+                        Map.of(
+                                "service.name",
+                                sender.groupId().isEmpty() ? clientId : sender.groupId(),
+                                "group_id",
+                                sender.groupId(),
+                                "group_member_id",
+                                sender.memberId(),
+                                "service.instance.id",
+                                instanceId.toString(),
+                                "messaging.client.id",
+                                clientId,
+                                "kafka.cluster.name",
+                                clusterName)));
+    }
+}

@@ -1,0 +1,41 @@
+package dev.topoxy.monitor.observe.telemetry;
+
+import dev.topoxy.core.filter.BrokerApis;
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.wire.ApiVersionRange;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/**
+ * Offers an API for client metrics if the broker does not collect them. Brokers advertise these APIs only with a plugin
+ * that receives the metrics.
+ *
+ * <p>Only Java clients are offered the APIs. librdkafka aborts the process if it has none of the requested metrics.
+ */
+abstract class TelemetryFilter<Q extends ApiMessage, R extends ApiMessage> implements Filter<Q, R> {
+
+    private static final ApiVersionRange VERSIONS = ApiVersionRange.of(0, 0);
+
+    final ClientConnection connection;
+
+    TelemetryFilter(ClientConnection connection) {
+        this.connection = connection;
+    }
+
+    static boolean hasReceiver(BrokerApis broker) {
+        return broker.range(ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS).isPresent();
+    }
+
+    @Override
+    public final Optional<ApiVersionRange> offer(BrokerApis broker) {
+        if (isHandledByBroker(broker)) {
+            return broker.range(apiKey());
+        }
+        if (hasReceiver(broker)) {
+            return Filter.super.offer(broker);
+        }
+        return connection.isJavaClient() ? Optional.of(VERSIONS) : Optional.empty();
+    }
+}

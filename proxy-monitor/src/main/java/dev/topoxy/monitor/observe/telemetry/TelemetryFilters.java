@@ -1,0 +1,128 @@
+package dev.topoxy.monitor.observe.telemetry;
+
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Feature;
+import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.support.HttpEndpoint;
+import dev.topoxy.filters.support.HttpWorker;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.filters.support.TaskRunner;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+
+/** Creates the filters that collect client metrics for one cluster. Owns the metrics. */
+public final class TelemetryFilters implements AutoCloseable {
+
+    /** Maximum size of the pushes that wait to be decoded. It is lower with a small heap. */
+    private static final int MAX_WAITING_BYTES = 4 * 1024 * 1024;
+
+    private final String clusterName;
+    private final HeapShare metricsShare;
+    private final MetricsTable table;
+    private final MetricsCollector collector;
+
+    private final TelemetryListener listener;
+    private final HeapShare groupsShare;
+    private final VerifiedClients clients;
+    private final ModelClock clock;
+
+    private Optional<HttpEndpoint> otlp = Optional.empty();
+    private volatile Optional<OtlpForwarder> forwarder = Optional.empty();
+    private volatile Subscription subscription;
+
+    /**
+     * Creates the filters of a cluster that has no metrics yet.
+     *
+     * @param metricsShare heap share for the metrics
+     * @param groupsShare heap share for the clients that may report
+     */
+    public TelemetryFilters(
+            String clusterName,
+            TelemetrySettings settings,
+            HeapShare metricsShare,
+            HeapShare groupsShare,
+            TelemetryListener listener,
+            TaskRunner runner) {
+        this.clock = runner.clock();
+        this.clusterName = clusterName;
+        this.metricsShare = metricsShare;
+        this.groupsShare = groupsShare;
+        this.clients = new VerifiedClients(settings.interval(), groupsShare, clock::nanoTime);
+        this.listener = listener;
+        this.subscription = new Subscription(settings);
+        this.table = new MetricsTable(settings.interval(), metricsShare, clock);
+        int maxWaitingBytes = (int) Math.min(MAX_WAITING_BYTES, metricsShare.capacity() / 4);
+        this.collector = new MetricsCollector(clusterName, table, maxWaitingBytes, listener, runner);
+        forwardTo(settings.otlp());
+    }
+
+    /** Sets the function that returns the topics that a group reads, to correct their names in its metrics. */
+    public void nameTopicsWith(Function<String, Set<String>> topicsOfGroup) {
+        collector.nameTopicsWith(topicsOfGroup);
+    }
+
+    /** Applies changed settings with the same interval. The metrics are kept. Must be called by one thread at a time. */
+    public void configure(TelemetrySettings changed) {
+        subscription = new Subscription(changed);
+        forwardTo(changed.otlp());
+    }
+
+    private void forwardTo(Optional<HttpEndpoint> target) {
+        if (!target.equals(otlp)) {
+            Optional<OtlpForwarder> previous = forwarder;
+            forwarder = target.map(
+                    each -> new OtlpForwarder(clusterName, each, HttpWorker.RETRY_BACKOFF, metricsShare, listener));
+            otlp = target;
+            previous.ifPresent(OtlpForwarder::close);
+        }
+    }
+
+    /**
+     * Returns the feature that collects the metrics, and observes heartbeats to learn who may report them.
+     *
+     * @param mayHaveMember gets a group id and a member id; returns false if all members of the group
+     *     are known, and this one is not among them
+     */
+    public Feature feature(BiPredicate<String, String> mayHaveMember) {
+        ReportAuthorizer authorizer = new ReportAuthorizer(clients, mayHaveMember, groupsShare, clock::nanoTime);
+        ReportReceiver receiver = new ReportReceiver(clusterName, authorizer, collector, () -> forwarder, listener);
+        return new Feature() {
+            @Override
+            public List<Filter<?, ?>> filters(ClientConnection connection) {
+                return List.of(
+                        new SubscriptionFilter(connection, () -> subscription),
+                        new PushTelemetryFilter(connection, () -> subscription, listener));
+            }
+
+            @Override
+            public List<Observer> observers(ClientConnection connection) {
+                List<Observer> observers = new ArrayList<>(clients.observers(connection));
+                observers.add(new PushObserver(connection, receiver));
+                return observers;
+            }
+        };
+    }
+
+    /** Returns the metrics that the clients have reported. */
+    public LiveMetrics metrics() {
+        return table;
+    }
+
+    /** Returns what this proxy shares with others. */
+    public MetricsExchange exchange() {
+        return new MetricsExchange(table, clients);
+    }
+
+    /** Stops decoding and forwarding metrics. */
+    @Override
+    public void close() {
+        collector.close();
+        forwarder.ifPresent(OtlpForwarder::close);
+    }
+}

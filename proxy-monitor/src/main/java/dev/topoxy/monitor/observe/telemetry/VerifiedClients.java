@@ -1,0 +1,127 @@
+package dev.topoxy.monitor.observe.telemetry;
+
+import dev.topoxy.core.filter.Client;
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.MemberEvent;
+import dev.topoxy.filters.group.StreamsObserver;
+import dev.topoxy.filters.topology.Digest;
+import dev.topoxy.monitor.observe.group.HeartbeatSampler;
+import dev.topoxy.monitor.observe.telemetry.PushedMetrics.Sender;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+
+/**
+ * The clients whose heartbeats a coordinator has recently accepted, at this proxy or another one. Clients push their
+ * metrics to any broker, and only the coordinator knows the members, so the broker of a push cannot verify it.
+ *
+ * <p>Each client is stored as a fingerprint of its group, member id, user and client id. Its address is left out,
+ * because a load balancer may use a different one for each connection. Thread-safe.
+ */
+public final class VerifiedClients {
+
+    /** Heartbeats are sampled, shared and needed only once per interval. */
+    private static final int INTERVALS_TO_EXPIRY = 3;
+
+    private final Duration interval;
+    private final LongSupplier nanoTime;
+    private final BoundedMap<Long, Boolean> here;
+    private final BoundedMap<Long, Boolean> elsewhere;
+
+    /** The group of each admin client of a stream thread, or an empty string if it may belong to several. */
+    private final BoundedMap<Long, String> adminGroups;
+
+    VerifiedClients(Duration interval, HeapShare share, LongSupplier nanoTime) {
+        this.interval = interval;
+        this.nanoTime = nanoTime;
+        Duration expiry = Member.ASSUMED_SESSION_TIMEOUT.plus(interval.multipliedBy(INTERVALS_TO_EXPIRY));
+        here = new BoundedMap<>(share, expiry, nanoTime);
+        elsewhere = new BoundedMap<>(share, expiry, nanoTime);
+        adminGroups = new BoundedMap<>(share, expiry, nanoTime);
+    }
+
+    /** Returns the observers that learn from the heartbeats on a connection, in all group protocols. */
+    List<Observer> observers(ClientConnection connection) {
+        BooleanSupplier reports = connection::isJavaClient;
+        List<Observer> observers = new ArrayList<>();
+        observers.add(new StreamsObserver(connection.id(), event -> {
+            if (reports.getAsBoolean()) {
+                record(event);
+            }
+        }));
+        for (ApiKeys api : HeartbeatSampler.APIS) {
+            observers.add(new HeartbeatSampler(api, connection.id(), reports, interval, nanoTime, this::record));
+        }
+        return observers;
+    }
+
+    /** Adds a member that was accepted. For a stream thread, also adds the admin client that reports for its process. */
+    void record(MemberEvent event) {
+        if (event instanceof MemberEvent.Accepted && !event.origin().memberId().isEmpty()) {
+            String groupId = event.origin().groupId();
+            String user = event.origin().client().principal().getName();
+            String clientId = event.origin().client().id();
+            add(here, fingerprint(new Sender(groupId, event.origin().memberId()), user, clientId));
+            ProcessMetrics.adminClientId(clientId).ifPresent(admin -> addAdmin(groupId, user, admin));
+        }
+    }
+
+    private void addAdmin(String groupId, String user, String clientId) {
+        add(here, fingerprint(new Sender(groupId, ""), user, clientId));
+        long admin = fingerprint(Sender.OTHER, user, clientId);
+        String known = adminGroups.use(admin);
+        if (known == null) {
+            adminGroups.put(admin, groupId);
+        } else if (!known.equals(groupId)) {
+            adminGroups.put(admin, "");
+        }
+    }
+
+    /** Returns the process that an admin client belongs to, if its threads send their heartbeats through this proxy. */
+    Optional<Sender> processOf(AuthorizableRequestContext client) {
+        return Optional.ofNullable(adminGroups.get(fingerprint(
+                        Sender.OTHER,
+                        client.principal().getName(),
+                        Client.of(client).id())))
+                .filter(groupId -> !groupId.isEmpty())
+                .map(groupId -> new Sender(groupId, ""));
+    }
+
+    /** Returns whether the client is the member or process that its report names. */
+    boolean contains(Sender sender, AuthorizableRequestContext client) {
+        long fingerprint = fingerprint(
+                sender, client.principal().getName(), Client.of(client).id());
+        return here.get(fingerprint) != null || elsewhere.get(fingerprint) != null;
+    }
+
+    /** Returns the fingerprints of the clients that this proxy has verified. */
+    public List<Long> fingerprints() {
+        return here.keys();
+    }
+
+    /** Adds one of the {@link #fingerprints} of another proxy. */
+    public void addFromOtherProxy(long fingerprint) {
+        add(elsewhere, fingerprint);
+    }
+
+    private static void add(BoundedMap<Long, Boolean> clients, long fingerprint) {
+        if (clients.use(fingerprint) == null) {
+            clients.put(fingerprint, true);
+        }
+    }
+
+    private static long fingerprint(Sender sender, String user, String clientId) {
+        Digest digest = new Digest().add(sender.groupId()).add(sender.memberId());
+        return ByteBuffer.wrap(digest.add(user).add(clientId).finish()).getLong();
+    }
+}

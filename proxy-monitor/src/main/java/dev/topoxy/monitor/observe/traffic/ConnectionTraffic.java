@@ -1,0 +1,252 @@
+package dev.topoxy.monitor.observe.traffic;
+
+import dev.topoxy.core.filter.Client;
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.monitor.observe.traffic.Attribution.Match;
+import dev.topoxy.monitor.observe.traffic.OpenTransactions.Producer;
+import java.lang.ref.WeakReference;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where the observers of one connection report to. It remembers the objects that they need for every Fetch and Produce.
+ * It refers to them weakly, because an idle connection must not keep what the heap share has evicted. Not thread-safe.
+ */
+final class ConnectionTraffic {
+    /** What a producer gets after the coordinator has aborted its transaction, and when another one has fenced it. */
+    private static final Set<Errors> TRANSACTION_GONE = Set.of(
+            Errors.INVALID_PRODUCER_EPOCH,
+            Errors.PRODUCER_FENCED,
+            Errors.INVALID_TXN_STATE,
+            Errors.TRANSACTION_ABORTABLE);
+
+    private final Traffic cluster;
+    private final TrafficStore store;
+    private final ClientConnection connection;
+    private final Attribution.Link link;
+
+    private @Nullable WeakReference<GroupTraffic> traffic;
+    private @Nullable Client trafficClient;
+    private @Nullable String trafficGroupId;
+    private int trafficVersion;
+
+    private @Nullable WeakReference<Producer> producer;
+    private String transactionalId = "";
+
+    ConnectionTraffic(Traffic cluster, ClientConnection connection) {
+        this.cluster = cluster;
+        this.store = cluster.store();
+        this.connection = connection;
+        this.link = cluster.attribution().of(connection);
+    }
+
+    Attribution.Link link() {
+        return link;
+    }
+
+    TopicNames names() {
+        return cluster.names();
+    }
+
+    long now() {
+        return cluster.clock().millis();
+    }
+
+    String user() {
+        return connection.client().principal().getName();
+    }
+
+    /** Returns the traffic of the client's application, or its own as a stranger. Null if there is none. */
+    @SuppressWarnings("ReferenceEquality")
+    @Nullable
+    GroupTraffic traffic() {
+        String groupId = link.groupId();
+        int version = groupId == null ? store.strangersVersion() : store.groupsVersion();
+        if (version != trafficVersion || groupId != trafficGroupId || connection.client() != trafficClient) {
+            trafficVersion = version;
+            trafficGroupId = groupId;
+            trafficClient = connection.client();
+            GroupTraffic found = groupId == null ? store.findStranger(key()) : store.group(groupId);
+            traffic = found == null ? null : new WeakReference<>(found);
+        }
+        return traffic == null ? null : traffic.get();
+    }
+
+    /** Returns the traffic that a request for a group belongs to. The name settles which of several groups it is. */
+    @Nullable
+    GroupTraffic traffic(String groupId) {
+        if (groupId.equals(link.groupId())) {
+            return traffic();
+        }
+        Attribution.Key key = key();
+        return cluster.attribution().groups(key).contains(groupId) ? store.find(groupId) : store.findStranger(key);
+    }
+
+    /** Returns where to record the use of a topic. The clients of a Streams application use topics before it joins. */
+    @Nullable
+    GroupTraffic trafficForTopics() {
+        GroupTraffic known = traffic();
+        return known == null && link.groupId() == null && link.name().isStreams() ? store.stranger(key()) : known;
+    }
+
+    private Attribution.Key key() {
+        return Attribution.Key.of(Match.SAME_PROCESS, link.name(), link.source());
+    }
+
+    /** Records the use of a topic whose name has to be looked up. */
+    void used(Uuid topicId, TopicUse.Kind kind, GroupTraffic by, long now) {
+        ClientRole role = link.role();
+        var unused = names().lookUp(topicId, connection).thenAccept(name -> {
+            if (name.isPresent() && isOwnUse(role, name.get(), kind, by)) {
+                by.used(name.get(), kind, now);
+            }
+        });
+    }
+
+    /** Unrelated programs share the default client id of their library, so only reads of the group's input count. */
+    static boolean isOwnUse(ClientRole role, String topic, TopicUse.Kind kind, GroupTraffic group) {
+        return role != ClientRole.OTHER || kind != TopicUse.Kind.READ || group.isSubscribed(topic);
+    }
+
+    void failed(Failure.Target target, Errors error, String message) {
+        store.failed(link.name(), Failure.of(target, error.name(), message, link.source(), time()));
+    }
+
+    /** Records an error in a topic whose name has to be looked up. The id stands in for a name that remains unknown. */
+    void failed(Failure.Target target, Uuid topicId, Errors error, String message) {
+        if (error == Errors.UNKNOWN_TOPIC_ID) {
+            failed(target.inTopic(topicId.toString()), error, message);
+            return;
+        }
+        ClientName client = link.name();
+        Failure.Source source = link.source();
+        Instant time = time();
+        var unused = names().lookUp(topicId, connection).thenAccept(name -> {
+            Failure.Target named = target.inTopic(name.orElse(topicId.toString()));
+            store.failed(client, Failure.of(named, error.name(), message, source, time));
+        });
+    }
+
+    /** Unlike the event for a rejected member, the response of the streams protocol says why. */
+    void heartbeatAnswered(StreamsGroupHeartbeatRequestData request, StreamsGroupHeartbeatResponseData response) {
+        // A member that leaves, or whose group was deleted, is not kept out.
+        boolean ending = request.memberEpoch() < 0
+                || (request.memberEpoch() > 0 && response.errorCode() == Errors.GROUP_ID_NOT_FOUND.code());
+        if (response.errorCode() != Errors.NONE.code() && !ending) {
+            failed(
+                    Failure.Target.of(Operation.JOIN, request.groupId()),
+                    Errors.forCode(response.errorCode()),
+                    Objects.requireNonNullElse(response.errorMessage(), ""));
+        }
+    }
+
+    void loginFailed(Optional<String> claimedUser, Errors error, String message) {
+        Failure.Source known = link.source();
+        Failure.Source source =
+                new Failure.Source(known.role(), claimedUser.orElse(""), known.instance(), known.address());
+        store.failed(
+                link.name(), Failure.of(Failure.Target.of(Operation.LOGIN, ""), error.name(), message, source, time()));
+    }
+
+    void throttled(Operation operation, long millis) {
+        GroupTraffic application =
+                operation == Operation.READ && link.isMainConsumer() ? traffic() : streamsApplication();
+        if (application != null) {
+            Instant now = time();
+            application.throttled(
+                    new Throttling(operation, link.source(), now, now.plusMillis(millis), Duration.ofMillis(millis)));
+        }
+    }
+
+    private @Nullable GroupTraffic streamsApplication() {
+        return link.groupId() != null && link.name().isStreams() ? traffic() : null;
+    }
+
+    /** Returns the producer of a transactional request that the broker has accepted. */
+    Producer producer(String id) {
+        Producer known = producer != null && id.equals(transactionalId) ? producer.get() : null;
+        if (known == null) {
+            known = cluster.transactions().producer(producerKey(id));
+            producer = new WeakReference<>(known);
+            transactionalId = id;
+        }
+        return known;
+    }
+
+    /** Records a transactional write to a topic whose name has to be looked up. */
+    void wrote(Producer writer, Uuid topicId, int partition, long offset) {
+        long now = now();
+        long transaction = writer.transaction();
+        var unused = names().lookUp(topicId, connection).thenAccept(name -> {
+            if (writer.transaction() == transaction) {
+                writer.wrote(name.orElse(topicId.toString()), partition, offset, now);
+            }
+        });
+    }
+
+    private OpenTransactions.Key producerKey(String id) {
+        return new OpenTransactions.Key(id, connection.client().id(), key());
+    }
+
+    /** Records that the coordinator of a group has accepted offsets from a producer other than that of Kafka Streams. */
+    void offsetsAccepted(String id, String groupId) {
+        if (producer(id).commitsFor(groupId)) {
+            activeGroup(groupId).usesProducer(id);
+        }
+    }
+
+    /** Returns the traffic of a group whose members may all use other proxies, and has it shared with them. */
+    private GroupTraffic activeGroup(String groupId) {
+        GroupTraffic group = store.group(groupId);
+        group.active(link.role(), now());
+        return group;
+    }
+
+    void transactionEnded(String id, boolean committed) {
+        Producer ending = cluster.transactions().producer(producerKey(id));
+        ending.ended();
+        // Other than in Kafka Streams, the name of a producer does not show its application.
+        GroupTraffic application = link.name().isStreams()
+                ? streamsApplication()
+                : cluster.transactions()
+                        .groupOf(id, ending)
+                        .map(this::activeGroup)
+                        .orElse(null);
+        if (application != null && committed) {
+            application.committed(id, time());
+        } else if (application != null && !ending.hasTimedOut()) {
+            application.aborted(new Transactions.Abort(id, link.source().instance(), time(), 0, false));
+            if (!link.name().isStreams()) {
+                application.usesProducer(id);
+            }
+        }
+    }
+
+    /** Returns whether an error only says that a transaction has timed out, and records that once. */
+    boolean isTransactionTimeout(String id, Errors error) {
+        Producer failing = TRANSACTION_GONE.contains(error)
+                ? cluster.transactions().find(producerKey(id)).orElse(null)
+                : null;
+        if (failing == null) {
+            return false;
+        }
+        int timeout = failing.expire(now());
+        GroupTraffic application = streamsApplication();
+        if (timeout > 0 && application != null) {
+            application.aborted(new Transactions.Abort(id, link.source().instance(), time(), timeout, false));
+        }
+        return failing.hasTimedOut();
+    }
+
+    private Instant time() {
+        return Instant.ofEpochMilli(now());
+    }
+}

@@ -1,0 +1,181 @@
+package dev.topoxy.monitor.observe.traffic;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.OptionalInt;
+
+/**
+ * One error that brokers have returned for one operation, once or repeatedly. Names and messages are untrusted text.
+ *
+ * @param error the name of Kafka's error, or of the status for {@link Operation#ASSIGNMENT}
+ * @param message the broker's explanation, or empty
+ * @param source the client that got the error last
+ * @param first start of the current series of such errors. It only has successes in between if clients do not retry it.
+ * @param since time since which the operation has failed without a success
+ * @param count length of the series; errors within the same second count as one
+ * @param succeededSince whether the same operation has succeeded after the last error, for the same user and partition
+ */
+public record Failure(
+        Target target,
+        String error,
+        String message,
+        Source source,
+        Instant first,
+        Instant since,
+        Instant last,
+        long count,
+        boolean succeededSince) {
+
+    /** A longer pause ends a series. */
+    private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
+
+    private static final int MAX_TEXT_LENGTH = 500;
+
+    public Failure {
+        message = shortened(message);
+    }
+
+    /**
+     * What a client has tried to do.
+     *
+     * @param topic empty if the error is not about a topic
+     * @param partition of several partitions that fail, the one that has failed first
+     * @param id the group id or transactional id in the request, or empty
+     */
+    public record Target(Operation operation, String topic, OptionalInt partition, String id) {
+        public Target {
+            topic = shortened(topic);
+            id = shortened(id);
+        }
+
+        public static Target of(Operation operation, String id) {
+            return new Target(operation, "", OptionalInt.empty(), id);
+        }
+
+        Target inTopic(String name) {
+            return new Target(operation, name, partition, id);
+        }
+    }
+
+    /**
+     * A client.
+     *
+     * @param user the name that it has logged in with, or has tried to
+     * @param instance the name of its process, with the address if replicas may share that name
+     */
+    public record Source(ClientRole role, String user, String instance, String address) {
+        public Source {
+            user = shortened(user);
+        }
+    }
+
+    private static String shortened(String text) {
+        return text.substring(0, Math.min(text.length(), MAX_TEXT_LENGTH));
+    }
+
+    /** Returns a failure that has happened once. */
+    public static Failure of(Target target, String error, String message, Source source, Instant time) {
+        return new Failure(target, error, message, source, time, time, time, 1, false);
+    }
+
+    public Operation operation() {
+        return target.operation;
+    }
+
+    public String topic() {
+        return target.topic;
+    }
+
+    /**
+     * Returns whether a broker has refused to describe a topic to a client that is not part of Kafka Streams. Many libraries
+     * go on without the topic and only ask again after minutes, so a pause between such errors means nothing.
+     */
+    public boolean withholdsTopic() {
+        return operation() == Operation.DESCRIBE
+                && source.role == ClientRole.OTHER
+                && target.partition.isEmpty()
+                && Refusals.NO_TOPIC.contains(error);
+    }
+
+    /** Returns whether both are the same error for the same operation, topic and user. */
+    boolean isLike(Failure other) {
+        return operation() == other.operation()
+                && error.equals(other.error)
+                && topic().equals(other.topic())
+                && source.role == other.source.role
+                && source.user.equals(other.source.user)
+                && (!operation().namesGroup() || target.id.equals(other.target.id));
+    }
+
+    /** Returns this failure, continued by one that is like it and has just happened. */
+    Failure then(Failure next) {
+        // Only a success ends these, however long the application takes to restart or to ask again.
+        boolean lasts = !succeededSince
+                && (operation() == Operation.ASSIGNMENT || operation().precedesMembership() || withholdsTopic());
+        if (!lasts && next.last.isAfter(last.plus(MAX_PAUSE))) {
+            return next;
+        }
+        boolean otherPartition = !target.partition.equals(next.target.partition);
+        if (otherPartition && !succeededSince && next.last.isBefore(last.plusSeconds(10))) {
+            return this;
+        }
+        if ((succeededSince || otherPartition) && Refusals.isRetriable(this)) {
+            return next;
+        }
+        return new Failure(
+                next.target,
+                error,
+                next.message,
+                next.source,
+                first,
+                succeededSince || otherPartition ? next.last : since,
+                next.last,
+                next.last.getEpochSecond() == last.getEpochSecond() ? count : count + 1,
+                false);
+    }
+
+    /** Returns what two proxies have seen of the same failure in the same partition. The other one is not later. */
+    Failure withEarlier(Failure earlier) {
+        boolean lasts = !earlier.succeededSince && withholdsTopic();
+        if ((!lasts && first.isAfter(earlier.last.plus(MAX_PAUSE)))
+                || (earlier.succeededSince && Refusals.isRetriable(this))) {
+            return this;
+        }
+        Instant start = first.isBefore(earlier.first) ? first : earlier.first;
+        long seconds = last.getEpochSecond() - start.getEpochSecond() + 1;
+        return new Failure(
+                target,
+                error,
+                message,
+                source,
+                start,
+                !earlier.succeededSince && earlier.since.isBefore(since) ? earlier.since : since,
+                last,
+                Math.max(Math.max(count, earlier.count), Math.min(count + earlier.count, seconds)),
+                succeededSince);
+    }
+
+    /** Returns this failure with a success that another proxy has seen. */
+    Failure succeededAt(Instant time) {
+        if (time.isAfter(last)) {
+            return succeeded();
+        }
+        if (!time.isAfter(since)) {
+            return this;
+        }
+        return new Failure(
+                target,
+                error,
+                message,
+                source,
+                Refusals.isRetriable(this) ? time : first,
+                time,
+                last,
+                count,
+                succeededSince);
+    }
+
+    Failure succeeded() {
+        return new Failure(target, error, message, source, first, since, last, count, true);
+    }
+}

@@ -1,0 +1,133 @@
+package dev.topoxy.monitor.observe.traffic;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * The latest failures of one application. {@link #isFailing} runs for every Fetch and Produce, so it takes no lock. The
+ * owner calls the other methods under its monitor.
+ */
+final class FailureLog {
+    /** Stands for any partition, or for none. */
+    static final int ANY_PARTITION = -2;
+
+    static final int NO_PARTITION = -1;
+
+    /** A broker restart fails many partitions for a moment. That must not displace the error that an application died of. */
+    private static final Comparator<Failure> FIRST_TO_DROP = Comparator.comparing(
+                    (Failure failure) -> !Refusals.isRetriable(failure))
+            .thenComparing(Failure::last);
+
+    private final int maxFailures;
+    private final List<Failure> failures = new ArrayList<>();
+
+    /** Failures at other proxies, whose retries may pass this one. */
+    private final List<Failure> awaited = new ArrayList<>();
+
+    private final List<Success> successes = new ArrayList<>();
+
+    /** The failures without a success since, including the awaited ones. */
+    private volatile Failure[] open = {};
+
+    FailureLog(int maxFailures) {
+        this.maxFailures = maxFailures;
+    }
+
+    /** Returns whether a success would end a failure. */
+    boolean isFailing(Operation operation, String topic, int partition) {
+        for (Failure failure : open) {
+            if (matches(failure, operation, topic, partition)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    static boolean matches(Failure failure, Operation operation, String topic, int partition) {
+        return failure.operation() == operation
+                && failure.topic().equals(topic)
+                && (partition == ANY_PARTITION
+                        || partition == failure.target().partition().orElse(NO_PARTITION));
+    }
+
+    /** Records a failure. Returns whether this log has grown. */
+    boolean add(Failure failure) {
+        boolean grown = true;
+        int index = 0;
+        while (index < failures.size() && !failures.get(index).isLike(failure)) {
+            index++;
+        }
+        if (index < failures.size()) {
+            grown = failure.message().length() > failures.get(index).message().length();
+            failures.set(index, failures.get(index).then(failure));
+        } else {
+            if (failures.size() == maxFailures) {
+                failures.stream().min(FIRST_TO_DROP).ifPresent(failures::remove);
+            }
+            failures.add(failure);
+        }
+        publish();
+        return grown;
+    }
+
+    /** Changes those failures without a success since that match. */
+    void change(Predicate<Failure> filter, UnaryOperator<Failure> change) {
+        if (Arrays.stream(open).anyMatch(filter)) {
+            failures.replaceAll(each -> !each.succeededSince() && filter.test(each) ? change.apply(each) : each);
+            publish();
+        }
+    }
+
+    /** Ends the failures that match, here and at other proxies. */
+    void succeeded(Predicate<Failure> filter, Instant now) {
+        for (Failure failure : awaited) {
+            if (filter.test(failure)) {
+                successes.removeIf(known -> known.isOf(failure));
+                if (successes.size() == maxFailures) {
+                    successes.remove(0);
+                }
+                successes.add(new Success(failure.target(), failure.source().user(), now));
+            }
+        }
+        awaited.removeIf(filter);
+        change(filter, Failure::succeeded);
+    }
+
+    /** Replaces the failures of other proxies that wait for a success. Returns whether this log has changed. */
+    boolean await(List<Failure> elsewhere) {
+        List<Failure> unresolved = elsewhere.stream()
+                .filter(failure -> !failure.succeededSince()
+                        && successes.stream()
+                                .noneMatch(each ->
+                                        each.isOf(failure) && each.time().isAfter(failure.last())))
+                .limit(maxFailures)
+                .toList();
+        if (unresolved.equals(awaited)) {
+            return false;
+        }
+        awaited.clear();
+        awaited.addAll(unresolved);
+        publish();
+        return true;
+    }
+
+    private void publish() {
+        open = Stream.concat(failures.stream(), awaited.stream())
+                .filter(each -> !each.succeededSince())
+                .toArray(Failure[]::new);
+    }
+
+    List<Success> successes() {
+        return List.copyOf(successes);
+    }
+
+    List<Failure> all() {
+        return List.copyOf(failures);
+    }
+}

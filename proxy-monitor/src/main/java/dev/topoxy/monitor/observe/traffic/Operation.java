@@ -1,0 +1,41 @@
+package dev.topoxy.monitor.observe.traffic;
+
+/** What a client asks of a broker, whichever API it uses for that. */
+public enum Operation {
+    LOGIN,
+    /** Finding the coordinator of a group. */
+    FIND_GROUP,
+    /** Joining a group and staying its member. */
+    JOIN,
+    /** Getting tasks. Its failures are the statuses of heartbeats, and the errors in classic assignments. */
+    ASSIGNMENT,
+    DESCRIBE,
+    CREATE,
+    LIST_OFFSETS,
+    READ,
+    WRITE,
+    /** Deleting processed records from a repartition topic. */
+    PURGE,
+    FETCH_OFFSETS,
+    /** Committing offsets, or acknowledging records in a share group. */
+    COMMIT,
+    /** Finding the coordinator of a transactional id. */
+    FIND_TRANSACTION,
+    /** Getting a producer id. */
+    INIT_PRODUCER,
+    /** Adding partitions or offsets to a transaction. */
+    EXTEND_TRANSACTION,
+    END_TRANSACTION,
+    /** An operation that only a newer proxy knows. */
+    OTHER;
+
+    /** Returns whether the request names a group. */
+    public boolean namesGroup() {
+        return this == FIND_GROUP || this == JOIN || this == FETCH_OFFSETS || this == COMMIT;
+    }
+
+    /** Returns whether a client cannot become a member while this fails. */
+    public boolean precedesMembership() {
+        return this == LOGIN || this == FIND_GROUP || this == JOIN;
+    }
+}

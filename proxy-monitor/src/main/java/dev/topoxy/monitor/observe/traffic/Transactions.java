@@ -1,0 +1,134 @@
+package dev.topoxy.monitor.observe.traffic;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * How the transactions of an application have ended.
+ *
+ * @param committed the number of committed transactions
+ * @param aborts the latest transactions that were not committed, oldest first
+ * @param lastCommits the last commit of each of the latest producers, by transactional id
+ * @param producers the transactional ids that commit offsets for it, unless their client ids show the application
+ */
+public record Transactions(
+        long committed,
+        Optional<Instant> lastCommit,
+        List<Abort> aborts,
+        Map<String, Instant> lastCommits,
+        List<String> producers) {
+
+    public static final Transactions NONE = new Transactions(0, Optional.empty(), List.of(), Map.of(), List.of());
+
+    private static final int MAX_ABORTS = 50;
+    private static final int MAX_PRODUCERS = 50;
+    private static final int SAMPLE_SECONDS = 5;
+
+    public Transactions {
+        aborts = last(MAX_ABORTS, aborts.size() > MAX_ABORTS ? sampled(aborts) : aborts);
+        producers = last(MAX_PRODUCERS, producers);
+        lastCommits = lastCommits.size() <= MAX_PRODUCERS
+                ? Map.copyOf(lastCommits)
+                : lastCommits.entrySet().stream()
+                        .sorted(Map.Entry.<String, Instant>comparingByValue().reversed())
+                        .limit(MAX_PRODUCERS)
+                        .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    /**
+     * A transaction that its producer has aborted, or that the broker has aborted after its timeout.
+     *
+     * @param time when the producer aborted it or learned about the timeout
+     * @param timeoutMillis the producer's {@code transaction.timeout.ms} if it has expired, otherwise 0
+     * @param committedSince whether the same producer has committed a later transaction
+     */
+    public record Abort(
+            String transactionalId, String instance, Instant time, long timeoutMillis, boolean committedSince) {
+        public boolean timedOut() {
+            return timeoutMillis > 0;
+        }
+
+        /**
+         * Returns this abort in the light of a commit of its producer, or empty if that refutes it. A proxy that carries the
+         * writes of a producer, but not its commits, takes all of its transactions for a single long one.
+         */
+        private Optional<Abort> given(Instant commit) {
+            if (commit.isAfter(time)) {
+                return Optional.of(new Abort(transactionalId, instance, time, timeoutMillis, true));
+            }
+            return commit.plusMillis(timeoutMillis / 2).isAfter(time) ? Optional.empty() : Optional.of(this);
+        }
+    }
+
+    /** Thins out the aborts of a producer that follow each other at once, so that the start of their loop stays visible. */
+    private static List<Abort> sampled(List<Abort> aborts) {
+        Set<List<Object>> seen = new HashSet<>();
+        return aborts.stream()
+                .filter(each -> seen.add(List.of(each.transactionalId, each.time.getEpochSecond() / SAMPLE_SECONDS)))
+                .toList();
+    }
+
+    private static <T> List<T> last(int count, List<T> all) {
+        return List.copyOf(all.subList(Math.max(0, all.size() - count), all.size()));
+    }
+
+    /** Merges what several proxies have seen. */
+    static Transactions of(List<Transactions> all) {
+        Map<String, Instant> commits = all.stream()
+                .flatMap(each -> each.lastCommits.entrySet().stream())
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, Map.Entry::getValue, BinaryOperator.maxBy(Instant::compareTo)));
+        return new Transactions(
+                all.stream().mapToLong(Transactions::committed).sum(),
+                all.stream().flatMap(each -> each.lastCommit.stream()).max(Comparator.naturalOrder()),
+                all.stream()
+                        .flatMap(each -> each.aborts.stream())
+                        .flatMap(abort ->
+                                abort.given(commits.getOrDefault(abort.transactionalId, Instant.EPOCH)).stream())
+                        .sorted(Comparator.comparing(Abort::time))
+                        .toList(),
+                commits,
+                all.stream()
+                        .flatMap(each -> each.producers.stream())
+                        .distinct()
+                        .sorted()
+                        .toList());
+    }
+
+    Transactions withCommit(String transactionalId, Instant time) {
+        List<Abort> updated = new ArrayList<>(aborts);
+        updated.replaceAll(abort -> abort.committedSince || !abort.transactionalId.equals(transactionalId)
+                ? abort
+                : new Abort(transactionalId, abort.instance, abort.time, abort.timeoutMillis, true));
+        Map<String, Instant> commits = new HashMap<>(lastCommits);
+        commits.put(transactionalId, time);
+        return new Transactions(committed + 1, Optional.of(time), updated, commits, producers);
+    }
+
+    Transactions with(Abort abort) {
+        List<Abort> more = new ArrayList<>(aborts);
+        more.add(abort);
+        return new Transactions(committed, lastCommit, more, lastCommits, producers);
+    }
+
+    Transactions withProducer(String transactionalId) {
+        return new Transactions(
+                committed,
+                lastCommit,
+                aborts,
+                lastCommits,
+                Stream.concat(producers.stream(), Stream.of(transactionalId))
+                        .distinct()
+                        .toList());
+    }
+}

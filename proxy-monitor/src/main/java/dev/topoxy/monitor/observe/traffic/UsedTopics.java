@@ -1,0 +1,123 @@
+package dev.topoxy.monitor.observe.traffic;
+
+import dev.topoxy.monitor.observe.traffic.TopicUse.Kind;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * The topics that one application uses. Times are milliseconds since the epoch. {@link #renew} runs for every Fetch and
+ * Produce, so it takes no lock. The owner calls the other methods under its monitor.
+ */
+@SuppressWarnings("EnumOrdinal") // Times are in an array, because an EnumMap would box one for each request.
+final class UsedTopics {
+    private static final Kind[] KINDS = Kind.values();
+
+    /** Topics that are unused for this time make room for others. */
+    private static final long IDLE_MILLIS = Duration.ofHours(1).toMillis();
+
+    private static final class Topic {
+        private final long[] lastUse = new long[KINDS.length];
+        private Uuid id = Uuid.ZERO_UUID;
+        private int partitions;
+        private long partitionsLearned;
+        private int partitionsWhenAssigned;
+        private volatile boolean subscribedElsewhere;
+
+        void updatePartitions(TopicNames.Topic known) {
+            id = known.id();
+            partitions = known.partitions();
+            partitionsLearned = known.learnedMillis();
+        }
+
+        long lastUse() {
+            return Arrays.stream(lastUse).max().orElse(0);
+        }
+    }
+
+    private final int maxTopics;
+    private final Map<String, Topic> topics = new ConcurrentHashMap<>();
+    private volatile long adminSeen;
+
+    UsedTopics(int maxTopics) {
+        this.maxTopics = maxTopics;
+    }
+
+    /** Records another use of a topic. Returns false if the topic is new, and has to be passed to {@link #add}. */
+    boolean renew(String name, Kind kind, long now) {
+        Topic topic = topics.get(name);
+        if (topic != null) {
+            topic.lastUse[kind.ordinal()] = now;
+        }
+        return topic != null || topics.size() >= maxTopics;
+    }
+
+    void add(String name, Kind kind, long now) {
+        if (!renew(name, kind, now)) {
+            topics.computeIfAbsent(name, any -> new Topic()).lastUse[kind.ordinal()] = now;
+        }
+    }
+
+    boolean isSubscribed(String name) {
+        Topic topic = topics.get(name);
+        return topic != null && (topic.subscribedElsewhere || topic.lastUse[Kind.SUBSCRIBED.ordinal()] > 0);
+    }
+
+    /** Records an input that another proxy has seen. Returns whether this object has grown. */
+    boolean subscribedElsewhere(String name) {
+        boolean isNew = !topics.containsKey(name);
+        if (isNew && topics.size() >= maxTopics) {
+            return false;
+        }
+        topics.computeIfAbsent(name, any -> new Topic()).subscribedElsewhere = true;
+        return isNew;
+    }
+
+    void adminSeen(long now) {
+        adminSeen = now;
+    }
+
+    /** Remembers the partition counts with which an assignment has worked. */
+    void assigned(TopicNames names, long time) {
+        topics.forEach((name, topic) -> {
+            names.topic(name).ifPresent(topic::updatePartitions);
+            if (topic.partitionsLearned <= time) {
+                topic.partitionsWhenAssigned = topic.partitions;
+            }
+        });
+    }
+
+    TopicUse snapshot(TopicNames names, Optional<TopicUse.Subscription> subscription, long now) {
+        if (topics.size() >= maxTopics) {
+            topics.values().removeIf(topic -> now - topic.lastUse() > IDLE_MILLIS);
+        }
+        List<TopicUse.Use> uses = new ArrayList<>();
+        List<TopicUse.Size> sizes = new ArrayList<>();
+        new TreeMap<>(topics).forEach((name, topic) -> {
+            for (Kind kind : KINDS) {
+                time(topic.lastUse[kind.ordinal()]).ifPresent(last -> uses.add(new TopicUse.Use(name, kind, last)));
+            }
+            names.topic(name).ifPresent(topic::updatePartitions);
+            if (topic.partitions > 0) {
+                int before = topic.partitionsWhenAssigned;
+                OptionalInt whenAssigned = before > 0 ? OptionalInt.of(before) : OptionalInt.empty();
+                String id = topic.id.equals(Uuid.ZERO_UUID) ? "" : topic.id.toString();
+                sizes.add(new TopicUse.Size(
+                        name, id, topic.partitions, whenAssigned, Instant.ofEpochMilli(topic.partitionsLearned)));
+            }
+        });
+        return new TopicUse(uses, sizes, time(adminSeen), subscription);
+    }
+
+    private static Optional<Instant> time(long millis) {
+        return millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
+    }
+}

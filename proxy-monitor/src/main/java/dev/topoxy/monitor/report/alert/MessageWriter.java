@@ -1,0 +1,122 @@
+package dev.topoxy.monitor.report.alert;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.topoxy.monitor.judge.diagnosis.Problem;
+import dev.topoxy.monitor.judge.diagnosis.Problem.Severity;
+import dev.topoxy.monitor.report.alert.Announcement.Event;
+import dev.topoxy.monitor.report.alert.Announcement.Incident;
+import java.nio.charset.StandardCharsets;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Writes the JSON that a webhook gets. Chat servers show its {@code text}, and ignore the fields for programs. Those must
+ * avoid the names that chat servers use, such as {@code type} and {@code channel}.
+ */
+record MessageWriter(String cluster, Optional<PageLinks> page) {
+
+    /** With these limits, a message of ordinary text stays below the 16,383 characters of a post in Mattermost. */
+    private static final int MAX_EXPLAINED = 3;
+
+    private static final int MAX_NAMED = 20;
+    private static final int MAX_NAME_CHARS = 150;
+    private static final int MAX_TITLE_CHARS = 300;
+    private static final int MAX_TEXT_CHARS = 1_200;
+
+    /** The limit for {@code problems}. */
+    private static final int MAX_LISTED = 50;
+
+    byte[] write(Announcement announcement) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.put("text", text(announcement));
+        // Slack would turn names that look like hosts into links.
+        json.put("parse", "none");
+        json.put("event", word(announcement.event()));
+        json.put("time", announcement.time().truncatedTo(ChronoUnit.SECONDS).toString());
+        json.put("cluster", cluster);
+        json.put("count", announcement.incidents().size());
+        ArrayNode problems = json.putArray("problems");
+        announcement.incidents().stream().limit(MAX_LISTED).forEach(each -> fill(problems.addObject(), each));
+        return json.toString().getBytes(StandardCharsets.UTF_8);
+    }
+
+    private void fill(ObjectNode json, Incident incident) {
+        Problem problem = incident.problem();
+        json.put("application", ChatText.shorten(incident.application(), MAX_TEXT_CHARS));
+        json.put("kind", word(problem.kind()));
+        json.put("severity", word(incident.severity()));
+        json.put("title", ChatText.shorten(problem.title(), MAX_TITLE_CHARS));
+        json.put("text", ChatText.shorten(problem.text(), MAX_TEXT_CHARS));
+        problem.command().ifPresent(command -> json.put("command", command));
+        json.put("since", problem.since().truncatedTo(ChronoUnit.SECONDS).toString());
+        page.ifPresent(links -> json.put("url", links.to(cluster, incident.application())));
+    }
+
+    private static String word(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    private String text(Announcement announcement) {
+        Event event = announcement.event();
+        List<Incident> incidents = announcement.incidents();
+        if (event == Event.TEST) {
+            return "This is a test message from Topoxy. Problems of your applications will appear here."
+                    + link(page.map(PageLinks::overview));
+        }
+        if (incidents.size() > 1 && (event == Event.ENDED || incidents.stream().allMatch(Incident::isOutage))) {
+            return paragraph(event, incidents, page.map(PageLinks::overview));
+        }
+        List<String> paragraphs = new ArrayList<>();
+        for (Incident each : incidents.stream().limit(MAX_EXPLAINED).toList()) {
+            paragraphs.add(paragraph(event, List.of(each), page.map(links -> links.to(cluster, each.application()))));
+        }
+        if (incidents.size() > MAX_EXPLAINED) {
+            paragraphs.add("Also affected: " + names(incidents.subList(MAX_EXPLAINED, incidents.size()))
+                    + link(page.map(PageLinks::overview)));
+        }
+        return String.join("\n\n", paragraphs);
+    }
+
+    /** Explains the problem of the first application, which the others share. */
+    private String paragraph(Event event, List<Incident> incidents, Optional<String> url) {
+        Incident first = incidents.get(0);
+        Problem problem = first.problem();
+        String who = names(incidents) + " in cluster " + cluster;
+        String title = ChatText.escape(problem.title(), MAX_TITLE_CHARS);
+        if (event == Event.ENDED) {
+            return "✅ Healthy again: " + who + "\nThe problem was: " + title + link(url);
+        }
+        boolean isCritical = first.severity() == Severity.CRITICAL;
+        String note = switch (event) {
+            case CHANGED -> ", changed";
+            case ONGOING -> ", ongoing";
+            default -> "";
+        };
+        return (isCritical ? "🔴 Critical" : "🟠 Warning") + note + ": " + who + "\n"
+                + title + ". " + ChatText.escape(problem.text(), MAX_TEXT_CHARS)
+                + problem.command()
+                        .flatMap(ChatText::verbatim)
+                        .map(command -> "\n```\n" + command + "\n```")
+                        .orElse("")
+                + link(url);
+    }
+
+    private static String names(List<Incident> incidents) {
+        return incidents.stream()
+                        .limit(MAX_NAMED)
+                        .map(each -> ChatText.escape(each.application(), MAX_NAME_CHARS))
+                        .collect(Collectors.joining(", "))
+                + (incidents.size() > MAX_NAMED ? " and " + (incidents.size() - MAX_NAMED) + " more" : "");
+    }
+
+    /** Mattermost translates this form of Slack. */
+    private static String link(Optional<String> url) {
+        return url.map(address -> "\n<" + address + "|Open in Topoxy>").orElse("");
+    }
+}

@@ -1,0 +1,142 @@
+package dev.topoxy.monitor.report.alert;
+
+import dev.topoxy.core.limit.HeapPart;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.support.HttpEndpoint;
+import dev.topoxy.filters.support.HttpWorker;
+import dev.topoxy.filters.support.TaskQueue;
+import dev.topoxy.filters.support.TaskRunner;
+import dev.topoxy.monitor.Applications;
+import dev.topoxy.monitor.Verdict;
+import dev.topoxy.monitor.judge.diagnosis.Problem;
+import dev.topoxy.monitor.report.alert.AlertSettings.Route;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Tells each webhook about the problems of its applications in one cluster. Thread-safe. */
+public final class Webhooks implements AutoCloseable {
+
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    /**
+     * A webhook and what it knows.
+     *
+     * @param isOriginal whether it was configured at the start, so that the previous process probably had it too
+     */
+    private record Receiver(Announcer announcer, Webhook webhook, boolean isOriginal) {}
+
+    private final String cluster;
+    private final Supplier<Optional<Applications>> applications;
+    private final HeapShare share;
+    private final TaskRunner runner;
+    private final Map<HttpEndpoint, Receiver> receivers = new HashMap<>();
+    private final Map<Delivery, Long> deliveries = new ConcurrentHashMap<>();
+    private AlertSettings settings = new AlertSettings(Optional.empty(), List.of());
+
+    private boolean isConfigured;
+
+    /** Empty while there are no receivers. */
+    private Optional<TaskQueue> updates = Optional.empty();
+
+    /**
+     * Creates an object that does nothing until it is configured.
+     *
+     * @param share the heap share of the admin port
+     */
+    public Webhooks(String cluster, Supplier<Optional<Applications>> applications, HeapShare share, TaskRunner runner) {
+        this.cluster = cluster;
+        this.applications = applications;
+        this.share = share;
+        this.runner = runner;
+    }
+
+    /** Applies settings. A receiver whose own settings are unchanged keeps its queue, and is told nothing again. */
+    public synchronized void configure(AlertSettings next) {
+        settings = next;
+        List<HttpEndpoint> endpoints =
+                next.routes().stream().map(Route::endpoint).toList();
+        receivers.forEach((endpoint, receiver) -> {
+            if (!endpoints.contains(endpoint)) {
+                receiver.webhook.close();
+            }
+        });
+        receivers.keySet().retainAll(endpoints);
+        endpoints.forEach(endpoint -> receivers.computeIfAbsent(endpoint, this::newReceiver));
+        isConfigured = true;
+        if (receivers.isEmpty()) {
+            updates.ifPresent(TaskQueue::close);
+            updates = Optional.empty();
+        } else if (updates.isEmpty()) {
+            updates = Optional.of(runner.newQueue("alerts-" + cluster));
+            updates.get().repeat(() -> INTERVAL, this::update);
+        }
+    }
+
+    private Receiver newReceiver(HttpEndpoint endpoint) {
+        return new Receiver(
+                new Announcer(share.part(HeapPart.ALERTS), runner.clock()),
+                new Webhook(
+                        cluster,
+                        endpoint,
+                        HttpWorker.RETRY_BACKOFF,
+                        share.part(HeapPart.WEBHOOK_QUEUE),
+                        delivery -> deliveries.merge(delivery, 1L, Long::sum)),
+                !isConfigured);
+    }
+
+    private synchronized void update() {
+        applications.get().ifPresent(all -> {
+            Map<Optional<Route>, List<String>> suspects = all.diagnosed().stream()
+                    .filter(verdict ->
+                            verdict.sight().isFollowed() && !verdict.problems().isEmpty())
+                    .map(Verdict::name)
+                    .collect(Collectors.groupingBy(settings::routeOf));
+            settings.routes()
+                    .forEach(route -> update(route, suspects.getOrDefault(Optional.of(route), List.of()), all));
+        });
+    }
+
+    private void update(Route route, List<String> suspects, Applications all) {
+        // A team's messages do not name the applications of other teams.
+        Applications visible = route.matchesAll() ? all : all.restrictedTo(route::matches);
+        Receiver receiver = Objects.requireNonNull(receivers.get(route.endpoint()));
+        MessageWriter writer = new MessageWriter(cluster, settings.page());
+        receiver.announcer.update(
+                suspects, name -> verdict(visible, name, receiver), each -> receiver.webhook.offer(writer.write(each)));
+    }
+
+    private static Announcer.Verdict verdict(Applications applications, String name, Receiver receiver) {
+        Verdict verdict = applications.verdictOn(name);
+        // Such a group may belong to anybody. Its problem is only noted, so that its end is sent if it connects again.
+        boolean isOnlyListed = verdict.sight().isOnlyListed();
+        return new Announcer.Verdict(
+                verdict.problems().stream()
+                        .filter(problem -> !isOnlyListed || problem.since().isBefore(applications.startedAt()))
+                        .toList(),
+                verdict.findings().ignored().stream().map(Problem::kind).collect(Collectors.toSet()),
+                problem -> isOnlyListed
+                        || (receiver.isOriginal
+                                && verdict.findings().inherited().contains(problem)),
+                !isOnlyListed && verdict.status() == Applications.Status.HEALTHY);
+    }
+
+    /** Returns the number of messages with a result. Does not block. */
+    public long count(Delivery delivery) {
+        return deliveries.getOrDefault(delivery, 0L);
+    }
+
+    /** Sends what is queued or waits. Blocks for a few seconds for each receiver that is unavailable. */
+    @Override
+    public synchronized void close() {
+        receivers.values().forEach(receiver -> receiver.announcer.endSoon());
+        update();
+        configure(new AlertSettings(Optional.empty(), List.of()));
+    }
+}

@@ -1,0 +1,68 @@
+package dev.topoxy.monitor.report.timeline;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** The highest lag of an application in each five minutes of a day. Unknown values are NaN. Immutable. */
+public final class DayOfLag {
+
+    public static final Duration STEP = Duration.ofMinutes(5);
+
+    static final DayOfLag UNKNOWN = new DayOfLag(0, new float[0]);
+
+    private static final int LENGTH = (int) Timeline.LENGTH.dividedBy(STEP);
+
+    private final long lastStep;
+    private final float[] values;
+
+    private DayOfLag(long lastStep, float[] values) {
+        this.lastStep = lastStep;
+        this.values = values;
+    }
+
+    /** Returns the values of the steps up to a time, oldest first. */
+    static DayOfLag of(Instant end, List<Float> lags) {
+        float[] values = new float[lags.size()];
+        IntStream.range(0, values.length).forEach(i -> values[i] = lags.get(i));
+        return new DayOfLag(step(end), values);
+    }
+
+    private static long step(Instant time) {
+        return time.getEpochSecond() / STEP.toSeconds();
+    }
+
+    /** Returns the higher values of both, for the day before a time. */
+    DayOfLag with(DayOfLag other, Instant now) {
+        long last = step(now);
+        // Most diagnoses bring one value, which is no new peak.
+        if (last == lastStep && last == other.lastStep && other.values.length == 1 && other.at(last) <= at(last)) {
+            return this;
+        }
+        float[] merged = new float[LENGTH];
+        int first = LENGTH;
+        for (int i = LENGTH - 1; i >= 0; i--) {
+            long step = last - (LENGTH - 1 - i);
+            merged[i] = higher(at(step), other.at(step));
+            first = Float.isNaN(merged[i]) ? first : i;
+        }
+        return new DayOfLag(last, Arrays.copyOfRange(merged, first, LENGTH));
+    }
+
+    private static float higher(float one, float other) {
+        return Float.isNaN(one) || other > one ? other : one;
+    }
+
+    private float at(long step) {
+        long index = values.length - 1 - (lastStep - step);
+        return index >= 0 && index < values.length ? values[(int) index] : Float.NaN;
+    }
+
+    /** Returns the values from the first known one to the step that contains a time. */
+    public List<Float> until(Instant now) {
+        float[] known = with(UNKNOWN, now).values;
+        return IntStream.range(0, known.length).mapToObj(i -> known[i]).toList();
+    }
+}

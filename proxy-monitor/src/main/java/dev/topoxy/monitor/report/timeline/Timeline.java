@@ -1,0 +1,154 @@
+package dev.topoxy.monitor.report.timeline;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * What has happened to one application during the last day. Adding an event that it already has changes nothing, so the
+ * timelines of several proxies can be merged any number of times.
+ *
+ * @param events oldest first
+ * @param omittedUntil time of the latest event that was dropped for lack of room, or {@link Instant#EPOCH}
+ */
+public record Timeline(List<TimelineEvent> events, Instant omittedUntil) {
+
+    public static final Duration LENGTH = Duration.ofDays(1);
+
+    static final Timeline EMPTY = new Timeline(List.of(), Instant.EPOCH);
+    static final int MAX_EVENTS = 150;
+
+    /** A longer pause ends a series of repetitions. Kubernetes restarts a crashing container every five minutes. */
+    private static final Duration SERIES_PAUSE = Duration.ofMinutes(10);
+
+    /** A series of up to this many events is listed one by one. A longer one is its first event, and one for the rest. */
+    private static final int MAX_UNFOLDED = 3;
+
+    /** An event that is further ahead comes from a wrong clock. */
+    private static final Duration MAX_FUTURE = Duration.ofHours(1);
+
+    public Timeline {
+        events = events.stream()
+                .sorted(Comparator.comparing(TimelineEvent::time))
+                .toList();
+    }
+
+    /** Returns this timeline with more events, or with news about those that it has. */
+    Timeline with(List<TimelineEvent> more) {
+        if (events.containsAll(more)) {
+            return this;
+        }
+        List<TimelineEvent> all = new ArrayList<>(events);
+        more.forEach(event -> add(all, event));
+        return new Timeline(all, omittedUntil).folded().limitedTo(MAX_EVENTS);
+    }
+
+    /** Returns what this timeline and that of another proxy have together. */
+    Timeline with(Timeline other) {
+        return new Timeline(events, Collections.max(List.of(omittedUntil, other.omittedUntil))).with(other.events);
+    }
+
+    private static void add(List<TimelineEvent> all, TimelineEvent event) {
+        List<TimelineEvent> same =
+                all.stream().filter(known -> continues(known, event)).toList();
+        all.removeAll(same);
+        all.add(same.stream()
+                .reduce(TimelineEvent::repeatedBy)
+                .map(known -> known.and(event, Math.max(known.count(), event.count())))
+                .orElse(event));
+    }
+
+    /** A problem that is found again after a restart of the proxy has not started again. */
+    private static boolean continues(TimelineEvent one, TimelineEvent other) {
+        TimelineEvent earlier = one.time().isBefore(other.time()) ? one : other;
+        return one.overlaps(other)
+                || (one.isLike(other)
+                        && one.type().lasts()
+                        && !earlier.hasEnded()
+                        && one.isWithin(SERIES_PAUSE, other));
+    }
+
+    private Timeline folded() {
+        List<List<TimelineEvent>> allSeries = new ArrayList<>();
+        for (TimelineEvent event : events) {
+            allSeries.stream()
+                    .filter(series -> isRepeatedBy(series.get(series.size() - 1), event))
+                    .findFirst()
+                    .ifPresentOrElse(series -> series.add(event), () -> allSeries.add(new ArrayList<>(List.of(event))));
+        }
+        List<TimelineEvent> folded = new ArrayList<>();
+        for (List<TimelineEvent> series : allSeries) {
+            if (series.stream().mapToLong(TimelineEvent::count).sum() <= MAX_UNFOLDED) {
+                folded.addAll(series);
+            } else {
+                folded.add(series.get(0));
+                series.stream().skip(1).reduce(TimelineEvent::repeatedBy).ifPresent(folded::add);
+            }
+        }
+        return new Timeline(folded, omittedUntil);
+    }
+
+    private static boolean isRepeatedBy(TimelineEvent event, TimelineEvent next) {
+        return event.isLike(next) && event.isWithin(SERIES_PAUSE, next);
+    }
+
+    /** Returns a timeline with at most so many entries. The most frequent kind gives way, but keeps its first event. */
+    Timeline limitedTo(int size) {
+        Timeline shorter = this;
+        while (shorter.events.size() > size) {
+            shorter = shorter.withOneLess();
+        }
+        return shorter;
+    }
+
+    private Timeline withOneLess() {
+        List<TimelineEvent> frequent = Collections.max(
+                events.stream()
+                        .collect(Collectors.groupingBy(
+                                event -> event.type() + event.kind(), LinkedHashMap::new, Collectors.toList()))
+                        .values(),
+                Comparator.comparingInt(List::size));
+        TimelineEvent dropped = frequent.get(frequent.size() > 2 ? 1 : 0);
+        List<TimelineEvent> rest = new ArrayList<>(events);
+        rest.remove(dropped);
+        if (frequent.size() > 2 && dropped.isLike(frequent.get(2))) {
+            rest.set(rest.indexOf(frequent.get(2)), dropped.repeatedBy(frequent.get(2)));
+            return new Timeline(rest, omittedUntil);
+        }
+        return new Timeline(rest, Collections.max(List.of(omittedUntil, dropped.last())));
+    }
+
+    /** Returns the events of the day before a time. */
+    Timeline at(Instant now) {
+        Instant first = now.minus(LENGTH);
+        Instant limit = now.plus(MAX_FUTURE);
+        return new Timeline(
+                events.stream()
+                        .filter(event ->
+                                event.last().isAfter(first) && event.last().isBefore(limit))
+                        .toList(),
+                omittedUntil.isAfter(first) && omittedUntil.isBefore(limit) ? omittedUntil : Instant.EPOCH);
+    }
+
+    /** Returns whether another timeline has a new event, the end of a problem, or about twice as many repetitions. */
+    boolean lacks(Timeline other) {
+        return !equals(other)
+                && other.events.stream()
+                        .filter(event -> event.last().isAfter(omittedUntil))
+                        .anyMatch(event -> events.stream()
+                                .noneMatch(known -> known.overlaps(event)
+                                        && (known.hasEnded() || !event.hasEnded())
+                                        && Integer.highestOneBit(event.count()) <= known.count()));
+    }
+
+    Timeline restrictedTo(Predicate<String> visible) {
+        return new Timeline(
+                events.stream().map(event -> event.restrictedTo(visible)).toList(), omittedUntil);
+    }
+}

@@ -1,0 +1,188 @@
+package dev.topoxy.monitor.report.timeline;
+
+import dev.topoxy.filters.group.Rebalance;
+import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.monitor.judge.diagnosis.ErrorState;
+import dev.topoxy.monitor.judge.diagnosis.Problem;
+import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.monitor.judge.diagnosis.Problem.Severity;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.observe.traffic.Failure;
+import dev.topoxy.monitor.observe.traffic.Operation;
+import dev.topoxy.monitor.observe.traffic.Transactions.Abort;
+import dev.topoxy.monitor.report.timeline.TimelineEvent.Account;
+import dev.topoxy.monitor.report.timeline.TimelineEvent.Category;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+
+/** Finds the events in a snapshot of an application. All proxies that share their summaries find the same ones. */
+final class TimelineEvents {
+
+    private TimelineEvents() {}
+
+    /** Returns the recent breaks of offsets, rebalances and errors. */
+    static List<TimelineEvent> of(Application application) {
+        Instant first = application.time().minus(Timeline.LENGTH);
+        return Stream.of(
+                        BreakEvents.of(application).stream(),
+                        application.membership().rebalances().stream()
+                                .filter(rebalance -> rebalance.time().isAfter(first))
+                                .map(rebalance -> of(application, rebalance)),
+                        application.errors().failures().stream()
+                                .filter(failure -> matters(application, failure))
+                                .map(failure -> of(application, failure)),
+                        application.errors().transactions().aborts().stream().map(abort -> of(application, abort)))
+                .flatMap(events -> events)
+                .toList();
+    }
+
+    /** An error that clients have overcome is no event. One that was recorded stays in the timeline. */
+    private static boolean matters(Application application, Failure failure) {
+        ErrorState state = ErrorState.of(application, failure);
+        return state == ErrorState.RETRIED || state == ErrorState.HARMFUL;
+    }
+
+    /** Leaves out the broker's message and the ids in the request, which may name other applications. */
+    private static TimelineEvent of(Application application, Failure failure) {
+        String instance = application.instances().nameOf(failure.source().instance());
+        OptionalInt partition = failure.target().partition();
+        String place = failure.topic().isEmpty()
+                ? ""
+                : " (" + failure.topic() + (partition.isPresent() ? ", partition " + partition.getAsInt() : "") + ")";
+        return new TimelineEvent(
+                Category.ERROR,
+                failure.error(),
+                failure.operation() + " " + failure.topic(),
+                failure.first(),
+                failure.last(),
+                Optional.empty(),
+                (int) Math.min(failure.count(), Integer.MAX_VALUE),
+                List.of(instance),
+                Account.of(
+                        Severity.WARNING,
+                        "The broker returned " + failure.error() + ".",
+                        instance + " tried to " + attempt(failure.operation()) + place + "."));
+    }
+
+    private static String attempt(Operation operation) {
+        return switch (operation) {
+            case LOGIN -> "log in";
+            case FIND_GROUP, JOIN -> "take part in its group";
+            case ASSIGNMENT -> "get tasks";
+            case DESCRIBE -> "describe a topic";
+            case CREATE -> "create a topic";
+            case LIST_OFFSETS, FETCH_OFFSETS -> "look up offsets";
+            case READ -> "read";
+            case WRITE -> "write";
+            case PURGE -> "delete processed records";
+            case COMMIT -> "commit";
+            case FIND_TRANSACTION, INIT_PRODUCER -> "start a producer";
+            case EXTEND_TRANSACTION -> "add to a transaction";
+            case END_TRANSACTION -> "end a transaction";
+            case OTHER -> "send a request";
+        };
+    }
+
+    private static TimelineEvent of(Application application, Abort abort) {
+        String instance = application.instances().nameOf(abort.instance());
+        String title = abort.timedOut()
+                ? "A transaction of " + instance + " timed out."
+                : instance + " aborted a transaction.";
+        return once(
+                Category.ERROR,
+                "",
+                abort.timedOut() ? "timeout" : "abort",
+                abort.time(),
+                List.of(instance),
+                Account.of(Severity.WARNING, title, ""));
+    }
+
+    private static TimelineEvent of(Application application, Rebalance rebalance) {
+        Category type = switch (rebalance.cause()) {
+            case JOINED -> Category.JOINED;
+            case LEFT -> Category.LEFT;
+            case TIMED_OUT -> Category.TIMED_OUT;
+            case ASSIGNMENT -> Category.REBALANCE;
+        };
+        Trigger trigger = rebalance.trigger();
+        boolean isFault = type == Category.TIMED_OUT || trigger == Trigger.POLL_TIMEOUT;
+        return once(
+                type,
+                trigger == Trigger.UNKNOWN || trigger == Trigger.STARTED ? "" : trigger.name(),
+                "",
+                rebalance.time(),
+                rebalance.instances(),
+                Account.of(
+                        isFault ? Severity.WARNING : Severity.INFO,
+                        application.describe(rebalance),
+                        interruption(application, rebalance)));
+    }
+
+    private static String interruption(Application application, Rebalance rebalance) {
+        if (rebalance.tasksMoved() == 0) {
+            return "";
+        }
+        String work = HumanReadable.plural(
+                rebalance.tasksMoved(), application.membership().isPlainConsumer() ? "partition" : "task");
+        boolean isOver =
+                rebalance.interruptions().stream().allMatch(each -> each.to().isPresent());
+        return rebalance.interruptions().stream()
+                .flatMap(each -> each.to().map(to -> Duration.between(each.from(), to)).stream())
+                .max(Comparator.naturalOrder())
+                .filter(longest -> isOver)
+                .map(longest -> work + " stood still for up to " + HumanReadable.duration(longest) + ".")
+                .orElse(work + " stopped.");
+    }
+
+    /** Returns the start of a version of the topology. */
+    static TimelineEvent version(int number, Instant storedAt) {
+        String text = number == 1 ? "It is the first topology that Topoxy has seen." : "The topology has changed.";
+        return once(
+                Category.VERSION,
+                "",
+                storedAt.toString(),
+                storedAt,
+                List.of(),
+                Account.of(Severity.INFO, "Version " + number + " started.", text));
+    }
+
+    private static TimelineEvent once(
+            Category type, String kind, String subject, Instant time, List<String> instances, Account account) {
+        return new TimelineEvent(type, kind, subject, time, time, Optional.empty(), 1, instances, account);
+    }
+
+    /** Returns the problems that are reported now, of which the first one leads. */
+    static List<TimelineEvent> open(List<Problem> problems, Instant now) {
+        return problems.stream()
+                .map(problem ->
+                        of(problem, problem.kind().isEffectOf(problems.get(0).kind()), now))
+                .toList();
+    }
+
+    static TimelineEvent of(Problem problem, boolean effect, Instant now) {
+        Kind kind = problem.kind();
+        boolean isDeployment = kind == Kind.DEPLOYMENT_WAITING || kind == Kind.DEPLOYMENT_REFUSED;
+        return new TimelineEvent(
+                isDeployment ? Category.DEPLOYMENT : Category.PROBLEM,
+                kind.name(),
+                problem.subject(),
+                problem.since(),
+                now,
+                Optional.empty(),
+                1,
+                List.of(),
+                new Account(
+                        kind.severity(),
+                        effect,
+                        problem.timelessTitle(),
+                        problem.text(),
+                        problem.command(),
+                        problem.mentions()));
+    }
+}

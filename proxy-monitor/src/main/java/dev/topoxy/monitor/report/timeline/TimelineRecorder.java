@@ -1,0 +1,102 @@
+package dev.topoxy.monitor.report.timeline;
+
+import dev.topoxy.core.limit.HeapPart;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.coordinator.version.GroupCatalog;
+import dev.topoxy.filters.description.store.GroupRecords;
+import dev.topoxy.filters.support.TaskRunner;
+import dev.topoxy.monitor.judge.diagnosis.Problem;
+import dev.topoxy.monitor.judge.diagnosis.ProblemEvent;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.report.timeline.Timelines.Entry;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Writes the results of diagnoses into the timelines of one cluster, and returns them for display. Thread-safe. */
+public final class TimelineRecorder {
+
+    /** The time of a snapshot is rounded down to seconds, so its newest events seem to be in its future. */
+    private static final Duration EVERYTHING = Duration.ofSeconds(-1);
+
+    private final Timelines timelines;
+    private final TaskRunner runner;
+    private volatile Optional<TimelineArchive> archive = Optional.empty();
+
+    public TimelineRecorder(HeapShare groupsShare, TaskRunner runner) {
+        this.timelines = new Timelines(groupsShare.part(HeapPart.TIMELINES), runner.clock()::nanoTime);
+        this.runner = runner;
+    }
+
+    /** Sets the store that keeps the timelines from now on. */
+    public void storeIn(Optional<GroupRecords> store) {
+        archive = store.map(next -> archive.filter(current -> current.isFor(next))
+                .orElseGet(() -> new TimelineArchive(timelines, next, runner.clock(), runner.newQueue("timelines"))));
+    }
+
+    /** Records an application that has just been diagnosed. */
+    public void record(Application application, List<Problem> problems, GroupCatalog groups) {
+        timelines.record(application, versionAnd(problems, application, groups), Timelines.UNSETTLED);
+    }
+
+    /** Records an application for the last time, including the events that other proxies may still complete. */
+    public void recordLast(Application application, List<Problem> problems, GroupCatalog groups) {
+        timelines.record(application, versionAnd(problems, application, groups), EVERYTHING);
+    }
+
+    public void record(ProblemEvent change) {
+        timelines.record(change);
+    }
+
+    /** Stores the news in the background. */
+    public void save() {
+        archive.ifPresent(TimelineArchive::update);
+    }
+
+    /**
+     * Stores all timelines. Blocks for a short time.
+     *
+     * @param here the applications that use this proxy, which may be too new to have a timeline
+     * @param update is first called with the name of each application
+     */
+    public void close(Set<String> here, Consumer<String> update) {
+        archive.ifPresent(open -> {
+            Stream.concat(timelines.all().stream().map(Map.Entry::getKey), here.stream())
+                    .distinct()
+                    .forEach(update);
+            open.close();
+        });
+        archive = Optional.empty();
+    }
+
+    private static List<TimelineEvent> versionAnd(
+            List<Problem> problems, Application application, GroupCatalog groups) {
+        List<TimelineEvent> events = new ArrayList<>(TimelineEvents.open(problems, application.time()));
+        groups.current(application.name())
+                .ifPresent(version -> events.add(TimelineEvents.version(version.number(), version.storedAt())));
+        return events;
+    }
+
+    /** Returns the timeline of an application up to its snapshot. May block to read the store. */
+    public ApplicationTimeline of(Application application, List<Problem> problems, GroupCatalog groups) {
+        Instant now = application.time();
+        Optional<TimelineArchive> store = archive;
+        Entry kept = timelines.find(application.name()).orElse(Entry.NEW);
+        Optional<Entry> complete = store.flatMap(each -> each.complete(application.name(), kept));
+        Entry current = complete.orElse(kept)
+                .after(application, versionAnd(problems, application, groups), now.minus(EVERYTHING));
+        return new ApplicationTimeline(
+                now,
+                groups.isRestricted() ? current.timeline().restrictedTo(groups::shows) : current.timeline(),
+                current.lag(),
+                TimelineEvents.open(problems, now),
+                store.isPresent(),
+                store.isEmpty() || complete.isPresent());
+    }
+}

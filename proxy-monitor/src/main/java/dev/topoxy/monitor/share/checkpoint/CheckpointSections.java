@@ -1,0 +1,69 @@
+package dev.topoxy.monitor.share.checkpoint;
+
+import dev.topoxy.monitor.share.checkpoint.Checkpoints.Restorer;
+import dev.topoxy.monitor.share.fleet.RecordBytes;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/** The format of a checkpoint: a header, and one record for each feature. Unknown and unreadable sections are skipped. */
+final class CheckpointSections {
+
+    private static final String HEADER = "";
+
+    private record Header(String application, Instant time) {}
+
+    /** What the features know about one application at one time. */
+    record Checkpoint(String application, Instant time, Map<String, Record> sections) {
+
+        byte[] bytes() throws IOException {
+            Map<String, Record> all = new TreeMap<>(sections);
+            all.put(HEADER, new Header(application, time));
+            return RecordBytes.ofAll(all);
+        }
+    }
+
+    private record Section<T extends Record>(Class<T> type, Function<String, Optional<T>> save, Restorer<T> restorer) {
+
+        void restore(Checkpoint from, Record saved) {
+            restorer.restore(from.application, type.cast(saved), from.time);
+        }
+    }
+
+    private final Map<String, Section<?>> sections = new ConcurrentHashMap<>();
+
+    <T extends Record> void register(
+            String name, Class<T> type, Function<String, Optional<T>> save, Restorer<T> restorer) {
+        RecordBytes.check(type);
+        sections.put(name, new Section<>(type, save, restorer));
+    }
+
+    /** Asks all features for what they know. */
+    Checkpoint take(String application, Instant now) {
+        Map<String, Record> values = new HashMap<>();
+        sections.forEach(
+                (name, section) -> section.save.apply(application).ifPresent(value -> values.put(name, value)));
+        return new Checkpoint(application, now, values);
+    }
+
+    /** Returns the checkpoint in bytes that anyone may have written, or empty if they are damaged. */
+    Optional<Checkpoint> read(byte[] bytes) {
+        Map<String, Class<? extends Record>> types = new HashMap<>(Map.of(HEADER, Header.class));
+        sections.forEach((name, section) -> types.put(name, section.type));
+        Map<String, Record> values = RecordBytes.readAll(bytes, types);
+        return values.remove(HEADER) instanceof Header header
+                ? Optional.of(new Checkpoint(header.application, header.time, values))
+                : Optional.empty();
+    }
+
+    /** Gives each feature its section. */
+    void restore(Checkpoint checkpoint) {
+        sections.forEach((name, section) -> Optional.ofNullable(checkpoint.sections.get(name))
+                .ifPresent(saved -> section.restore(checkpoint, saved)));
+    }
+}

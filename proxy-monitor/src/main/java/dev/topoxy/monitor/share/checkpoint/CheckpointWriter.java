@@ -1,0 +1,229 @@
+package dev.topoxy.monitor.share.checkpoint;
+
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.filters.description.store.GroupRecords;
+import dev.topoxy.filters.support.FeatureLoggers;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.filters.support.TaskQueue;
+import dev.topoxy.filters.support.TaskRunner;
+import dev.topoxy.filters.support.WriteAllowance;
+import dev.topoxy.monitor.observe.group.Retention;
+import dev.topoxy.monitor.share.checkpoint.CheckpointSections.Checkpoint;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/** Decides when the checkpoint of an application is written, and writes it. Only the diagnosis may start writes. */
+final class CheckpointWriter {
+
+    private static final Duration INTERVAL = Duration.ofMinutes(5);
+
+    /** The first interval is shorter, or a proxy that crashes every minute would never save what it sees. */
+    private static final Duration FIRST_INTERVAL = Duration.ofSeconds(40);
+
+    /** An unchanged checkpoint is written again after this time, so that it does not expire. */
+    private static final Duration RENEWAL = Duration.ofDays(1);
+
+    static final Duration RETRY = Duration.ofSeconds(30);
+    private static final Duration SWEEP_INTERVAL = Duration.ofHours(6);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
+
+    /** Bounds the checkpoints that wait in memory. */
+    private static final int MAX_BATCH = 100;
+
+    private static final RateLimitedLog log =
+            new RateLimitedLog(FeatureLoggers.of(CheckpointWriter.class), Duration.ofHours(1));
+
+    /**
+     * How an application relates to the store.
+     *
+     * @param content the hash of the sections that were last written
+     * @param revision the revision in the store at {@code checkedAt}
+     * @param hurries limits the writes between the regular ones
+     */
+    private record State(
+            int content,
+            Instant writtenAt,
+            long revision,
+            Instant checkedAt,
+            boolean isUrgent,
+            WriteAllowance hurries) {
+
+        static final State NEW =
+                new State(0, Instant.EPOCH, 0, Instant.EPOCH, false, new WriteAllowance(12, INTERVAL, Instant.EPOCH));
+
+        boolean isNew() {
+            return writtenAt.equals(Instant.EPOCH);
+        }
+
+        boolean isDue(Instant now) {
+            return (isUrgent && hurries.permits(now)) || hasPassed(INTERVAL, checkedAt, now);
+        }
+
+        boolean has(Checkpoint checkpoint) {
+            return isNew()
+                    ? checkpoint.sections().isEmpty()
+                    : content == checkpoint.sections().hashCode() && !hasPassed(RENEWAL, writtenAt, checkpoint.time());
+        }
+
+        State urgent() {
+            return new State(content, writtenAt, revision, checkedAt, true, hurries);
+        }
+
+        State checked(long stored, Instant now) {
+            return new State(content, writtenAt, stored, now, false, isUrgent ? hurries.used(now) : hurries);
+        }
+
+        State written(Checkpoint checkpoint, long stored) {
+            return new State(checkpoint.sections().hashCode(), checkpoint.time(), stored, checkedAt, isUrgent, hurries);
+        }
+    }
+
+    private final CheckpointSections sections;
+    private final BoundedMap<String, State> states;
+    private final ModelClock clock;
+    private final TaskQueue queue;
+
+    /** Clients can invent any number of groups, which must not fill the store. */
+    private WriteAllowance firstWrites = new WriteAllowance(1_000, Duration.ofMinutes(1), Instant.EPOCH);
+
+    private volatile Instant failedAt = Instant.EPOCH;
+    private Instant sweptAt;
+
+    CheckpointWriter(CheckpointSections sections, HeapShare share, TaskRunner runner) {
+        this.sections = sections;
+        clock = runner.clock();
+        states = new BoundedMap<>(share, Duration.ofHours(1), clock::nanoTime);
+        queue = runner.newQueue("checkpoints");
+        sweptAt = clock.instant().minus(SWEEP_INTERVAL).plus(INTERVAL);
+    }
+
+    private static boolean hasPassed(Duration time, Instant since, Instant now) {
+        return Duration.between(since, now).abs().compareTo(time) >= 0;
+    }
+
+    private State stateOf(String application) {
+        return Objects.requireNonNullElse(states.get(application), State.NEW);
+    }
+
+    /** Notes that the store may have none of the checkpoints. */
+    void forgetWrites() {
+        states.clear();
+    }
+
+    /** Notes what the store has, so that a restart alone writes nothing. */
+    void found(Checkpoint checkpoint, long revision) {
+        states.tryPutQuietly(
+                checkpoint.application(),
+                State.NEW
+                        .written(checkpoint, revision)
+                        .checked(revision, clock.instant().minus(INTERVAL).plus(FIRST_INTERVAL)));
+    }
+
+    void hurry(String application) {
+        states.compute(application, known -> known == null ? null : known.urgent());
+    }
+
+    /** Takes the checkpoints that are due, and writes them in the background. */
+    void writeDue(GroupRecords store, List<String> known) {
+        Instant now = clock.instant();
+        if (!queue.isIdle() || !hasPassed(RETRY, failedAt, now)) {
+            return;
+        }
+        List<Checkpoint> batch = new ArrayList<>();
+        for (String application : urgentFirst(known)) {
+            if (batch.size() < MAX_BATCH && stateOf(application).isDue(now)) {
+                takeIfNeeded(store, application, now).ifPresent(batch::add);
+            }
+        }
+        if (!batch.isEmpty()) {
+            queue.execute(() -> writeBatch(store, batch));
+        } else if (hasPassed(SWEEP_INTERVAL, sweptAt, now)) {
+            sweptAt = now;
+            queue.execute(() -> attempt(() -> store.removeBefore(now.minus(Retention.BEYOND_OFFSETS))));
+        }
+    }
+
+    private void writeBatch(GroupRecords store, List<Checkpoint> batch) {
+        boolean works = true;
+        for (Checkpoint each : batch) {
+            works = works && attempt(() -> write(store, each));
+            if (!works) {
+                hurry(each.application());
+            }
+        }
+    }
+
+    /** An application may vanish together with its last problem, whose end must still be written. */
+    private Set<String> urgentFirst(List<String> known) {
+        Set<String> all = new LinkedHashSet<>();
+        states.entries().stream().filter(each -> each.getValue().isUrgent).forEach(each -> all.add(each.getKey()));
+        all.addAll(known);
+        return all;
+    }
+
+    private Optional<Checkpoint> takeIfNeeded(GroupRecords store, String application, Instant now) {
+        State state = stateOf(application);
+        if (state.equals(State.NEW) && !firstWrites.permits(now)) {
+            return Optional.empty();
+        }
+        long revision = store.revision(application);
+        // The proxies of an application know the same, so one regular write is enough.
+        boolean otherHasWritten = !state.isNew() && !state.isUrgent && revision != state.revision;
+        Optional<Checkpoint> needed = otherHasWritten
+                ? Optional.empty()
+                : Optional.of(sections.take(application, now)).filter(taken -> !state.has(taken));
+        if (state.isNew() && needed.isEmpty()) {
+            return needed;
+        }
+        firstWrites = state.equals(State.NEW) ? firstWrites.used(now) : firstWrites;
+        return states.tryPutQuietly(application, state.checked(revision, now)) ? needed : Optional.empty();
+    }
+
+    /** Writes the checkpoints that have changed, and blocks for a few seconds at most. No later write follows. */
+    void writeAll(GroupRecords store, List<String> known) {
+        queue.executeAndWait(
+                () -> attempt(() -> {
+                    for (String application : urgentFirst(known)) {
+                        Checkpoint checkpoint = sections.take(application, clock.instant());
+                        if (!stateOf(application).has(checkpoint)) {
+                            write(store, checkpoint);
+                        }
+                    }
+                }),
+                CLOSE_TIMEOUT);
+        queue.close();
+    }
+
+    private void write(GroupRecords store, Checkpoint checkpoint) throws IOException {
+        long revision = store.write(checkpoint.application(), checkpoint.bytes());
+        states.compute(checkpoint.application(), known -> known == null ? null : known.written(checkpoint, revision));
+    }
+
+    private interface StoreAccess {
+        void run() throws IOException;
+    }
+
+    /** Returns whether the access has succeeded. */
+    private boolean attempt(StoreAccess access) {
+        try {
+            access.run();
+            return true;
+        } catch (IOException | RuntimeException e) {
+            failedAt = clock.instant();
+            log.warn(
+                    e.getClass().getName(),
+                    "Cannot keep what is known about applications in the description store, so their problems may not survive a restart. Retrying: {}",
+                    e.toString());
+            return false;
+        }
+    }
+}

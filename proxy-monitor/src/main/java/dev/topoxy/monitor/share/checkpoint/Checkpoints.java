@@ -1,0 +1,233 @@
+package dev.topoxy.monitor.share.checkpoint;
+
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.filters.description.store.GroupRecords;
+import dev.topoxy.filters.support.FeatureLoggers;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.filters.support.TaskQueue;
+import dev.topoxy.filters.support.TaskRunner;
+import dev.topoxy.monitor.observe.group.GroupRegistry;
+import dev.topoxy.monitor.share.checkpoint.CheckpointSections.Checkpoint;
+import dev.topoxy.monitor.share.fleet.Fleet;
+import dev.topoxy.monitor.share.fleet.Mode;
+import dev.topoxy.monitor.share.fleet.SavedSummaries;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Keeps what features know about each application in the description store, and gives it back to them after a restart.
+ * After a crash, a checkpoint may be five minutes old. Of several proxies, the last one to write wins. Only the thread of
+ * the diagnosis may restore and save.
+ */
+public final class Checkpoints {
+
+    /** A store that does not load must not keep a proxy from diagnosing. */
+    private static final Duration WAIT_FOR_STORE = Duration.ofSeconds(20);
+
+    /** A diagnosis waits this long for a read that it has started, and the following ones do not wait for it at all. */
+    private static final Duration WAIT_FOR_READ = Duration.ofMillis(500);
+
+    private static final RateLimitedLog log =
+            new RateLimitedLog(FeatureLoggers.of(Checkpoints.class), Duration.ofHours(1));
+
+    /** Takes back what a feature had saved. */
+    @FunctionalInterface
+    public interface Restorer<T> {
+
+        /** Runs once for an application, before its first diagnosis unless the store is slow. Anyone may have written the record. */
+        void restore(String application, T saved, Instant savedAt);
+    }
+
+    private final CheckpointSections sections = new CheckpointSections();
+    private final CheckpointWriter writer;
+    private final TaskQueue reads;
+    private final Fleet fleet;
+    private final Mode mode;
+    private final ModelClock clock;
+    private final long startNanos;
+
+    /** The applications whose checkpoint has been looked for, and whether there was one. */
+    private final BoundedMap<String, Boolean> restored;
+
+    /** The applications whose checkpoints include the last summaries. */
+    private final BoundedMap<String, Boolean> summarized;
+
+    private volatile Optional<GroupRecords> store = Optional.empty();
+    private volatile boolean hasRestoredAll;
+    private volatile long retryNanos;
+    private volatile boolean hasReadFailed;
+    private long readNanos;
+
+    public Checkpoints(Fleet fleet, Mode mode, HeapShare share, TaskRunner runner) {
+        this.fleet = fleet;
+        this.mode = mode;
+        clock = runner.clock();
+        startNanos = clock.nanoTime();
+        retryNanos = startNanos;
+        restored = new BoundedMap<>(share, Duration.ofHours(1), clock::nanoTime);
+        summarized = new BoundedMap<>(share, Duration.ofHours(1), clock::nanoTime);
+        reads = runner.newQueue("checkpoint-reads");
+        writer = new CheckpointWriter(sections, share, runner);
+        register(
+                "summaries",
+                SavedSummaries.class,
+                name -> summarized.get(name) == null ? Optional.empty() : Optional.of(fleet.save(name)),
+                (name, saved, savedAt) -> fleet.restore(name, saved));
+    }
+
+    /**
+     * Sets whether the checkpoint of an application includes the last summaries of all proxies. That only suits one that is
+     * down. Running clients show their facts again, and their saved members and offsets would be outdated.
+     */
+    public void includeSummaries(String application, boolean include) {
+        if (!include) {
+            summarized.remove(application);
+        } else if (summarized.use(application) == null && summarized.tryPutQuietly(application, true)) {
+            saveSoon(application);
+        }
+    }
+
+    /**
+     * Adds a feature's section to each checkpoint.
+     *
+     * @param name name of the section, which must be the same in all releases
+     * @param type a record that follows the rules of {@link Fleet#share}. All sections together may take a megabyte.
+     * @param save returns the record of an application. It is only written again when it is no longer equal.
+     */
+    public <T extends Record> void register(
+            String name, Class<T> type, Function<String, Optional<T>> save, Restorer<T> restorer) {
+        sections.register(name, type, save, restorer);
+    }
+
+    /** Sets the store that keeps the checkpoints from now on. */
+    public void storeIn(Optional<GroupRecords> next) {
+        if (!next.equals(store)) {
+            store = next;
+            writer.forgetWrites();
+        }
+    }
+
+    /** Returns whether there is a store that outlives the process. */
+    public boolean hasStore() {
+        return store.isPresent();
+    }
+
+    /** Returns whether there is a store to which no other proxy writes. */
+    public boolean hasOwnStore() {
+        return store.filter(open -> !open.isShared()).isPresent();
+    }
+
+    /** Returns whether all checkpoints in the store were restored. A sidecar leaves those in a shared store alone. */
+    public boolean hasRestoredAll() {
+        return hasRestoredAll;
+    }
+
+    /**
+     * Gives the features the checkpoints that they have not got yet. If the store is slow, that goes on in the background.
+     *
+     * @param known the applications that this proxy knows by now
+     */
+    public void restore(Collection<String> known) {
+        Optional<GroupRecords> loaded = store.filter(GroupRecords::isLoaded);
+        if (loaded.isEmpty() || hasRestoredAll || clock.nanoTime() - retryNanos < 0 || !reads.isIdle()) {
+            return;
+        }
+        List<String> missing = known.stream()
+                .filter(name -> fleet.follows(name) && restored.use(name) == null)
+                .toList();
+        if (restoresAll() || !missing.isEmpty()) {
+            readNanos = clock.nanoTime();
+            reads.executeAndWait(() -> read(missing, loaded.get()), WAIT_FOR_READ);
+        }
+    }
+
+    /** A sidecar leaves the checkpoints of other applications alone. */
+    private boolean restoresAll() {
+        return mode != Mode.SIDECAR || hasOwnStore();
+    }
+
+    /** Runs work during which no feature gets a checkpoint. */
+    public synchronized void betweenRestores(Runnable work) {
+        work.run();
+    }
+
+    private void read(List<String> missing, GroupRecords from) {
+        try {
+            if (restoresAll()) {
+                from.readAll(bytes -> sections.read(bytes).ifPresent(this::restoreOnce));
+                hasRestoredAll = true;
+            } else {
+                restoreOwn(missing, from);
+            }
+            hasReadFailed = false;
+        } catch (IOException | RuntimeException e) {
+            hasReadFailed = true;
+            retryNanos = clock.nanoTime() + CheckpointWriter.RETRY.toNanos();
+            log.warn(
+                    e.getClass().getName(),
+                    "Cannot read from the description store what was known about applications before the restart, so problems may be missing. Retrying: {}",
+                    e.toString());
+        }
+    }
+
+    private void restoreOwn(List<String> missing, GroupRecords from) throws IOException {
+        for (String name : missing) {
+            from.read(name)
+                    .flatMap(sections::read)
+                    .filter(found -> found.application().equals(name))
+                    .ifPresentOrElse(this::restoreOnce, () -> restored.tryPutQuietly(name, false));
+        }
+    }
+
+    private synchronized void restoreOnce(Checkpoint checkpoint) {
+        if (restored.get(checkpoint.application()) == null && restored.tryPutQuietly(checkpoint.application(), true)) {
+            sections.restore(checkpoint);
+            store.ifPresent(open -> writer.found(checkpoint, open.revision(checkpoint.application())));
+        }
+    }
+
+    /** Returns whether the checkpoint of an application is about to be restored, so that a verdict would be too early. */
+    public boolean isAwaited(String application) {
+        // An application may connect to its sidecar long after the start.
+        long waitingSince = reads.isIdle() || hasReadFailed ? startNanos : readNanos;
+        return clock.nanoTime() - waitingSince < WAIT_FOR_STORE.toNanos()
+                && hasStore()
+                && fleet.follows(application)
+                && !wasLookedFor(application);
+    }
+
+    private boolean wasLookedFor(String application) {
+        return hasRestoredAll || restored.get(application) != null;
+    }
+
+    /** Asks for a write with the next {@link #save}, because a crash must not lose what has just changed. Thread-safe. */
+    public void saveSoon(String application) {
+        writer.hurry(application);
+    }
+
+    /** Writes in the background the checkpoints that are due. Does not block. */
+    public void save(Collection<String> known) {
+        store.filter(GroupRecords::isLoaded).ifPresent(open -> writer.writeDue(open, writable(known)));
+    }
+
+    /** Writes all checkpoints that have changed, as far as that is possible within a few seconds. */
+    public void close(Collection<String> known) {
+        reads.close();
+        store.filter(GroupRecords::isLoaded).ifPresent(open -> writer.writeAll(open, writable(known)));
+        store = Optional.empty();
+    }
+
+    /** A checkpoint that has not been read must not be replaced. */
+    private List<String> writable(Collection<String> known) {
+        return known.stream()
+                .filter(name -> fleet.follows(name) && wasLookedFor(name) && !GroupRegistry.isSingleUse(name))
+                .toList();
+    }
+}

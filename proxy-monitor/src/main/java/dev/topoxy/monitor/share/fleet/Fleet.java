@@ -1,0 +1,418 @@
+package dev.topoxy.monitor.share.fleet;
+
+import dev.topoxy.core.limit.HeapPart;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.HeapSize;
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.monitor.observe.group.GroupRegistry;
+import dev.topoxy.monitor.observe.group.Membership;
+import dev.topoxy.monitor.observe.group.Retention;
+import dev.topoxy.monitor.share.fleet.SavedSummaries.Saved;
+import dev.topoxy.monitor.share.fleet.Sections.Section;
+import dev.topoxy.monitor.share.fleet.Summaries.Source;
+import dev.topoxy.monitor.share.fleet.Summaries.Summary;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * The groups of a cluster, as this proxy and others see them. {@link FleetExchange} delivers the summaries of the others.
+ * A summary replaces the previous one of the same proxy, and becomes old if no other follows although it could. The members of an old
+ * summary stay until their sessions end. Thread-safe.
+ */
+public final class Fleet {
+
+    private static final int INTERVALS_TO_EXPIRY = 3;
+
+    /** Time after the expiry of a summary within which the broker reassigns the tasks of dead members. */
+    private static final Duration TAKEOVER = Duration.ofSeconds(90);
+
+    /** The end of the last pause of a proxy. */
+    private record Pause(Instant resumedAt) {}
+
+    /** Identifies this proxy until it restarts. */
+    final Uuid self = Uuid.randomUuid();
+
+    private final GroupRegistry groups;
+    private final Sections sections = new Sections();
+    private final HeapShare share;
+    private final LongSupplier nanoTime;
+    private final Summaries summaries;
+    private final Shared<Pause> pauses;
+
+    private volatile Duration interval;
+    private volatile boolean expectsOthers;
+    private volatile boolean showsOwnGroupsOnly;
+
+    /** Empty while this proxy does not read the summaries of others. */
+    private volatile Optional<Coverage> coverage = Optional.empty();
+
+    /** Time of the last summary in the topic, which may be from this proxy. */
+    private volatile long lastReceivedNanos;
+
+    /** Time of the last summary that could not be used. */
+    private volatile long lastIgnoredNanos;
+
+    /**
+     * Creates a fleet that knows no other proxy yet.
+     *
+     * @param groups groups whose members use this proxy
+     * @param interval time between two summaries of a group, which must be similar for all proxies
+     * @param share heap share for groups, of which other proxies may fill a part
+     */
+    public Fleet(GroupRegistry groups, Duration interval, HeapShare share, LongSupplier nanoTime) {
+        this.groups = groups;
+        this.interval = interval;
+        this.share = share.part(HeapPart.SUMMARIES);
+        this.nanoTime = nanoTime;
+        summaries = new Summaries(this.share, nanoTime);
+        lastReceivedNanos = longAgo();
+        lastIgnoredNanos = longAgo();
+        pauses = share("pause", Pause.class, new Shared.Source<>(this::pauseHere));
+    }
+
+    /**
+     * Forgets the other proxies, for a new {@link FleetExchange}. What features {@link #share} stays registered.
+     *
+     * @param interval time between two summaries of a group from now on
+     */
+    public void reset(Duration interval) {
+        this.interval = interval;
+        expectsOthers = false;
+        coverage = Optional.empty();
+        summaries.retain(groupId -> false);
+        lastReceivedNanos = longAgo();
+    }
+
+    /**
+     * Adds a feature's snapshot to the summary of each group. Registering a name again replaces its source.
+     *
+     * @param name name of the section, which must be the same in all releases
+     * @param type a record of strings, numbers, booleans, enums, instants of the proxy's clock, durations, optionals,
+     *     lists, sets, maps with string keys, and other such records. {@link RecordCodec} explains how it may change.
+     * @return what the other proxies send
+     * @throws IllegalArgumentException if the record contains other types, or the name belongs to another record
+     */
+    public <T extends Record> Shared<T> share(String name, Class<T> type, Shared.Source<T> source) {
+        sections.register(name, new Section(type, source, Optional.empty()));
+        return new Shared<>(name, type, this);
+    }
+
+    /**
+     * Keeps sending a section that another one has replaced, for proxies that only know the older one.
+     *
+     * @return what those proxies send
+     */
+    public <T extends Record> Shared<T> shareWithOlder(
+            String name, Class<T> type, Shared<?> successor, Function<String, Optional<T>> snapshot) {
+        sections.register(name, new Section(type, new Shared.Source<>(snapshot), Optional.of(successor.name())));
+        return new Shared<>(name, type, this);
+    }
+
+    /** Returns whether this proxy exchanges summaries with others. */
+    public boolean isShared() {
+        return coverage.isPresent();
+    }
+
+    /** Returns the groups whose members use this proxy. */
+    public GroupRegistry groups() {
+        return groups;
+    }
+
+    /** Returns the ids of all groups that this proxy or another one has seen during the last hour. */
+    public Set<String> groupIds() {
+        Set<String> ids = new HashSet<>(groups.groupIds());
+        ids.addAll(summaries.groupIds());
+        return ids;
+    }
+
+    /** Returns the members and rebalances of a group, as all proxies see them. */
+    public Membership membership(String groupId) {
+        Membership observed = observedMembership(groupId);
+        List<Member> unobserved = membersOf(groupId, summary -> !isCurrent(summary));
+        return unobserved.isEmpty() ? observed : observed.withUnobserved(unobserved, observedUntil(groupId));
+    }
+
+    /** Returns whether a group has members at any proxy. An expired one may count until the next diagnosis. */
+    public boolean hasMembers(String groupId) {
+        return !groups.peek(groupId).orElse(Membership.NONE).members().isEmpty()
+                || !membership(groupId).members().isEmpty();
+    }
+
+    /** Returns a membership without the members of proxies that have vanished. */
+    private Membership observedMembership(String groupId) {
+        Membership here = groups.membership(groupId).orElse(Membership.NONE);
+        List<Membership> parts = new ArrayList<>(List.of(here));
+        summaries.of(groupId).stream()
+                .filter(this::isCurrent)
+                .map(Summary::membership)
+                .forEach(parts::add);
+        // Not beside members, who would have ended the interruptions that a proxy has left open.
+        if (parts.stream().allMatch(part -> part.members().isEmpty())) {
+            summaries.of(groupId).stream()
+                    .filter(summary -> !isCurrent(summary))
+                    .forEach(summary -> parts.add(summary.membership().withoutMembers()));
+        }
+        return parts.size() == 1 ? here : Membership.of(parts);
+    }
+
+    /** Returns the time for which this proxy has the facts of all proxies that carry a group. */
+    public ObservedPeriod observed(String groupId) {
+        Instant from = pauses.all(groupId).stream()
+                .map(Pause::resumedAt)
+                .reduce(resumedAt(groupId), BinaryOperator.maxBy(Comparator.naturalOrder()));
+        return new ObservedPeriod(
+                from,
+                observedUntil(groupId),
+                groups.gaps().whyIncomplete(groupId, groups.now()).or(() -> whyUnobserved(groupId)));
+    }
+
+    private Instant resumedAt(String groupId) {
+        return Collections.max(
+                List.of(groups.pauses().resumedAt(), groups.gaps().lastEnd(groupId)));
+    }
+
+    private Optional<Pause> pauseHere(String groupId) {
+        return Optional.of(resumedAt(groupId))
+                .filter(time -> time.isAfter(Instant.EPOCH) && groups.hasAcceptedMembers(groupId))
+                .map(Pause::new);
+    }
+
+    private Instant observedUntil(String groupId) {
+        Duration oldest = summaries.of(groupId).stream()
+                .filter(this::isCurrent)
+                .map(this::age)
+                .max(Comparator.naturalOrder())
+                .orElse(Duration.ZERO);
+        return groups.now().minus(oldest);
+    }
+
+    /** Returns why this proxy may have missed the latest summaries of the others that have seen a group. */
+    private Optional<String> whyUnobserved(String groupId) {
+        if (summaries.of(groupId).isEmpty()) {
+            return Optional.empty();
+        }
+        boolean isHere = hasClientsHere(groupId);
+        // A sidecar may restart with its crashing instance so often that it never sees a whole round.
+        return coverage.filter(reading -> !isHere || !reading.isUninterrupted())
+                .flatMap(reading -> reading.whyIncomplete(!isHere));
+    }
+
+    private List<Member> membersOf(String groupId, Predicate<Summary> selection) {
+        return summaries.of(groupId).stream()
+                .filter(selection)
+                .flatMap(summary -> summary.membership().members().stream())
+                .toList();
+    }
+
+    /**
+     * Returns whether a member can be part of a group, as far as the heartbeats at all proxies show. Returns true if
+     * summaries are missing, because a client may send its heartbeats and its metrics through different proxies.
+     */
+    public boolean mayHaveMember(String groupId, String memberId) {
+        boolean mayBeHere = groups.mayHaveMember(groupId, memberId);
+        if (!isRecent(lastReceivedNanos)) {
+            return expectsOthers || mayBeHere;
+        }
+        if (isRecent(lastIgnoredNanos) || (mayBeHere && groups.hasMembers(groupId))) {
+            return true;
+        }
+        List<Member> others =
+                membersOf(groupId, summary -> isCurrent(summary) && MembershipCodec.supports(summary.membership()));
+        return others.isEmpty()
+                ? mayBeHere
+                : others.stream().anyMatch(member -> member.id().equals(memberId));
+    }
+
+    /** Makes a sidecar read the summaries of all groups for a while, unless nobody gets to see them. */
+    public void demandAll() {
+        if (!showsOwnGroupsOnly) {
+            coverage.ifPresent(Coverage::demandAll);
+        }
+    }
+
+    /** Like {@link #demandAll}, for one group. A sidecar reads its own groups anyway. */
+    public void demand(String groupId) {
+        if (!hasClientsHere(groupId)) {
+            demandAll();
+        }
+    }
+
+    /** Returns why groups of other proxies may be missing. */
+    public Optional<String> whyGroupsAreMissing() {
+        return showsOwnGroupsOnly
+                ? whyOwnIncomplete()
+                : coverage.flatMap(reading -> reading.whyIncomplete(true)).or(this::whyIgnored);
+    }
+
+    /** Returns why the members of a group at other proxies may be missing. */
+    public Optional<String> whyMembersAreMissing(String groupId) {
+        return hasClientsHere(groupId) ? whyOwnIncomplete() : whyGroupsAreMissing();
+    }
+
+    /** Returns whether other proxies may know of problems, and have had no time yet to say so. */
+    public boolean awaitsFirstSummaries() {
+        return coverage.filter(Coverage::awaitsFirstRound).isPresent();
+    }
+
+    /** Notes that nobody gets to see the groups of other proxies, so that a sidecar never reads them all. */
+    public void showOwnGroupsOnly() {
+        showsOwnGroupsOnly = true;
+    }
+
+    private Optional<String> whyOwnIncomplete() {
+        return coverage.flatMap(reading -> reading.whyIncomplete(false)).or(this::whyIgnored);
+    }
+
+    private Optional<String> whyIgnored() {
+        return isRecent(lastIgnoredNanos)
+                ? Optional.of("Summaries of other proxies were unreadable or did not fit into the heap. See the log.")
+                : Optional.empty();
+    }
+
+    /** Returns whether clients of the group have used this proxy. */
+    public boolean hasClientsHere(String groupId) {
+        return groups.hasAcceptedMembers(groupId) || sections.hasGroup(groupId);
+    }
+
+    /** Returns whether this proxy always reads the summaries of all groups, as a gateway does and a sidecar does not. */
+    public boolean readsAllGroups() {
+        return coverage.map(Coverage::alwaysWantsAll).orElse(true);
+    }
+
+    /** Returns whether this proxy keeps track of a group even if nobody looks at it. A sidecar only does for its own. */
+    public boolean follows(String groupId) {
+        return readsAllGroups() || hasClientsHere(groupId);
+    }
+
+    /** Returns this proxy's summary of a group, and the last ones of the others. */
+    public SavedSummaries save(String groupId) {
+        Membership here = groups.membership(groupId).orElse(Membership.NONE);
+        Summary own = new Summary(self, here, sections.snapshots(groupId), nanoTime.getAsLong(), false);
+        return new SavedSummaries(Stream.concat(Stream.of(own), summaries.of(groupId).stream())
+                .filter(summary -> !summary.isEmpty())
+                .map(summary -> Saved.of(summary, groups.now().minus(age(summary))))
+                .sorted(Comparator.comparing(Saved::time).reversed())
+                .toList());
+    }
+
+    /** Adds the summaries from a checkpoint as old ones. */
+    public void restore(String groupId, SavedSummaries saved) {
+        for (Saved each : saved.summaries()) {
+            Duration age = Duration.between(each.time(), groups.now()).abs();
+            if (age.compareTo(Retention.GROUP) < 0) {
+                Summary summary = each.summary(sections, nanoTime.getAsLong() - age.toNanos());
+                summaries.addIfAbsent(new Source(groupId, summary.proxy()), summary);
+            }
+        }
+    }
+
+    /** Keeps the restored summaries of a group beyond the hour after which old summaries expire. */
+    public void renewRestored(String groupId) {
+        summaries.of(groupId).stream()
+                .filter(summary -> summary.isRestored() && age(summary).compareTo(Retention.GROUP) < 0)
+                .forEach(summary -> summaries.renew(new Source(groupId, summary.proxy())));
+    }
+
+    Sections sections() {
+        return sections;
+    }
+
+    Duration interval() {
+        return interval;
+    }
+
+    <T> List<Shared.Snapshot<T>> snapshots(String groupId, String section, Class<T> type) {
+
+        List<Shared.Snapshot<T>> snapshots = new ArrayList<>();
+        List<Summary> all = summaries.of(groupId);
+        all.sort((one, other) -> Long.signum(one.receivedNanos() - other.receivedNanos()));
+        for (Summary summary : all) {
+            T value = type.cast(summary.sections().get(section));
+            if (value != null) {
+                snapshots.add(new Shared.Snapshot<>(value, age(summary), !isCurrent(summary)));
+            }
+        }
+        return snapshots;
+    }
+
+    private Duration age(Summary summary) {
+        return Duration.ofNanos(nanoTime.getAsLong() - summary.receivedNanos());
+    }
+
+    private boolean isCurrent(Summary summary) {
+        long completeUntil = coverage.map(Coverage::completeUntil).orElseGet(nanoTime::getAsLong);
+        return !summary.isRestored()
+                && completeUntil - summary.receivedNanos() <= interval.toNanos() * INTERVALS_TO_EXPIRY;
+    }
+
+    private boolean isRecent(long nanos) {
+        return nanoTime.getAsLong() - nanos <= interval.toNanos() * INTERVALS_TO_EXPIRY;
+    }
+
+    private long longAgo() {
+        return nanoTime.getAsLong() - Retention.RECENT.toNanos() * INTERVALS_TO_EXPIRY - 1;
+    }
+
+    /** Records the removal of members that have disappeared together with their proxy, such as a sidecar. */
+    void recordLostMembers(String groupId) {
+        List<Member> silent = membersOf(
+                groupId, summary -> !isCurrent(summary) && isRecent(summary.receivedNanos() + TAKEOVER.toNanos()));
+        if (!silent.isEmpty()) {
+            Membership current = observedMembership(groupId);
+            silent.stream()
+                    .filter(current::hasReplaced)
+                    .forEach(member -> groups.removedElsewhere(groupId, member, current.members()));
+        }
+    }
+
+    /** Replaces what another proxy has seen of a group. Only groups with members at this proxy displace current ones. */
+    void replace(String groupId, Uuid proxy, Membership membership, Map<String, Record> snapshots) {
+        Source source = new Source(groupId, proxy);
+        Summary summary = new Summary(proxy, membership, Map.copyOf(snapshots), nanoTime.getAsLong(), false);
+        if (!summaries.tryPut(source, summary, known -> !isCurrent(known))) {
+            share.reject(HeapSize.of(summary));
+            summaryIgnored();
+            if (groups.hasAcceptedMembers(groupId)) {
+                summaries.put(source, summary);
+            }
+        }
+        groups.seenElsewhere(groupId, membership.members());
+    }
+
+    /** Forgets the groups that this proxy no longer reads, whose proxies would seem to be gone. Returns their sources. */
+    List<Source> retain(Predicate<String> groupIds) {
+        return summaries.retain(groupIds);
+    }
+
+    /** Notes that members may use other proxies, even if no message arrives from them. */
+    void expectOthers() {
+        expectsOthers = true;
+    }
+
+    /** Notes that this proxy reads the summaries of others from now on. */
+    void readWith(Coverage reading) {
+        coverage = Optional.of(reading);
+    }
+
+    void messageReceived() {
+        lastReceivedNanos = nanoTime.getAsLong();
+    }
+
+    void summaryIgnored() {
+        lastIgnoredNanos = nanoTime.getAsLong();
+    }
+}

@@ -1,0 +1,312 @@
+package dev.topoxy.monitor.share.fleet;
+
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.filters.support.FeatureLoggers;
+import dev.topoxy.filters.support.TaskQueue;
+import dev.topoxy.monitor.observe.group.Membership;
+import dev.topoxy.monitor.observe.telemetry.MetricsExchange;
+import dev.topoxy.monitor.observe.telemetry.Report;
+import dev.topoxy.monitor.observe.telemetry.Reports;
+import dev.topoxy.monitor.observe.telemetry.VerifiedClients;
+import dev.topoxy.monitor.share.transport.FleetTransport;
+import dev.topoxy.monitor.share.transport.Interest;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * The messages between proxies with the same {@code kafka} store. They regularly send each other a summary of each
+ * group: its members, tasks and rebalances, and the metrics of its clients. They also send their {@link
+ * VerifiedClients}. Messages may contain anything, because others can write to the topic as well.
+ *
+ * <p>A message starts with its version and the id of its proxy. A summary continues with its deflated fields. All
+ * releases ignore what follows the fields that they know, so a summary gains a field at its end, or one of its {@link Sections}.
+ * Any message can gain a
+ * record header. Only a change of existing fields needs a new version, which hides the sender from older proxies.
+ * Thread-safe.
+ */
+public final class FleetExchange implements FleetTransport.Receiver, AutoCloseable {
+
+    /** First byte of a summary. */
+    private static final byte VERSION = 1;
+
+    /** First byte of a message with the fingerprints of verified clients. Such a message belongs to no group. */
+    private static final byte CLIENTS = -1;
+
+    private static final int CLIENTS_PER_MESSAGE = 1_000;
+
+    /** Size of the first byte of a message and the id of its proxy. */
+    private static final int HEADER_BYTES = 1 + 2 * Long.BYTES;
+
+    /** Limit for a summary after inflating, even with a large heap share. */
+    private static final int MAX_SUMMARY_BYTES = 20 << 20;
+
+    /** Time for the last summaries, which may have to wait for a round in progress on a busy machine. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(8);
+
+    /** The same if they will probably not arrive. */
+    private static final Duration CLOSE_TIMEOUT_IF_CUT_OFF = Duration.ofSeconds(1);
+
+    private final RateLimitedLog log = new RateLimitedLog(FeatureLoggers.of(FleetExchange.class), Duration.ofHours(1));
+
+    private final Fleet fleet;
+    private final Mode mode;
+    private final Coverage coverage;
+    private final Optional<MetricsExchange> metrics;
+    private final int maxSummaryBytes;
+    private final LongSupplier nanoTime;
+    private final InstantSource clock;
+
+    /** The groups of the last round of summaries. Only used by the thread that sends. */
+    private Set<String> summarized = Set.of();
+
+    private Optional<FleetTransport> transport = Optional.empty();
+    private Optional<TaskQueue> sender = Optional.empty();
+
+    /**
+     * Creates an exchange that does nothing until {@link #join} is called.
+     *
+     * @param metrics metrics of the clients; empty if this proxy does not request any
+     * @param metricsShare heap share for metrics, which determines how large a summary may be
+     * @param clock clock of the fleet's groups
+     */
+    public FleetExchange(
+            Fleet fleet,
+            Mode mode,
+            Optional<MetricsExchange> metrics,
+            HeapShare metricsShare,
+            LongSupplier nanoTime,
+            InstantSource clock) {
+        this.fleet = fleet;
+        this.mode = mode;
+        this.coverage = new Coverage(mode, fleet.interval(), nanoTime);
+        this.metrics = metrics;
+        this.maxSummaryBytes = (int) Math.min(MAX_SUMMARY_BYTES, metricsShare.capacity() / 2);
+        this.nanoTime = nanoTime;
+        this.clock = clock;
+    }
+
+    /** Starts to exchange summaries with the other proxies, and sends them from the given queue. */
+    public void join(FleetTransport.Connector connector, TaskQueue queue) {
+        fleet.expectOthers();
+        transport = connector.open(mode != Mode.GATEWAY, fleet.interval(), this);
+        transport.ifPresent(opened -> {
+            fleet.readWith(coverage);
+            queue.repeat(fleet::interval, () -> send(opened));
+            sender = Optional.of(queue);
+        });
+    }
+
+    private void send(FleetTransport opened) {
+        try {
+            sendRound(opened::send);
+            opened.flush();
+        } catch (IOException | RuntimeException e) {
+            log.warn("send", "Could not summarize the members and metrics of a group. Trying again.", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * Sends the verified clients and a summary of each group, until a message cannot be sent. A group that this proxy
+     * has forgotten gets an empty summary. Without it, others would assume that this proxy has crashed.
+     *
+     * @param out sends a message about a group, and returns false if it cannot
+     */
+    void sendRound(BiPredicate<String, byte[]> out) throws IOException {
+        if (!clientMessages().stream().allMatch(message -> out.test("", message))) {
+            return;
+        }
+        Set<String> ids = groupIdsHere();
+        ids.addAll(summarized);
+        Set<String> sent = new HashSet<>();
+        for (String groupId : ids) {
+            fleet.recordLostMembers(groupId);
+            Optional<byte[]> summary = summary(groupId);
+            if (summary.isPresent()) {
+                sent.add(groupId);
+            } else if (summarized.contains(groupId)) {
+                summary = Optional.of(encode(Membership.NONE, Reports.NONE, Map.of()));
+            }
+            if (summary.isPresent() && !out.test(groupId, summary.get())) {
+                return;
+            }
+        }
+        summarized = sent;
+    }
+
+    /** Returns the groups whose clients use this proxy, in a new set. */
+    private Set<String> groupIdsHere() {
+        Set<String> ids = fleet.sections().groupIds();
+        ids.addAll(fleet.groups().groupIds());
+        metrics.ifPresent(exchange -> ids.addAll(exchange.table().groupIdsUsedHere()));
+        return ids;
+    }
+
+    /** Returns messages with the clients that this proxy has verified. Those of a sidecar use no other proxy. */
+    private List<byte[]> clientMessages() {
+        if (mode == Mode.SIDECAR) {
+            return List.of();
+        }
+        List<Long> all =
+                metrics.map(exchange -> exchange.clients().fingerprints()).orElse(List.of());
+        List<byte[]> messages = new ArrayList<>();
+        for (int first = 0; first < all.size(); first += CLIENTS_PER_MESSAGE) {
+            List<Long> part = all.subList(first, Math.min(all.size(), first + CLIENTS_PER_MESSAGE));
+            ByteBuffer message = ByteBuffer.allocate(HEADER_BYTES + part.size() * Long.BYTES);
+            message.put(header(CLIENTS));
+            part.forEach(message::putLong);
+            messages.add(message.array());
+        }
+        return messages;
+    }
+
+    private byte[] header(byte format) {
+        return ByteBuffer.allocate(HEADER_BYTES)
+                .put(format)
+                .putLong(fleet.self.getMostSignificantBits())
+                .putLong(fleet.self.getLeastSignificantBits())
+                .array();
+    }
+
+    /** Returns this proxy's summary of a group, or empty if there is nothing to report. */
+    Optional<byte[]> summary(String groupId) throws IOException {
+        Membership membership = fleet.groups().membership(groupId).orElse(Membership.NONE);
+        Optional<Reports> reports = metrics.flatMap(exchange -> exchange.table().reportsReceivedHere(groupId));
+        Map<String, Record> snapshots = fleet.sections().snapshots(groupId);
+        if (membership.members().isEmpty()
+                && membership.rebalances().isEmpty()
+                && reports.isEmpty()
+                && snapshots.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(encode(membership, reports.orElse(Reports.NONE), snapshots));
+    }
+
+    private byte[] encode(Membership membership, Reports reports, Map<String, Record> features) throws IOException {
+        Map<String, Record> snapshots = new TreeMap<>(features);
+        snapshots.put(Sections.MEMBERSHIP, membership);
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        bytes.writeBytes(header(VERSION));
+        try (MessageOutput out = new MessageOutput(bytes)) {
+            MembershipCodec.write(
+                    MembershipCodec.supports(membership) ? membership : Membership.NONE, clock.instant(), out);
+            out.writeBoolean(metrics.isPresent());
+            if (metrics.isPresent()) {
+                ReportsCodec.write(reports, nanoTime.getAsLong(), out);
+            }
+            Sections.write(snapshots, clock.instant(), out);
+        }
+        return bytes.toByteArray();
+    }
+
+    @Override
+    public Interest interest() {
+        return coverage.interest(this::groupIdsHere);
+    }
+
+    @Override
+    public void receiving(Interest interest) {
+        coverage.receiving(interest);
+        if (!interest.isAll()) {
+            for (Summaries.Source source : fleet.retain(interest::includes)) {
+                metrics.ifPresent(exchange -> exchange.table().replace(source.groupId(), source.proxy(), Reports.NONE));
+            }
+        }
+    }
+
+    @Override
+    public void cutOff(String reason) {
+        coverage.cutOff(reason);
+    }
+
+    @Override
+    public void skippedOwn() {
+        fleet.messageReceived();
+    }
+
+    /** Handles a message that another proxy, or anyone else, has written. */
+    @Override
+    public void receive(String groupId, byte[] message) {
+        fleet.messageReceived();
+        try {
+            ByteBuffer bytes = ByteBuffer.wrap(message);
+            byte format = bytes.get();
+            if (format != VERSION && format != CLIENTS) {
+                fleet.summaryIgnored();
+                log.warn(
+                        "version",
+                        "Ignored a message of another proxy, because its version {} is unknown. Members and metrics"
+                                + " may be missing. Upgrade this proxy.",
+                        format);
+                return;
+            }
+            Uuid proxy = new Uuid(bytes.getLong(), bytes.getLong());
+            if (proxy.equals(fleet.self) || proxy.equals(Report.HERE)) {
+                return;
+            }
+            if (format == CLIENTS) {
+                metrics.ifPresent(exchange -> readClients(bytes, exchange.clients()));
+            } else {
+                var deflated = new ByteArrayInputStream(message, bytes.position(), bytes.remaining());
+                readSummary(groupId, proxy, new MessageInput(deflated, maxSummaryBytes));
+            }
+        } catch (MessageInput.TooLargeException e) {
+            fleet.summaryIgnored();
+            metrics.ifPresent(exchange -> exchange.table().markSharedMissing(groupId, maxSummaryBytes));
+            log.warn(
+                    "size",
+                    "Ignored the summary of a group from another proxy, because it is too large for the heap. Raise"
+                            + " -Xmx.");
+        } catch (IOException | RuntimeException e) {
+            fleet.summaryIgnored();
+            log.warn("receive", "Ignored the summary of a group from another proxy: {}", e.toString());
+        }
+    }
+
+    private static void readClients(ByteBuffer fingerprints, VerifiedClients clients) {
+        for (int i = 0; i < CLIENTS_PER_MESSAGE && fingerprints.hasRemaining(); i++) {
+            clients.addFromOtherProxy(fingerprints.getLong());
+        }
+    }
+
+    private void readSummary(String groupId, Uuid proxy, MessageInput in) throws IOException {
+        Instant now = clock.instant();
+        Membership basic = MembershipCodec.read(in, now);
+        if (in.readBoolean()) {
+            Reports reports = ReportsCodec.read(in, proxy, nanoTime.getAsLong());
+            metrics.ifPresent(exchange -> exchange.table().replace(groupId, proxy, reports));
+        }
+        Map<String, Record> snapshots = fleet.sections().read(in, now);
+        Membership membership = snapshots.remove(Sections.MEMBERSHIP) instanceof Membership whole ? whole : basic;
+        fleet.replace(groupId, proxy, membership, snapshots);
+    }
+
+    /** Stops the exchange. Sends last summaries, so that members that have just left do not count as lost. */
+    @Override
+    public void close() {
+        sender.ifPresent(queue -> {
+            queue.executeAndWait(
+                    () -> transport.ifPresent(this::send),
+                    coverage.isCutOff() ? CLOSE_TIMEOUT_IF_CUT_OFF : CLOSE_TIMEOUT);
+            queue.close();
+        });
+        transport.ifPresent(FleetTransport::close);
+    }
+}

@@ -1,0 +1,140 @@
+package dev.topoxy.monitor.share.fleet;
+
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.zip.InflaterInputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a summary, which anyone may have written. Its size and the number of its elements are limited, and equal
+ * strings become one object.
+ */
+final class MessageInput extends DataInputStream {
+
+    static final int MAX_TEXT_LENGTH = 2_000;
+
+    private static final int MAX_DEPTH = 32;
+
+    /** Real elements are larger on average. Tiny ones would need many times their size as objects. */
+    private static final int MIN_BYTES_PER_ELEMENT = 32;
+
+    /** Signals that a summary exceeds the limit. */
+    static final class TooLargeException extends IOException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    /** Reads one element of a list. */
+    @FunctionalInterface
+    interface ElementReader<T> {
+        T read() throws IOException;
+    }
+
+    private final Map<String, String> texts = new HashMap<>();
+    private int elementsLeft;
+
+    /**
+     * Inflates a summary.
+     *
+     * @param maxBytes maximum size after inflating
+     */
+    MessageInput(InputStream deflated, int maxBytes) throws IOException {
+        super(new ByteArrayInputStream(inflate(deflated, maxBytes)));
+        elementsLeft = maxBytes / MIN_BYTES_PER_ELEMENT;
+    }
+
+    private static byte[] inflate(InputStream deflated, int maxBytes) throws IOException {
+        try (InputStream inflated = new InflaterInputStream(deflated)) {
+            byte[] bytes = inflated.readNBytes(maxBytes);
+            if (inflated.read() >= 0) {
+                throw new TooLargeException();
+            }
+            return bytes;
+        }
+    }
+
+    /** Returns whether the current list has another element. Each one is preceded by true, and the end is false. */
+    boolean hasNext() throws IOException {
+        boolean hasNext = readBoolean();
+        if (hasNext && --elementsLeft < 0) {
+            throw new TooLargeException();
+        }
+        return hasNext;
+    }
+
+    <T> List<T> readList(ElementReader<T> element) throws IOException {
+        List<T> list = new ArrayList<>();
+        while (hasNext()) {
+            list.add(element.read());
+        }
+        return list;
+    }
+
+    <T> Map<String, T> readMap(ElementReader<T> value) throws IOException {
+        Map<String, T> map = new LinkedHashMap<>();
+        while (hasNext()) {
+            map.put(readText(), value.read());
+        }
+        return map;
+    }
+
+    String readText() throws IOException {
+        String text = readUTF();
+        if (text.length() > MAX_TEXT_LENGTH) {
+            throw new IOException("a string has " + text.length() + " characters, more than " + MAX_TEXT_LENGTH);
+        }
+        return texts.computeIfAbsent(text, Function.identity());
+    }
+
+    Optional<String> readOptionalText() throws IOException {
+        return readBoolean() ? Optional.of(readText()) : Optional.empty();
+    }
+
+    /** Reads null, a boolean, a long, a double, a string, or a list or a map of such values. */
+    @Nullable
+    Object readValue() throws IOException {
+        return readValue(MAX_DEPTH);
+    }
+
+    private @Nullable Object readValue(int depthLeft) throws IOException {
+        if (depthLeft == 0) {
+            throw new IOException("values are nested more than " + MAX_DEPTH + " levels deep");
+        }
+        byte kind = readByte();
+        return switch (kind) {
+            case MessageOutput.NULL -> null;
+            case MessageOutput.FALSE -> false;
+            case MessageOutput.TRUE -> true;
+            case MessageOutput.LONG -> readLong();
+            case MessageOutput.DOUBLE -> readDouble();
+            case MessageOutput.TEXT -> readText();
+            case MessageOutput.LIST -> readValues(depthLeft - 1);
+            case MessageOutput.MAP -> readFields(depthLeft - 1);
+            default -> throw new IOException("a value has the unknown kind " + kind);
+        };
+    }
+
+    private List<@Nullable Object> readValues(int depthLeft) throws IOException {
+        List<@Nullable Object> values = new ArrayList<>();
+        while (hasNext()) {
+            values.add(readValue(depthLeft));
+        }
+        return values;
+    }
+
+    private Map<String, @Nullable Object> readFields(int depthLeft) throws IOException {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        while (hasNext()) {
+            fields.put(readText(), readValue(depthLeft));
+        }
+        return fields;
+    }
+}

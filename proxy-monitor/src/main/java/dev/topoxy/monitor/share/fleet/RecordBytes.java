@@ -1,0 +1,69 @@
+package dev.topoxy.monitor.share.fleet;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Converts a record to bytes that other proxies and later releases can read, by the rules of {@link Fleet#share}. */
+public final class RecordBytes {
+
+    private static final int MAX_INFLATED_BYTES = 1 << 20;
+
+    private static final RecordCodec CODEC = new RecordCodec(UnaryOperator.identity());
+
+    private RecordBytes() {}
+
+    public static byte[] of(Record value) throws IOException {
+        return encode(value);
+    }
+
+    /** Converts several records with their names. Equal maps with the same order give equal bytes. */
+    public static byte[] ofAll(Map<String, Record> values) throws IOException {
+        return encode(values);
+    }
+
+    private static byte[] encode(Object value) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (MessageOutput out = new MessageOutput(bytes)) {
+            RecordCodec.write(value, out);
+        }
+        return bytes.toByteArray();
+    }
+
+    /** Returns the record in bytes that anyone may have written, or empty if they are damaged or too many. */
+    public static <T extends Record> Optional<T> read(byte[] bytes, Class<T> type) {
+        return CODEC.read(decode(bytes), type);
+    }
+
+    /** Returns the records of {@link #ofAll} by name, as far as they are readable and have one of the given types. */
+    public static Map<String, Record> readAll(byte[] bytes, Map<String, Class<? extends Record>> types) {
+        Map<String, Record> values = new HashMap<>();
+        if (decode(bytes) instanceof Map<?, ?> plain) {
+            types.forEach(
+                    (name, type) -> CODEC.read(plain.get(name), type).ifPresent(value -> values.put(name, value)));
+        }
+        return values;
+    }
+
+    /**
+     * Checks that all values of a type can be converted.
+     *
+     * @throws IllegalArgumentException if they cannot
+     */
+    public static void check(Class<? extends Record> type) {
+        RecordCodec.check(type);
+    }
+
+    private static @Nullable Object decode(byte[] bytes) {
+        try (MessageInput in = new MessageInput(new ByteArrayInputStream(bytes), MAX_INFLATED_BYTES)) {
+            return in.readValue();
+        } catch (IOException damaged) {
+            return null;
+        }
+    }
+}

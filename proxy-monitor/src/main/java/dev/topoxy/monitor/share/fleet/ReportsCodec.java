@@ -1,0 +1,102 @@
+package dev.topoxy.monitor.share.fleet;
+
+import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.State;
+import dev.topoxy.monitor.observe.telemetry.ClientMetric;
+import dev.topoxy.monitor.observe.telemetry.MemberMetrics;
+import dev.topoxy.monitor.observe.telemetry.MemberMetrics.Restore;
+import dev.topoxy.monitor.observe.telemetry.MemberMetrics.Series;
+import dev.topoxy.monitor.observe.telemetry.ProcessMetrics;
+import dev.topoxy.monitor.observe.telemetry.Reports;
+import dev.topoxy.monitor.observe.telemetry.SeriesKey;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+import org.apache.kafka.common.Uuid;
+
+/** Writes and reads the metrics that a proxy has received. Times are relative, because the clocks of proxies differ. */
+final class ReportsCodec {
+
+    private ReportsCodec() {}
+
+    static void write(Reports reports, long now, MessageOutput out) throws IOException {
+        out.writeMap(reports.members(), member -> write(member, now, out));
+        out.writeMap(reports.processes(), process -> {
+            out.writeLong(now - process.reportedNanos());
+            out.writeUTF(process.state().name());
+            out.writeLong(process.aliveThreads().orElse(-1));
+            out.writeLong(process.failedThreads().orElse(-1));
+        });
+    }
+
+    static Reports read(MessageInput in, Uuid proxy, long now) throws IOException {
+        return new Reports(
+                in.readMap(() -> readMember(in, proxy, now)),
+                in.readMap(() -> new ProcessMetrics(
+                        proxy,
+                        readTime(in, now),
+                        State.valueOf(in.readText()),
+                        readCount(in),
+                        readCount(in),
+                        0,
+                        OptionalLong.empty())));
+    }
+
+    private static void write(MemberMetrics member, long now, MessageOutput out) throws IOException {
+        out.writeUTF(member.clientId());
+        out.writeLong(now - member.reportedNanos());
+        out.writeList(member.series().entrySet(), series -> {
+            SeriesKey key = series.getKey();
+            out.writeUTF(key.metric().fullName());
+            out.writeUTF(key.topic());
+            out.writeUTF(key.name());
+            out.writeUTF(key.task());
+            out.writeInt(key.partition());
+            out.writeDouble(series.getValue().value());
+            out.writeFloat(series.getValue().rate());
+        });
+        out.writeMap(member.restores(), restore -> {
+            out.writeLong(restore.remaining());
+            out.writeLong(restore.highest());
+            out.writeLong(now - restore.movedNanos());
+        });
+    }
+
+    private static MemberMetrics readMember(MessageInput in, Uuid proxy, long now) throws IOException {
+        return new MemberMetrics(
+                proxy,
+                in.readText(),
+                readTime(in, now),
+                readSeries(in),
+                in.readMap(() -> new Restore(in.readLong(), in.readLong(), readTime(in, now))));
+    }
+
+    private static Map<SeriesKey, Series> readSeries(MessageInput in) throws IOException {
+        Map<SeriesKey, Series> series = new LinkedHashMap<>();
+        while (in.hasNext()) {
+            ClientMetric metric = ClientMetric.find(in.readText());
+            String topic = in.readText();
+            String name = in.readText();
+            String task = in.readText();
+            int partition = in.readInt();
+            double value = in.readDouble();
+            float rate = in.readFloat();
+            // A newer proxy may send other metrics, too.
+            if (metric != null && Double.isFinite(value)) {
+                series.put(
+                        new SeriesKey(metric, topic, name, task, partition),
+                        new Series(value, Float.isFinite(rate) ? rate : Float.NaN));
+            }
+        }
+        return series;
+    }
+
+    private static long readTime(MessageInput in, long now) throws IOException {
+        return now - Math.max(0, in.readLong());
+    }
+
+    private static OptionalLong readCount(MessageInput in) throws IOException {
+        long count = in.readLong();
+        return count < 0 ? OptionalLong.empty() : OptionalLong.of(count);
+    }
+}

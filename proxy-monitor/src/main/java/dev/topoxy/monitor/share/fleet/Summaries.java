@@ -1,0 +1,114 @@
+package dev.topoxy.monitor.share.fleet;
+
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.monitor.observe.group.Membership;
+import dev.topoxy.monitor.observe.group.Retention;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+
+/** The last summary of each other proxy for each group, within a heap share. Thread-safe. */
+final class Summaries {
+
+    record Source(String groupId, Uuid proxy) {}
+
+    /**
+     * What another proxy has seen of a group.
+     *
+     * @param isRestored whether it comes from a checkpoint, so that nothing shows that its proxy still runs
+     */
+    record Summary(
+            Uuid proxy, Membership membership, Map<String, Record> sections, long receivedNanos, boolean isRestored) {
+
+        boolean isEmpty() {
+            return sections.isEmpty() && membership.equals(Membership.NONE);
+        }
+    }
+
+    private final BoundedMap<Source, Summary> summaries;
+    private final BoundedMap<String, List<Uuid>> proxiesByGroup;
+
+    Summaries(HeapShare share, LongSupplier nanoTime) {
+        summaries = new BoundedMap<>(share, Retention.RECENT, nanoTime);
+        proxiesByGroup = new BoundedMap<>(share, Retention.RECENT, nanoTime);
+    }
+
+    Set<String> groupIds() {
+        return summaries.keys().stream().map(Source::groupId).collect(Collectors.toSet());
+    }
+
+    /** Returns the summaries of a group, in a new list. */
+    List<Summary> of(String groupId) {
+        List<Summary> all = new ArrayList<>();
+        for (Uuid proxy : Objects.requireNonNullElse(proxiesByGroup.get(groupId), List.<Uuid>of())) {
+            Optional.ofNullable(summaries.get(new Source(groupId, proxy))).ifPresent(all::add);
+        }
+        return all;
+    }
+
+    /** Keeps a summary for another {@link Retention#RECENT}. */
+    void renew(Source source) {
+        summaries.use(source);
+        proxiesByGroup.use(source.groupId());
+    }
+
+    /**
+     * Replaces a summary if there is room. Returns false otherwise.
+     *
+     * @param isOld selects the summaries that give way, oldest first
+     */
+    synchronized boolean tryPut(Source source, Summary summary, Predicate<Summary> isOld) {
+        if (summary.isEmpty()) {
+            summaries.remove(source);
+            return true;
+        }
+        while (!tryPut(source, summary)) {
+            if (!summaries.removeEldestIf(isOld)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean tryPut(Source source, Summary summary) {
+        return summaries.tryPutQuietly(source, summary)
+                && proxiesByGroup.tryPutQuietly(source.groupId(), proxiesWith(source));
+    }
+
+    /** Adds a summary if there is room, unless its proxy has sent one. */
+    synchronized void addIfAbsent(Source source, Summary summary) {
+        if (summaries.get(source) == null) {
+            tryPut(source, summary);
+        }
+    }
+
+    /** Replaces a summary, and evicts any others if necessary. */
+    synchronized void put(Source source, Summary summary) {
+        summaries.put(source, summary);
+        proxiesByGroup.put(source.groupId(), proxiesWith(source));
+    }
+
+    private List<Uuid> proxiesWith(Source source) {
+        Stream<Uuid> known = of(source.groupId()).stream().map(Summary::proxy);
+        return Stream.concat(known, Stream.of(source.proxy())).distinct().toList();
+    }
+
+    /** Removes the summaries of all other groups, and returns their sources. */
+    List<Source> retain(Predicate<String> groupIds) {
+        List<Source> others = summaries.keys().stream()
+                .filter(source -> !groupIds.test(source.groupId()))
+                .toList();
+        others.forEach(summaries::remove);
+        proxiesByGroup.keys().stream().filter(groupIds.negate()).forEach(proxiesByGroup::remove);
+        return others;
+    }
+}

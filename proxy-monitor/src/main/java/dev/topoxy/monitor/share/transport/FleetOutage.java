@@ -1,0 +1,130 @@
+package dev.topoxy.monitor.share.transport;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells a fleet topic that accepts no writes from one to which nobody writes. Reading works in both cases, so a proxy goes
+ * by its own writes. One that may not write goes by the replicas that are out of sync. Thread-safe.
+ */
+final class FleetOutage {
+
+    /** Time that a write may take, and that a message may be late. */
+    private static final Duration DELAY = Duration.ofSeconds(8);
+
+    /** A partition to which nothing was written for longer than the timeouts of a producer is no longer in use. */
+    private static final Duration UNUSED = Duration.ofMinutes(3);
+
+    private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(10);
+
+    /** The times of the first and the last write since a partition was known to work. */
+    private record Unanswered(long first, long last) {}
+
+    private final String topic;
+    private final Duration interval;
+    private final Supplier<CompletableFuture<List<Integer>>> lookup;
+    private final LongSupplier nanoTime;
+    private final Map<Integer, Unanswered> unanswered = new HashMap<>();
+    private List<Integer> outOfSync = List.of();
+    private boolean isDenied;
+    private long readNanos;
+    private long lookupNanos;
+
+    /**
+     * Starts without an outage.
+     *
+     * @param interval time between two messages of a proxy
+     * @param lookup asks for the brokers whose replicas of the topic are out of sync
+     */
+    FleetOutage(
+            String topic, Duration interval, Supplier<CompletableFuture<List<Integer>>> lookup, LongSupplier nanoTime) {
+        this.topic = topic;
+        this.interval = interval;
+        this.lookup = lookup;
+        this.nanoTime = nanoTime;
+        readNanos = nanoTime.getAsLong();
+        lookupNanos = readNanos - LOOKUP_INTERVAL.toNanos();
+    }
+
+    synchronized void writing(int partition) {
+        long now = nanoTime.getAsLong();
+        unanswered.merge(partition, new Unanswered(now, now), (known, next) -> new Unanswered(known.first, now));
+    }
+
+    synchronized void written(int partition, @Nullable Throwable failure) {
+        if (failure == null
+                || failure instanceof AuthorizationException
+                || failure instanceof RecordTooLargeException) {
+            unanswered.remove(partition);
+            isDenied = failure instanceof AuthorizationException;
+        }
+    }
+
+    synchronized void read(int partition) {
+        unanswered.remove(partition);
+        readNanos = nanoTime.getAsLong();
+    }
+
+    synchronized boolean mayWrite() {
+        return !isDenied;
+    }
+
+    /** Returns why no messages can arrive, as sentences for the user, or empty if they can. */
+    Optional<String> reason() {
+        if (startLookup()) {
+            var unused = lookup.get().thenAccept(this::found);
+        }
+        return describe();
+    }
+
+    private synchronized boolean startLookup() {
+        if (!isUnanswered() && !isSilent()) {
+            outOfSync = List.of();
+            return false;
+        }
+        boolean isDue = hasPassed(LOOKUP_INTERVAL, lookupNanos);
+        lookupNanos = isDue ? nanoTime.getAsLong() : lookupNanos;
+        return isDue;
+    }
+
+    private synchronized void found(List<Integer> brokers) {
+        outOfSync = brokers;
+    }
+
+    private synchronized Optional<String> describe() {
+        if (!isUnanswered() && (!isSilent() || outOfSync.isEmpty())) {
+            return Optional.empty();
+        }
+        String ids = outOfSync.stream().map(String::valueOf).collect(Collectors.joining(", "));
+        String cause = switch (outOfSync.size()) {
+            case 0 -> "Check the brokers.";
+            case 1 -> "Broker " + ids + " is down or out of sync.";
+            default -> "Brokers " + ids + " are down or out of sync.";
+        };
+        return Optional.of(
+                "This proxy is cut off from the others, because nothing gets through topic " + topic + ". " + cause);
+    }
+
+    private boolean isUnanswered() {
+        return unanswered.values().stream()
+                .anyMatch(writes -> hasPassed(DELAY, writes.first) && !hasPassed(UNUSED, writes.last));
+    }
+
+    private boolean isSilent() {
+        return isDenied && hasPassed(interval.plus(DELAY), readNanos);
+    }
+
+    private boolean hasPassed(Duration time, long since) {
+        return nanoTime.getAsLong() - since >= time.toNanos();
+    }
+}

@@ -1,0 +1,200 @@
+package dev.topoxy.monitor.share.transport;
+
+import dev.topoxy.filters.description.store.kafka.EndOffsets;
+import dev.topoxy.filters.description.store.kafka.Reader;
+import dev.topoxy.filters.description.store.kafka.RecordLookup;
+import dev.topoxy.filters.description.store.kafka.TopicRecord;
+import dev.topoxy.filters.description.store.kafka.TopicSettings;
+import dev.topoxy.filters.support.FeatureLoggers;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.slf4j.Logger;
+
+/** Reads the new messages of the fleet topic: all of them, or those of some groups with the help of the index. */
+final class FleetReader implements Reader {
+
+    private static final Logger log = FeatureLoggers.of(FleetReader.class);
+
+    private static final Duration POLL = Duration.ofSeconds(1);
+    private static final Duration PROGRESS_CHECK = Duration.ofSeconds(5);
+    private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(10);
+
+    /** A fetch waits for this much until its time is up. Otherwise, each pointer of another group would cost a fetch. */
+    private static final int SIDECAR_FETCH_MIN_BYTES = 64 * 1024;
+
+    private final String topic;
+    private final FleetLayout layout;
+    private final FleetTransport.Receiver receiver;
+    private final Consumer<TopicRecord> sink;
+    private final KafkaConsumer<String, byte[]> consumer;
+    private final EndOffsets endOffsets;
+    private final RecordLookup lookup;
+    private final LongPredicate isOwn;
+    private final FleetOutage outage;
+
+    private Interest interest = Interest.ALL;
+    private boolean hasAdvised;
+
+    /** The offset from which messages are read directly. Earlier ones are only found through their pointers. */
+    private long directFrom = Long.MAX_VALUE;
+
+    /** The end of each partition at the last check of the progress. */
+    private Map<TopicPartition, Long> ends = Map.of();
+
+    private long assignedNanos = System.nanoTime() - POLL.toNanos();
+    private long checkedNanos = System.nanoTime();
+
+    /**
+     * Creates a reader.
+     *
+     * @param isOwn tells by its offset whether this proxy has sent a message, which is then not worth a lookup
+     */
+    FleetReader(
+            TopicSettings settings,
+            Duration fetchWait,
+            FleetLayout layout,
+            LongPredicate isOwn,
+            FleetOutage outage,
+            FleetTransport.Receiver receiver,
+            Consumer<TopicRecord> sink) {
+        this.isOwn = isOwn;
+        this.outage = outage;
+        this.topic = settings.topic();
+        this.layout = layout;
+        this.receiver = receiver;
+        this.sink = sink;
+        Map<String, Object> client = settings.waitingConsumer(fetchWait);
+        if (!receiver.interest().isAll()) {
+            client.putIfAbsent(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, SIDECAR_FETCH_MIN_BYTES);
+        }
+        consumer = settings.access().create(client, KafkaConsumer::new);
+        endOffsets = new EndOffsets(consumer, topic);
+        lookup = new RecordLookup(settings);
+    }
+
+    @Override
+    public boolean poll() {
+        Optional<String> cutOff = outage.reason();
+        cutOff.ifPresent(receiver::cutOff);
+        if (System.nanoTime() - assignedNanos >= POLL.toNanos()) {
+            assign();
+            assignedNanos = System.nanoTime();
+        }
+        if (cutOff.isEmpty() && System.nanoTime() - checkedNanos >= PROGRESS_CHECK.toNanos()) {
+            checkedNanos = System.nanoTime();
+            checkProgress();
+        }
+        consumer.poll(POLL).forEach(this::read);
+        return true;
+    }
+
+    /** Follows the partitions that the receiver needs now. Starts each new one at its end. */
+    private void assign() {
+        int count = consumer.partitionsFor(topic).size();
+        if (count == 0) {
+            throw new UnknownTopicOrPartitionException("the topic no longer exists");
+        }
+        layout.update(count);
+        Interest next = receiver.interest();
+        boolean indexed = !next.isAll() && layout.hasIndex();
+        // Without any partition, the consumer would not keep the metadata of the topic.
+        IntStream numbers = indexed
+                ? next.groupIds().isEmpty()
+                        ? IntStream.of(count - 1)
+                        : next.groupIds().stream().mapToInt(layout::indexOf)
+                : IntStream.range(0, count);
+        Set<TopicPartition> partitions =
+                numbers.mapToObj(number -> new TopicPartition(topic, number)).collect(Collectors.toSet());
+        Set<TopicPartition> before = consumer.assignment();
+        if (!partitions.equals(before)) {
+            List<TopicPartition> added =
+                    partitions.stream().filter(each -> !before.contains(each)).toList();
+            // Requested before any change. A failure here leaves the state as it was.
+            Map<TopicPartition, Long> starts = before.isEmpty() ? consumer.endOffsets(added) : lookup.endOffsets(added);
+            consumer.assign(partitions);
+            starts.forEach(consumer::seek);
+            directFrom = indexed
+                    ? Long.MAX_VALUE
+                    : starts.getOrDefault(new TopicPartition(topic, FleetLayout.MESSAGES), directFrom);
+        }
+        if (before.isEmpty() || !next.equals(interest)) {
+            interest = next;
+            receiver.receiving(interest);
+        }
+    }
+
+    /** Tells the receiver if all records have been read that existed at the last check. */
+    private void checkProgress() {
+        Set<TopicPartition> partitions = consumer.assignment();
+        boolean keepsUp = partitions.stream().allMatch(each -> consumer.position(each) >= ends.getOrDefault(each, 0L));
+        // A poll would not fail if the brokers cannot be reached.
+        ends = endOffsets.current(PROGRESS_TIMEOUT);
+        if (keepsUp) {
+            receiver.receiving(interest);
+        }
+    }
+
+    private void read(ConsumerRecord<String, byte[]> record) {
+        outage.read(record.partition());
+        String groupId = record.key();
+        if (groupId == null) {
+            return;
+        }
+        if (!interest.includes(groupId)) {
+            adviseOnce(groupId);
+            return;
+        }
+        OptionalLong target = FleetLayout.target(record);
+        if (target.isEmpty()) {
+            sink.accept(TopicRecord.of(record));
+        } else if (isOwn.test(target.getAsLong())) {
+            receiver.skippedOwn();
+        } else if (target.getAsLong() < directFrom) {
+            Optional<TopicRecord> message = lookup.follow(FleetLayout.MESSAGES, target.getAsLong());
+            message.filter(found -> found.key().equals(groupId)).ifPresent(sink);
+        }
+    }
+
+    private void adviseOnce(String foreignGroupId) {
+        if (!hasAdvised
+                && consumer.partitionsFor(topic).size() == 1
+                && !foreignGroupId.isEmpty()
+                && !interest.groupIds().isEmpty()) {
+            hasAdvised = true;
+            log.info(
+                    "Topic {} has one partition, so this sidecar fetches the messages of all applications. To avoid"
+                            + " that, raise its number of partitions to {}.",
+                    topic,
+                    TopicSettings.PARTITIONS_FOR_SIDECARS);
+        }
+    }
+
+    @Override
+    public void wakeUp() {
+        consumer.wakeup();
+    }
+
+    /** Does not wait for the fetch in progress. */
+    @Override
+    public void close() {
+        try {
+            consumer.close(CloseOptions.timeout(Duration.ZERO));
+        } finally {
+            lookup.close();
+        }
+    }
+}

@@ -1,0 +1,180 @@
+package dev.topoxy.monitor.share.transport;
+
+import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.filters.description.store.kafka.ProxiedCluster;
+import dev.topoxy.filters.description.store.kafka.SharedTopic;
+import dev.topoxy.filters.description.store.kafka.TopicRecord;
+import dev.topoxy.filters.description.store.kafka.TopicSettings;
+import dev.topoxy.filters.description.store.kafka.TopicSetup;
+import dev.topoxy.filters.support.FeatureLoggers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.producer.ProducerRecord;
+
+/**
+ * Messages between the proxies that use the same {@code kafka} store. They go through a topic that keeps them only for
+ * a short time, and whose partitions {@link FleetLayout} explains. A proxy receives the messages that are sent while it
+ * has an interest in their group, unless they name another cluster. It may also receive its own. Only one thread may
+ * send.
+ */
+public final class FleetTopic implements FleetTransport {
+
+    private static final RateLimitedLog log =
+            new RateLimitedLog(FeatureLoggers.of(FleetTopic.class), Duration.ofMinutes(1));
+
+    private static final Duration MAX_FETCH_WAIT = Duration.ofSeconds(4);
+
+    private final ProxiedCluster cluster;
+    private final Receiver receiver;
+    private final FleetLayout layout = new FleetLayout(System::nanoTime);
+    private final SharedTopic topic;
+    private final FleetOutage outage;
+
+    /** Whether a message was sent since the last flush. */
+    private boolean hasSent;
+
+    /** Offsets of the messages since the last flush, as records without values. */
+    private final List<CompletableFuture<TopicRecord>> unindexed = new ArrayList<>();
+
+    /** Offsets of the messages of the last flush. */
+    private final Set<Long> indexed = ConcurrentHashMap.newKeySet();
+
+    private FleetTopic(TopicSettings settings, ProxiedCluster cluster, Duration interval, Receiver receiver) {
+        this.cluster = cluster;
+        this.receiver = receiver;
+        outage = new FleetOutage(
+                settings.topic(), interval, () -> TopicSetup.brokersOutOfSync(settings), System::nanoTime);
+        // Pointers can lead to messages out of order, so the reader bypasses the positions of the topic.
+        topic = new SharedTopic(
+                settings,
+                cluster,
+                this::pass,
+                unused -> new FleetReader(
+                        settings, fetchWait(interval), layout, indexed::contains, outage, receiver, this::pass));
+    }
+
+    /**
+     * Connects to the topic in the background. If that fails, logs the reason and tries again.
+     *
+     * @param storeConfig settings of the store
+     * @param forSidecars whether a new topic gets an index, unless the settings have a number of partitions
+     * @param interval time between two messages of a proxy about a group
+     * @return the topic, or empty if the settings disable it
+     */
+    public static Optional<FleetTransport> open(
+            Map<String, ?> storeConfig,
+            ProxiedCluster cluster,
+            boolean forSidecars,
+            Duration interval,
+            Receiver receiver) {
+        return TopicSettings.fleet(storeConfig, cluster.access(), forSidecars)
+                .map(settings -> new FleetTopic(settings, cluster, interval, receiver));
+    }
+
+    /**
+     * Returns how long a fetch waits. A proxy that starts with an interest in all groups gets a message at once. Others
+     * get the messages of this time together.
+     */
+    public static Duration fetchWait(Duration interval) {
+        return Collections.min(List.of(MAX_FETCH_WAIT, interval.dividedBy(2)));
+    }
+
+    private void pass(TopicRecord record) {
+        if (!cluster.isForeign(record)) {
+            record.value().ifPresent(message -> receiver.receive(record.key(), message));
+        }
+    }
+
+    /**
+     * Sends a message. Sidecars only find it after {@link #flush}. Logs failures. Blocks for up to {@code max.block.ms}
+     * if the brokers cannot be reached.
+     *
+     * @param groupId empty for a message that sidecars do not need
+     * @return false if the topic cannot be used at the moment
+     */
+    @Override
+    public boolean send(String groupId, byte[] message) {
+        if (!topic.ready().isDone()) {
+            return false;
+        }
+        hasSent = true;
+        CompletableFuture<TopicRecord> sent =
+                write(cluster.label(new ProducerRecord<>(topic.name(), FleetLayout.MESSAGES, groupId, message)));
+        if (!groupId.isEmpty()) {
+            unindexed.add(sent.thenApply(TopicRecord::withoutValue));
+        }
+        return !sent.isCompletedExceptionally();
+    }
+
+    /** Waits until the brokers have the messages, and sends their pointers. Blocks up to the timeouts of the producer. */
+    @Override
+    public void flush() throws InterruptedException {
+        indexed.clear();
+        if (!hasSent) {
+            probe();
+        }
+        hasSent = false;
+        try {
+            for (CompletableFuture<TopicRecord> sent : unindexed) {
+                if (!index(sent)) {
+                    return;
+                }
+            }
+        } finally {
+            unindexed.clear();
+        }
+    }
+
+    /** Finds out whether the topic accepts writes. All releases ignore a record without a value. */
+    private void probe() {
+        if (topic.ready().isDone() && outage.mayWrite() && receiver.interest().isAll()) {
+            var unused = writeQuietly(new ProducerRecord<>(topic.name(), FleetLayout.MESSAGES, "", null));
+        }
+    }
+
+    /** Returns false if the topic cannot be used at the moment. */
+    private boolean index(CompletableFuture<TopicRecord> sent) throws InterruptedException {
+        try {
+            TopicRecord message = sent.get();
+            indexed.add(message.offset());
+            int partition = layout.indexOf(message.key());
+            return partition == FleetLayout.MESSAGES
+                    || !write(FleetLayout.pointer(topic.name(), partition, message))
+                            .isCompletedExceptionally();
+        } catch (ExecutionException logged) {
+            return true;
+        }
+    }
+
+    private CompletableFuture<TopicRecord> write(ProducerRecord<String, byte[]> record) {
+        return writeQuietly(record).whenComplete((written, failure) -> {
+            if (failure != null) {
+                log.warn(
+                        failure.getClass().getName(),
+                        "Could not share the members and metrics of a group with other proxies. Trying again: {}",
+                        failure.toString());
+            }
+        });
+    }
+
+    private CompletableFuture<TopicRecord> writeQuietly(ProducerRecord<String, byte[]> record) {
+        int partition = record.partition();
+        outage.writing(partition);
+        CompletableFuture<TopicRecord> sent = topic.send(record);
+        var unused = sent.whenComplete((written, failure) -> outage.written(partition, failure));
+        return sent;
+    }
+
+    @Override
+    public void close() {
+        topic.close();
+    }
+}

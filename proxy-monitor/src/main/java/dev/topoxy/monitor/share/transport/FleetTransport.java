@@ -1,0 +1,60 @@
+package dev.topoxy.monitor.share.transport;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/** Carries messages between the proxies of a cluster. They may get lost. Only one thread at a time may send. */
+public interface FleetTransport extends AutoCloseable {
+
+    /** The way to the other proxies. */
+    interface Connector {
+
+        /**
+         * Connects in the background, and tries again if that fails.
+         *
+         * @param forSidecars whether some proxies only read the messages of their own groups
+         * @param interval time between two messages of a proxy about a group
+         * @return the transport, or empty if the settings disable it
+         */
+        Optional<FleetTransport> open(boolean forSidecars, Duration interval, Receiver receiver);
+    }
+
+    /** Receives messages. One thread calls all methods, which must not throw exceptions. */
+    public interface Receiver {
+
+        /** Handles a message about a group. It may contain anything. */
+        void receive(String groupId, byte[] message);
+
+        /** Notes that a pointer to a message of this proxy has arrived. The message is not fetched for it. */
+        default void skippedOwn() {}
+
+        /** Returns the groups to read from now on. Called about once per second. */
+        default Interest interest() {
+            return Interest.ALL;
+        }
+
+        /** Notes that new messages of these groups arrive. Called when they change, and every five seconds while it holds. */
+        default void receiving(Interest interest) {}
+
+        /**
+         * Notes that no proxy can send messages, until {@link #receiving} is called again.
+         *
+         * @param reason sentences for the user
+         */
+        default void cutOff(String reason) {}
+    }
+
+    /**
+     * Sends a message. Sidecars may only find it after {@link #flush}. Logs failures. May block.
+     *
+     * @param groupId empty for a message that sidecars do not need
+     * @return false if nothing can be sent at the moment
+     */
+    boolean send(String groupId, byte[] message);
+
+    /** Completes a round of messages. May block. */
+    void flush() throws InterruptedException;
+
+    @Override
+    void close();
+}

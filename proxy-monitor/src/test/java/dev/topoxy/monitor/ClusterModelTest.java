@@ -1,0 +1,185 @@
+package dev.topoxy.monitor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import dev.topoxy.core.limit.HeapPart;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.description.store.GroupRecords;
+import dev.topoxy.filters.testkit.ScriptedConnection;
+import dev.topoxy.filters.testkit.ScriptedService;
+import dev.topoxy.filters.testkit.StubBroker;
+import dev.topoxy.filters.testkit.VirtualTime;
+import dev.topoxy.monitor.judge.diagnosis.Problem;
+import dev.topoxy.monitor.share.fleet.Mode;
+import dev.topoxy.monitor.testkit.CheckpointHistory;
+import dev.topoxy.monitor.testkit.LastingRecords;
+import dev.topoxy.monitor.testkit.TestModel;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.LeaveGroupRequestData;
+import org.apache.kafka.common.message.LeaveGroupResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.junit.jupiter.api.Test;
+
+class ClusterModelTest {
+
+    private final VirtualTime time = new VirtualTime(Instant.parse("2026-01-05T14:00:00Z"));
+    private final HeapShare share = new HeapShare("groups", 2_000_000, "Members are missing");
+    private final ClusterModel model =
+            TestModel.on(time.newRunner()).heap(share, HeapShare.unlimited()).start();
+
+    private void join(String group) {
+        join(model, group);
+    }
+
+    static void join(ClusterModel model, String group) {
+        new ScriptedConnection(StubBroker.kafka43(), model)
+                .relay(
+                        new JoinGroupRequestData()
+                                .setGroupId(group)
+                                .setProtocolType("consumer")
+                                .setSessionTimeoutMs(45_000),
+                        9)
+                .accept(new JoinGroupResponseData()
+                        .setGenerationId(1)
+                        .setProtocolName("stream")
+                        .setMemberId("member"));
+    }
+
+    private static void leave(ClusterModel model, String group) {
+        new ScriptedConnection(StubBroker.kafka43(), model)
+                .relay(new LeaveGroupRequestData().setGroupId(group).setMemberId("member"), 2)
+                .accept(new LeaveGroupResponseData());
+    }
+
+    private Applications applications() {
+        return model.applications().orElseThrow();
+    }
+
+    /** Also covers methods that are added later. */
+    @Test
+    void no_answer_about_a_hidden_application_reveals_whether_it_exists() throws Exception {
+        join("shop");
+        leave(model, "shop");
+        time.advance(Duration.ofMinutes(5));
+        assertThat(applications().verdictOn("shop").problems()).isNotEmpty();
+        Applications view = applications().restrictedTo("other"::equals);
+
+        for (Object source : List.of(view, view.groups())) {
+            for (Method question : questionsByName(source)) {
+                assertThat(String.valueOf(question.invoke(source, "shop")).replace("shop", "absent"))
+                        .as("%s", question)
+                        .isEqualTo(String.valueOf(question.invoke(source, "absent")));
+            }
+        }
+        assertThat(view.list()).isEmpty();
+        assertThat(view.problemCounts()).isEmpty();
+        assertThat(view.diagnosed()).isEmpty();
+        assertThat(view.restrictedTo(any -> true).find("shop")).isEmpty();
+    }
+
+    private static List<Method> questionsByName(Object source) {
+        List<Method> questions = Stream.of(source.getClass().getMethods())
+                .filter(method -> List.of(method.getParameterTypes()).equals(List.of(String.class)))
+                .filter(method -> !method.getName().equals("shows"))
+                .toList();
+        assertThat(questions).isNotEmpty();
+        return questions;
+    }
+
+    @Test
+    void restarts_that_do_not_fit_into_their_part_are_a_shortage() {
+        HeapShare restarts = share.part(HeapPart.RESTARTS);
+        assertThat(restarts.tryAcquire(restarts.capacity())).isTrue();
+
+        join("shop");
+        leave(model, "shop");
+        time.runDue();
+
+        assertThat(share.shortage())
+                .contains("The heap share for groups is full. Restarts may be missing. Raise -Xmx.");
+        time.advance(Duration.ofMinutes(5));
+        assertThat(applications().verdictOn("shop").problems())
+                .as("the members are still known")
+                .isNotEmpty();
+    }
+
+    @Test
+    void after_a_restart_a_sidecar_only_takes_the_applications_of_its_own_store_for_its_own() {
+        assertThat(problemsAfterRestart(LastingRecords.likeFiles(time))).isNotEmpty();
+        assertThat(problemsAfterRestart(LastingRecords.likeTopic(time))).isEmpty();
+    }
+
+    private List<Problem> problemsAfterRestart(LastingRecords records) {
+        ScriptedService store = new ScriptedService();
+        store.history = Optional.of(new CheckpointHistory(records));
+        TestModel sidecar = TestModel.on(time.newRunner())
+                .mode(Mode.SIDECAR)
+                .ownApplicationsOnly()
+                .descriptions(store);
+        try (ClusterModel first = sidecar.start()) {
+            join(first, "shop");
+            leave(first, "shop");
+            time.advance(Duration.ofMinutes(5));
+            assertThat(first.applications().orElseThrow().verdictOn("shop").problems())
+                    .isNotEmpty();
+        }
+        ClusterModel second = sidecar.start();
+        time.advance(Duration.ofSeconds(10));
+        return second.applications().orElseThrow().verdictOn("shop").problems();
+    }
+
+    @Test
+    void a_closed_model_diagnoses_no_more() {
+        join("shop");
+
+        model.close();
+        time.advance(Duration.ofMinutes(5));
+
+        assertThat(applications().verdictOn("shop").problems()).isEmpty();
+    }
+
+    /** A reload that turns monitoring off closes the monitor, and must succeed above all if that is broken. */
+    @Test
+    void a_monitor_that_cannot_save_its_state_is_closed_all_the_same() {
+        GroupRecords broken = (GroupRecords) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {GroupRecords.class}, (self, method, arguments) -> {
+                    if (method.getName().equals("equals")) {
+                        return false;
+                    }
+                    throw new IllegalStateException("broken");
+                });
+        ScriptedService store = new ScriptedService();
+        store.history = Optional.of(new CheckpointHistory(broken));
+        ClusterModel failing =
+                TestModel.on(time.newRunner()).descriptions(store).start();
+
+        assertThatCode(failing::close).doesNotThrowAnyException();
+    }
+
+    @Test
+    void a_stuck_event_loop_is_not_blamed_on_the_broker() {
+        join("shop");
+        var connection = new ScriptedConnection(StubBroker.kafka43(), model);
+        var unanswered = connection.relay(
+                new OffsetCommitRequestData().setGroupId("shop").setMemberId("member"), 8);
+
+        for (int second = 1; second <= 120; second++) {
+            time.advance(Duration.ofSeconds(1));
+            model.relayStalled(Duration.ofSeconds(second));
+            assertThat(applications().verdictOn("shop").problems()).isEmpty();
+        }
+        unanswered.accept(new OffsetCommitResponseData());
+        time.advance(Duration.ofSeconds(30));
+        assertThat(applications().verdictOn("shop").problems()).isEmpty();
+    }
+}

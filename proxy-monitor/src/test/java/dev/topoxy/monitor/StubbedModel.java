@@ -1,0 +1,235 @@
+package dev.topoxy.monitor;
+
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.Throttle;
+import dev.topoxy.filters.coordinator.version.GroupCatalog;
+import dev.topoxy.filters.coordinator.version.TopologySummaryCache;
+import dev.topoxy.filters.coordinator.version.TopologyVersions;
+import dev.topoxy.filters.deploy.Deployment;
+import dev.topoxy.filters.deploy.TopologyChanges;
+import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.group.StreamsGroups;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.filters.support.TaskRunner;
+import dev.topoxy.monitor.judge.diagnosis.ProblemEvent;
+import dev.topoxy.monitor.model.application.TopologyWatcher;
+import dev.topoxy.monitor.model.application.TrafficSource;
+import dev.topoxy.monitor.model.application.WaitSource;
+import dev.topoxy.monitor.model.discovery.DiscoveredGroups;
+import dev.topoxy.monitor.model.expectation.Norms;
+import dev.topoxy.monitor.model.progress.ClusterOffsets;
+import dev.topoxy.monitor.observe.group.GroupRegistry;
+import dev.topoxy.monitor.observe.telemetry.LiveMetrics;
+import dev.topoxy.monitor.observe.traffic.TopicUse;
+import dev.topoxy.monitor.observe.traffic.Traffic;
+import dev.topoxy.monitor.share.checkpoint.Checkpoints;
+import dev.topoxy.monitor.share.fleet.Fleet;
+import dev.topoxy.monitor.share.fleet.Mode;
+import dev.topoxy.monitor.testkit.Clocks;
+import dev.topoxy.monitor.testkit.Fleets;
+import dev.topoxy.monitor.testkit.GlobalTables;
+import dev.topoxy.monitor.testkit.Offsets;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The upper part of a model, for tests that invent the facts below it, such as the metrics of clients. It only diagnoses
+ * when it is told to. Tests that can provide traffic use {@code TestModel}.
+ */
+public final class StubbedModel {
+
+    private StreamsGroups streams;
+    private final ModelClock clock;
+    private TaskRunner runner;
+    private Fleet fleet;
+    private Mode mode = Mode.GATEWAY;
+    private LiveMetrics metrics = LiveMetrics.NONE;
+    private DiscoveredGroups discovered = DiscoveredGroups.NONE;
+    private Optional<TopologyHistory> history = Optional.empty();
+    private int maxDescriptionBytes;
+    private boolean exportsDiscovered;
+    private Norms norms = Norms.NONE;
+    private Function<String, Optional<Deployment>> deployments = name -> Optional.empty();
+    private Function<String, TopologyChanges> allowedChanges = name -> TopologyChanges.REJECT;
+    private TopologySummaryCache summaries = new TopologySummaryCache(HeapShare.unlimited(), new Throttle());
+    private TrafficSource traffic;
+    private WaitSource waits = new GlobalTables();
+    private ClusterOffsets offsets = Offsets.none();
+    private HeapShare groupsShare = HeapShare.unlimited();
+    private HeapShare telemetryShare = HeapShare.unlimited();
+    private HeapShare verdictsShare = HeapShare.unlimited();
+
+    public StubbedModel(GroupRegistry registry, ModelClock clock) {
+        streams = new StreamsGroups(HeapShare.unlimited(), registry::nanoTime);
+        registry.subscribe(event -> {
+            if (event.origin().protocol() == Protocol.STREAMS) {
+                streams.record(event);
+            }
+        });
+        this.clock = clock;
+        runner = Clocks.inline(clock);
+        fleet = Fleets.of(registry);
+        traffic = new TrafficSource(new Traffic(HeapShare.unlimited(), clock::nanoTime, clock), fleet);
+    }
+
+    public StubbedModel streams(StreamsGroups value) {
+        streams = value;
+        return this;
+    }
+
+    public StubbedModel fleet(Fleet value) {
+        fleet = value;
+        return this;
+    }
+
+    StubbedModel runner(TaskRunner value) {
+        runner = value;
+        return this;
+    }
+
+    public StubbedModel mode(Mode value) {
+        mode = value;
+        return this;
+    }
+
+    public StubbedModel metrics(LiveMetrics value) {
+        metrics = value;
+        return this;
+    }
+
+    public StubbedModel discovered(DiscoveredGroups value) {
+        discovered = value;
+        return this;
+    }
+
+    public StubbedModel norms(Norms value) {
+        norms = value;
+        return this;
+    }
+
+    public StubbedModel exportsDiscovered() {
+        exportsDiscovered = true;
+        return this;
+    }
+
+    public StubbedModel store(TopologyHistory value, int maxBytes, TopologySummaryCache cache) {
+        history = Optional.of(value);
+        maxDescriptionBytes = maxBytes;
+        summaries = cache;
+        return this;
+    }
+
+    public StubbedModel deployments(
+            Function<String, Optional<Deployment>> waiting, Function<String, TopologyChanges> allowed) {
+        deployments = waiting;
+        allowedChanges = allowed;
+        return this;
+    }
+
+    public StubbedModel traffic(TrafficSource seen, ClusterOffsets followed) {
+        traffic = seen;
+        offsets = followed;
+        return this;
+    }
+
+    public StubbedModel waits(WaitSource value) {
+        waits = value;
+        return this;
+    }
+
+    public StubbedModel heap(HeapShare forGroups, HeapShare forTelemetry) {
+        groupsShare = forGroups;
+        telemetryShare = forTelemetry;
+        return this;
+    }
+
+    public StubbedModel verdictsIn(HeapShare share) {
+        verdictsShare = share;
+        return this;
+    }
+
+    public GroupCatalog catalog() {
+        return sources().catalog();
+    }
+
+    private ApplicationSources sources() {
+        // Stores have the time of the system.
+        InstantSource storeTime = history.isPresent() ? InstantSource.system() : clock;
+        var watcher = new TopologyWatcher(
+                fleet, streams, group -> TopicUse.NONE, List::of, group -> Set.of(), groupsShare, storeTime);
+        watcher.include(discovered, LiveMetrics.NONE);
+        var versions = new TopologyVersions(
+                watcher, history, maxDescriptionBytes, (group, version) -> {}, groupsShare, storeTime);
+        var catalog = new GroupCatalog("main", history, versions, deployments, allowedChanges, summaries, storeTime);
+        return new ApplicationSources(catalog, versions, metrics, discovered, exportsDiscovered, norms);
+    }
+
+    public Running start() {
+        return new Running(this);
+    }
+
+    /** The model after it has been put together. */
+    public static final class Running {
+
+        private final StubbedModel parts;
+        private final Snapshots snapshots;
+        private final Diagnostician diagnostician;
+        private final Applications applications;
+
+        private Running(StubbedModel parts) {
+            this.parts = parts;
+            snapshots = new Snapshots(
+                    parts.sources(),
+                    parts.fleet,
+                    parts.traffic,
+                    parts.waits,
+                    parts.offsets,
+                    parts.groupsShare,
+                    parts.telemetryShare,
+                    parts.clock);
+            var checkpoints = new Checkpoints(parts.fleet, parts.mode, parts.groupsShare, parts.runner);
+            checkpoints.storeIn(parts.history.flatMap(TopologyHistory::checkpoints));
+            diagnostician = new Diagnostician(
+                    "main",
+                    snapshots,
+                    Optional.empty(),
+                    checkpoints,
+                    parts.groupsShare,
+                    parts.verdictsShare,
+                    parts.runner);
+            diagnostician.timelines().storeIn(parts.history.flatMap(TopologyHistory::timelines));
+            applications = diagnostician.newView();
+        }
+
+        public Applications applications() {
+            return applications;
+        }
+
+        /** Applies other norms, as a changed configuration does. */
+        public void declare(Norms norms) {
+            snapshots.use(parts.norms(norms).sources());
+        }
+
+        public void diagnose() {
+            diagnostician.diagnoseAll();
+        }
+
+        void tick() {
+            parts.fleet.groups().pauses().tick();
+            diagnose();
+        }
+
+        public void updateVersions() {
+            snapshots.sources().versions().update();
+        }
+
+        void subscribe(Consumer<ProblemEvent> listener) {
+            diagnostician.problems().subscribe(listener);
+        }
+    }
+}

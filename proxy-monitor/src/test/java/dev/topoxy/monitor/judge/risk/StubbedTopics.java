@@ -1,0 +1,153 @@
+package dev.topoxy.monitor.judge.risk;
+
+import dev.topoxy.monitor.observe.offset.CleanupPolicy;
+import dev.topoxy.monitor.observe.offset.LogSettings;
+import dev.topoxy.monitor.observe.offset.RequestedTopics;
+import dev.topoxy.monitor.observe.offset.TopicQueries;
+import dev.topoxy.monitor.testkit.FakeQueries;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/** Brokers whose topics a test sets, and that note each batch of questions. */
+final class StubbedTopics implements FakeQueries, TopicQueries {
+
+    /** One batch, with the number of its questions. */
+    record Batch(String subject, int size) {}
+
+    final Map<String, Map<String, String>> configs = new HashMap<>();
+    final Map<String, RequestedTopics> requested = new HashMap<>();
+    final Map<TopicPartition, Long> bytes = new HashMap<>();
+
+    /** The error for all questions about a subject. */
+    final Map<String, Throwable> errors = new HashMap<>();
+
+    final List<Batch> asked = new ArrayList<>();
+    final Set<Instant> searchedTimes = new HashSet<>();
+    Optional<String> whyUnavailable = Optional.empty();
+    int brokers = 3;
+    int replicas = 3;
+
+    /** The timestamp of offset 0 in each partition. Each further record is a second younger. */
+    Instant firstRecord = Instant.MAX;
+
+    private <K, V> Answers<K, V> answer(String subject, Set<K> keys, Function<K, V> value) {
+        if (whyUnavailable.isPresent()) {
+            return Answers.none();
+        }
+        asked.add(new Batch(subject, keys.size()));
+        Throwable error = errors.get(subject);
+        return error == null
+                ? new Answers<>(keys.stream().collect(Collectors.toMap(key -> key, value)), Map.of())
+                : new Answers<>(Map.of(), keys.stream().collect(Collectors.toMap(key -> key, key -> error)));
+    }
+
+    @Override
+    public TopicQueries topics() {
+        return this;
+    }
+
+    @Override
+    public Optional<String> whyUnavailable() {
+        return whyUnavailable;
+    }
+
+    @Override
+    public Answers<String, LogSettings> settings(Set<String> topics) {
+        return answer("settings", topics, topic -> {
+            Map<String, String> own = configs.getOrDefault(topic, Map.of());
+            Map<String, String> all = new HashMap<>(Map.of("retention.ms", "604800000", "min.insync.replicas", "2"));
+            all.putAll(own);
+            return new LogSettings(
+                    CleanupPolicy.of(all),
+                    own.containsKey("retention.ms"),
+                    own.containsKey("message.timestamp.type"),
+                    Optional.ofNullable(all.get("min.insync.replicas")).map(Integer::valueOf),
+                    Optional.of(false),
+                    all.containsKey("remote.storage.enable"),
+                    Optional.of(1_048_588));
+        });
+    }
+
+    @Override
+    public Answers<String, Integer> replicas(Set<String> topics) {
+        return answer("replicas", topics, any -> replicas);
+    }
+
+    @Override
+    public Answers<String, RequestedTopics> requestedTopics(Set<String> groups) {
+        return answer(
+                "requested",
+                groups,
+                group -> Optional.ofNullable(requested.get(group)).orElseThrow());
+    }
+
+    @Override
+    public Answers<String, Set<Integer>> brokers() {
+        return answer(
+                "brokers",
+                Set.of(CLUSTER),
+                any -> IntStream.range(0, brokers).boxed().collect(Collectors.toSet()));
+    }
+
+    @Override
+    public Answers<String, Duration> offsetsRetention(int broker) {
+        return answer("offsets", Set.of(CLUSTER), any -> Duration.ofDays(7));
+    }
+
+    @Override
+    public Answers<String, Set<String>> topicNames() {
+        return answer("names", Set.of(CLUSTER), any -> Set.copyOf(configs.keySet()));
+    }
+
+    @Override
+    public Answers<String, Map<TopicPartition, Long>> sizes(Set<Integer> ids) {
+        return answer("sizes", Set.of(CLUSTER), any -> bytes);
+    }
+
+    @Override
+    public Answers<TopicPartition, Optional<Stamp>> firstRecords(Map<TopicPartition, Instant> times) {
+        searchedTimes.addAll(times.values());
+        return answer("ages", times.keySet(), partition -> {
+            Instant time = times.getOrDefault(partition, Instant.MIN);
+            return Optional.of(new Stamp(Math.max(0, time.getEpochSecond() - firstRecord.getEpochSecond()), time));
+        });
+    }
+
+    @Override
+    public Optional<Set<String>> emptyGroups() {
+        return Optional.empty();
+    }
+
+    @Override
+    public Answers<String, Map<TopicPartition, Optional<OffsetAndMetadata>>> commits(
+            Map<String, Set<TopicPartition>> partitions) {
+        return Answers.none();
+    }
+
+    @Override
+    public Answers<TopicPartition, Long> offsets(Set<TopicPartition> partitions, Bound bound) {
+        return Answers.none();
+    }
+
+    @Override
+    public Map<String, Boolean> haveMembers(Set<String> groups) {
+        return Map.of();
+    }
+
+    @Override
+    public Map<TopicPartition, String> transactions(Map<TopicPartition, Long> firstOffsets) {
+        return Map.of();
+    }
+}

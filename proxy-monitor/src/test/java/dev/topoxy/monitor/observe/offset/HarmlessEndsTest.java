@@ -1,0 +1,139 @@
+package dev.topoxy.monitor.observe.offset;
+
+import static dev.topoxy.monitor.observe.offset.Simulation.GROUP;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.core.filter.Client;
+import dev.topoxy.core.log.ConnectionId;
+import dev.topoxy.filters.group.MemberEvent;
+import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.testkit.TestClient;
+import dev.topoxy.monitor.Applications;
+import dev.topoxy.monitor.judge.diagnosis.Problem;
+import dev.topoxy.monitor.judge.diagnosis.UnknownStatus;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests groups without an instance in which nothing has failed. */
+class HarmlessEndsTest {
+
+    private final Simulation world = new Simulation();
+
+    @Test
+    void an_application_that_no_longer_uses_the_proxy_has_no_stopped_tasks() {
+        world.protocol = Protocol.STREAMS;
+        world.input(10);
+        SimulatedConsumer proxied = world.start(0, 1);
+        proxied.reportTasks("0_0", "0_1");
+        world.run(60);
+        proxied.stop();
+        world.run(10);
+        assertThat(world.shop().waitingTasks()).hasSize(2);
+
+        Simulation.Proxy watched = world.proxy;
+        world.proxy = world.new Proxy();
+        world.start(0, 1);
+        world.proxy = watched;
+        world.run(60);
+
+        assertThat(world.shop().waitingTasks()).isEmpty();
+        assertThat(UnknownStatus.reason(world.shop())).startsWith("The group is active at the brokers");
+    }
+
+    @Test
+    void only_records_that_were_fetched_and_not_committed_are_suspects() {
+        world.input(5);
+        SimulatedConsumer closed = world.start(0, 1);
+        world.run(70);
+        closed.stop();
+        world.run(90);
+        assertThat(world.problems()).singleElement().satisfies(problem -> {
+            assertThat(problem.text()).contains("last to leave").doesNotContain("cannot be processed");
+            assertThat(problem.command()).isEmpty();
+        });
+
+        SimulatedConsumer crashed = world.start(0, 1);
+        world.run(190);
+        crashed.crash();
+        world.run(90);
+
+        assertThat(world.problems().get(0).command().orElseThrow()).contains("--offset");
+    }
+
+    @Test
+    void an_application_whose_topics_were_deleted_after_its_close_misses_nothing() {
+        world.protocol = Protocol.STREAMS;
+        world.log(0).append(100);
+        SimulatedConsumer thread =
+                world.start(List.of(new TopicPartition(Simulation.TOPIC, 0), new TopicPartition("refunds", 0)));
+        world.run(70);
+        thread.stop();
+        world.committed.clear();
+        world.topicsAreDeleted = true;
+
+        world.run(900, () -> assertThat(world.problems()).isEmpty());
+    }
+
+    @Test
+    void offsets_that_a_tool_copies_are_neither_healthy_nor_an_alarm() {
+        world.input(5);
+        for (int minute = 0; minute < 40; minute++) {
+            if (minute < 10) {
+                commit(GROUP, "", world.log(0).end());
+                world.committed.put(
+                        new TopicPartition(Simulation.TOPIC, 0), world.log(0).end());
+            }
+            world.run(60, () -> {
+                assertThat(world.proxy.applications.verdictOn(GROUP).status()).isEqualTo(Applications.Status.UNKNOWN);
+                assertThat(world.shop().offsets().consumedPerSecond()).isEmpty();
+            });
+        }
+        assertThat(UnknownStatus.reason(world.shop())).contains("MirrorMaker");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "cache-0f8fad5b-d9cb-469f-a165-70867728950e, cache-7c9e6679-7425-40de-944b-e07fc1f90ae7, true",
+        "cache-7d9f8b6c54-x2k4p, cache-5c6b7d8f9-qw7zn, true",
+        "cache-0f8fad5b-d9cb-469f-a165-70867728950e, mails-7c9e6679-7425-40de-944b-e07fc1f90ae7, false",
+        "cache-1, cache-2, false"
+    })
+    void the_group_of_one_pod_is_finished_if_another_pod_has_replaced_it(
+            String first, String second, boolean isReplaced) {
+        world.input(5);
+        runPod(first);
+        runPod(second);
+        world.run(300);
+
+        assertThat(world.proxy.applications.verdictOn(first).problems()).hasSize(isReplaced ? 0 : 1);
+        assertThat(world.proxy.applications.verdictOn(second).problems())
+                .extracting(Problem::kind)
+                .containsExactly(Problem.Kind.STOPPED);
+    }
+
+    private void runPod(String group) {
+        Client client = Client.of(new TestClient(group, TestClient.ALICE.principal()));
+        var member = new MemberEvent.Origin(group, "member", Protocol.CONSUMER, new ConnectionId(group), client);
+        world.run(60, () -> {
+            world.proxy.groups.record(MemberEvent.Accepted.alive(member, 1));
+            commit(group, "member", world.log(0).end());
+        });
+        world.proxy.groups.record(new MemberEvent.Left(member, Trigger.CLOSED));
+    }
+
+    private void commit(String group, String member, long offset) {
+        world.proxy
+                .offsets
+                .tracker()
+                .committed(group, member, List.of(CommittedOffset.of(Simulation.TOPIC, 0, offset, "")));
+        world.foreign.put(
+                group, Map.of(new TopicPartition(Simulation.TOPIC, 0), Optional.of(new OffsetAndMetadata(offset))));
+    }
+}

@@ -1,0 +1,56 @@
+package dev.topoxy.monitor.observe.offset;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapPart;
+import dev.topoxy.monitor.Applications.Status;
+import dev.topoxy.monitor.Verdict;
+import java.time.Instant;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** An application that keeps up is only healthy while the evidence is fresh and whole. */
+class ProofOfHealthTest {
+    private final Simulation world = new Simulation();
+
+    private Verdict verdict() {
+        return world.proxy.applications.verdictOn(Simulation.GROUP);
+    }
+
+    @BeforeEach
+    void start() {
+        world.input(5);
+        world.start(0, 1);
+        world.run(40);
+        assertThat(verdict().status()).isEqualTo(Status.HEALTHY);
+    }
+
+    @Test
+    void an_old_verdict_is_unknown() {
+        Instant diagnosed = world.now();
+        world.pause(60);
+
+        assertThat(verdict().whyUnknown().orElseThrow()).contains("has not completed a diagnosis");
+        assertThat(verdict().diagnosedAt()).contains(diagnosed);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"TRAFFIC", "OFFSETS", "PROGRESS", "RESTARTS", "SUMMARIES"})
+    void nothing_is_healthy_while_evidence_is_dropped(HeapPart part) {
+        new BoundedMap<String, byte[]>(world.proxy.share.part(part)).put("evidence", new byte[10_000_000]);
+        world.diagnoseNow();
+
+        assertThat(verdict().whyUnknown().orElseThrow()).contains("-Xmx");
+    }
+
+    @Test
+    void nothing_is_healthy_while_the_share_for_groups_is_full() {
+        world.proxy.share.reject(1);
+        world.diagnoseNow();
+
+        assertThat(verdict().whyUnknown().orElseThrow()).contains("-Xmx");
+    }
+}

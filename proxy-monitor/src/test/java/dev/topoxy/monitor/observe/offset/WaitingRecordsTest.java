@@ -1,0 +1,181 @@
+package dev.topoxy.monitor.observe.offset;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.filters.group.GroupKind;
+import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.monitor.Applications.Status;
+import dev.topoxy.monitor.judge.diagnosis.Problem;
+import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
+import java.time.Duration;
+import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Whatever an application does, records that wait and are not caught up end its health, and then raise an alarm. */
+@Tag("long")
+class WaitingRecordsTest {
+
+    private final Simulation world = new Simulation();
+
+    private Status status() {
+        return world.proxy.applications.verdictOn(Simulation.GROUP).status();
+    }
+
+    private SimulatedConsumer running(int... partitions) {
+        world.input(5);
+        SimulatedConsumer consumer = world.start(partitions);
+        consumer.commitInterval = 5;
+        return consumer;
+    }
+
+    /** Checks that an alarm comes within three minutes and stays, and returns it. */
+    private Problem expectAlarm() {
+        world.run(60);
+        world.run(115, () -> assertThat(status()).as("at %s", world.now()).isNotEqualTo(Status.HEALTHY));
+        world.run(600, () -> assertThat(status()).as("at %s", world.now()).isEqualTo(Status.CRITICAL));
+        assertThat(world.problems()).hasSize(1);
+        return world.problems().get(0);
+    }
+
+    @Test
+    void a_rebalance_that_waits_for_a_silent_member_excuses_nothing() {
+        List<SimulatedConsumer> members = List.of(running(0), running(1));
+        members.forEach(each -> each.join(GroupKind.CONSUMER, Duration.ofMinutes(20)));
+        world.run(120);
+
+        members.get(0).crash();
+        members.get(1).awaitRebalance();
+
+        assertThat(expectAlarm().text())
+                .contains("Rebalancing for 12 min.", "shop-0-0 has sent no heartbeat for 12 min");
+    }
+
+    @Test
+    void a_partition_that_no_member_takes_over_is_reported_without_a_guess() {
+        running(0);
+        SimulatedConsumer leaving = running(1);
+        world.run(120);
+
+        leaving.stop();
+
+        Problem problem = expectAlarm();
+        assertThat(problem.kind()).isEqualTo(Kind.NO_PROGRESS);
+        assertThat(problem.title()).isEqualTo("Records wait in payments");
+        assertThat(problem.text()).contains("in partition 1", "Topoxy cannot see why.");
+    }
+
+    @Test
+    void so_is_one_that_was_never_committed() {
+        running(0);
+        running(1).stop();
+
+        assertThat(expectAlarm().text()).contains("partition 1, which the group has never committed");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"40, 1", "70, 5", "100, 5", "100, 30"})
+    void a_slow_consumer_that_works_off_one_partition_after_another_is_never_healthy(int turn, int commitInterval) {
+        SimulatedConsumer consumer = running(0, 1);
+        consumer.commitInterval = commitInterval;
+        world.run(120);
+
+        consumer.turn = turn;
+        consumer.speed = 7;
+        world.log(0).append(1_000);
+        world.log(1).append(1_000);
+
+        assertThat(expectAlarm().kind()).isEqualTo(Kind.FALLING_BEHIND);
+    }
+
+    @Test
+    void a_fast_one_is_healthy_while_it_catches_up() {
+        SimulatedConsumer consumer = running(0, 1);
+        world.run(120);
+        consumer.turn = 300;
+        consumer.speed = 20;
+        world.log(0).append(10_000);
+        world.log(1).append(10_000);
+
+        world.run(60);
+
+        world.run(900, () -> assertThat(status()).as("at %s", world.now()).isEqualTo(Status.HEALTHY));
+    }
+
+    @Test
+    void members_that_replace_each_other_do_not_start_the_count_again() {
+        running(0, 1);
+        world.run(120);
+        world.log(0).append(1_000);
+
+        world.consumers.get(0).speed = 1;
+        world.input = second -> {
+            world.log(0).append(5);
+            if (second % 30 == 0) {
+                world.consumers.get(0).stop();
+                world.start(0, 1).speed = 1;
+            }
+        };
+
+        assertThat(expectAlarm().kind()).isEqualTo(Kind.FALLING_BEHIND);
+    }
+
+    @Test
+    void a_consumer_that_hangs_after_it_has_fetched_the_last_records_is_reported() {
+        SimulatedConsumer consumer = running(0, 1);
+        world.run(120);
+        world.input(0);
+
+        consumer.blocked = true;
+        consumer.fetchesInBackground = true;
+        world.log(0).append(300);
+
+        assertThat(expectAlarm().kind()).isEqualTo(Kind.NO_PROGRESS);
+    }
+
+    @Test
+    void an_application_that_returns_and_catches_up_raises_no_second_alarm() {
+        SimulatedConsumer consumer = running(0, 1);
+        world.run(120);
+        consumer.stop();
+        world.run(600);
+
+        world.start(0, 1).speed = 10;
+
+        world.run(300, () -> assertThat(world.problems()).allMatch(problem -> problem.kind() == Kind.STOPPED));
+        assertThat(status()).isEqualTo(Status.HEALTHY);
+    }
+
+    @Test
+    void records_behind_a_transaction_are_as_old_as_it_is() {
+        running(0, 1);
+        world.run(120);
+
+        world.log(0).beginTransaction();
+        world.run(270);
+
+        assertThat(world.shop().offsets().age().orElseThrow().toSeconds()).isBetween(260L, 270L);
+    }
+
+    @Test
+    void a_topic_that_nobody_reads_is_reported_until_the_subscription_drops_it() {
+        world.protocol = Protocol.CLASSIC;
+        SimulatedConsumer leaving = running(0, 1);
+        TopicPartition refunds = new TopicPartition("refunds", 0);
+        SimulatedConsumer staying = world.start(List.of(refunds));
+        world.input = world.input.andThen(second -> world.log(refunds).append(1));
+        world.run(120);
+
+        leaving.stop();
+        staying.join(GroupKind.CONSUMER, Duration.ofMinutes(1), "payments", "refunds");
+        assertThat(expectAlarm().title()).isEqualTo("Records wait in payments");
+
+        staying.join(GroupKind.CONSUMER, Duration.ofMinutes(1), "refunds");
+        world.run(30);
+        assertThat(world.problems()).isEmpty();
+        assertThat(status()).isEqualTo(Status.HEALTHY);
+    }
+}

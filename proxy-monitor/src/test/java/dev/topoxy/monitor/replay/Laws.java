@@ -1,0 +1,183 @@
+package dev.topoxy.monitor.replay;
+
+import dev.topoxy.monitor.Applications.Status;
+import dev.topoxy.monitor.judge.diagnosis.Problem;
+import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.monitor.recording.Mark;
+import dev.topoxy.monitor.recording.Mark.Fault;
+import dev.topoxy.monitor.recording.Recording;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * What holds for each proxy at each moment, in every plan. Times are in milliseconds.
+ *
+ * <ol>
+ *   <li>An application is never healthy while records are overdue and are not being caught up.
+ *   <li>After three minutes of that within the proxy's sight, it has a problem.
+ *   <li>During a fault, each alarm is its cause, an effect of it, or says truly that records wait.
+ *   <li>Without a fault, there is no alarm.
+ * </ol>
+ */
+final class Laws {
+
+    /** From a change at the brokers to a verdict about it: the age of a proxy's offsets, and two diagnoses. */
+    private static final long NOTICING = 30_000;
+
+    /** Frames may be this far ahead of the truth. */
+    private static final long TRUTH_DELAY = 2_000;
+
+    private static final long LONGEST_SILENCE = 180_000;
+
+    /** From a recovery to the end of its alarms. */
+    private static final long END_BOUND = 120_000;
+
+    private final Recording recording;
+    private final TrueBacklog backlog;
+    private final Sight sight;
+    private final Consumer<Violation> violations;
+    private final Map<ReplayedProxy, Long> neglectSeenSince = new HashMap<>();
+
+    Laws(Tape tape, Sight sight, Consumer<Violation> violations) {
+        recording = tape.recording();
+        backlog = tape.backlog();
+        this.sight = sight;
+        this.violations = violations;
+    }
+
+    void check(Shown shown) {
+        checkHealthy(shown);
+        checkSilence(shown);
+        shown.alarms().forEach(alarm -> checkAlarm(alarm, shown));
+        checkRuledOut(shown);
+        checkDuplicates(shown);
+        checkDeclaredStop(shown);
+    }
+
+    private void checkDuplicates(Shown shown) {
+        for (Problem problem : shown.problems()) {
+            if (shown.problems().stream().filter(problem::isSameAs).count() > 1) {
+                violations.accept(shown.violates(Violation.Type.NAMED_TWICE, "each problem once", problem));
+            }
+        }
+    }
+
+    private void checkHealthy(Shown shown) {
+        if (shown.is(Status.HEALTHY) && backlog.isNeglected(lately(shown), shown.at() + TRUTH_DELAY)) {
+            violations.accept(shown.violates(Violation.Type.WRONG_HEALTHY, "another status while records are overdue"));
+        }
+    }
+
+    /** Returns the earliest time that a verdict may still be about. */
+    private long lately(Shown shown) {
+        return shown.at() - NOTICING - sight.summaryDelay();
+    }
+
+    private void checkSilence(Shown shown) {
+        if (!backlog.isNeglected(shown.at(), shown.at() + TRUTH_DELAY) || !sight.showsOffsets(shown)) {
+            neglectSeenSince.remove(shown.proxy());
+            return;
+        }
+        long since = neglectSeenSince.computeIfAbsent(shown.proxy(), first -> shown.at());
+        if (shown.at() - Math.max(since, sight.unbrokenSince(shown)) >= LONGEST_SILENCE
+                && shown.problems().isEmpty()) {
+            violations.accept(shown.violates(
+                    Violation.Type.SILENT, "a problem, as records are overdue since " + Plan.seconds(since)));
+        }
+    }
+
+    private void checkAlarm(Problem alarm, Shown shown) {
+        List<Fault> faults = faultsBehind(shown);
+        if (faults.isEmpty()) {
+            if (!isTrueSymptom(alarm, shown) || !isInFirstDelay(shown)) {
+                violations.accept(shown.violates(Violation.Type.FALSE_ALARM, "no alarm", alarm));
+            }
+        } else if (faults.stream().noneMatch(fault -> explains(fault, alarm.kind())) && !isTrueSymptom(alarm, shown)) {
+            List<String> causes =
+                    faults.stream().flatMap(fault -> fault.kinds().stream()).toList();
+            violations.accept(shown.violates(Violation.Type.WRONG_CAUSE, "only " + causes + " and effects", alarm));
+        }
+    }
+
+    /** Returns the faults that go on, or whose alarms need not have ended yet. */
+    List<Fault> faultsBehind(Shown shown) {
+        return recording.marks(Fault.class).stream()
+                .filter(fault -> {
+                    long recovery = recoveryFrom(fault);
+                    return shown.at() < recovery + END_BOUND
+                            ? fault.began() <= shown.at() && !recording.isQuietAt(shown.at())
+                            : shown.at() < recovery + END_BOUND + sight.endDelay(recovery, shown);
+                })
+                .toList();
+    }
+
+    private long recoveryFrom(Fault fault) {
+        return recording.marks(Mark.Recovered.class).stream()
+                .mapToLong(Mark.Recovered::at)
+                .filter(at -> at >= fault.until())
+                .min()
+                .orElse(fault.until());
+    }
+
+    private static boolean explains(Fault fault, Kind kind) {
+        return fault.kinds().isEmpty()
+                || fault.kinds().stream()
+                        .map(word -> Kind.valueOf(word.toUpperCase(Locale.ROOT)))
+                        .anyMatch(cause -> kind == cause || kind.isEffectOf(cause));
+    }
+
+    /** Returns whether an alarm only says that records wait, and they do. */
+    private boolean isTrueSymptom(Problem alarm, Shown shown) {
+        return (alarm.kind() == Kind.NO_PROGRESS
+                        || alarm.kind() == Kind.FALLING_BEHIND
+                        || onlySaysNoMember(alarm, shown))
+                && (backlog.hasWaited(shown.at()) || backlog.hasWaited(lately(shown)));
+    }
+
+    /** A proxy that has never known a member passes on that the brokers list none, and leaves open whether one hangs. */
+    private boolean onlySaysNoMember(Problem alarm, Shown shown) {
+        return alarm.kind() == Kind.STOPPED
+                && sight.hasOnlyFoundEmptyGroup(shown)
+                && alarm.title().equals("No instance is reading")
+                && alarm.text().contains(" hang");
+    }
+
+    /**
+     * Returns whether the application delays its records on purpose, but no record has passed within the proxy's memory.
+     * Until one has, nothing tells it from an application that hangs, so its records are overdue like any others.
+     */
+    private boolean isInFirstDelay(Shown shown) {
+        return recording.marks(Mark.Rhythm.class).stream().anyMatch(rhythm -> rhythm.habit() == Mark.Habit.DELAY)
+                && !(sight.isAsRecorded() && recording.isQuietAt(shown.at()))
+                && backlog.firstPassage(sight.remembersSince(shown)).orElse(Long.MAX_VALUE) > lately(shown);
+    }
+
+    /** A script rules out a kind of problem that could be an effect of its fault, but is not. */
+    private void checkRuledOut(Shown shown) {
+        for (Mark.Never never : recording.marks(Mark.Never.class)) {
+            if (never.at() <= shown.at() && shown.at() <= never.until()) {
+                shown.problems().stream()
+                        .filter(problem ->
+                                Plan.word(problem.kind()).equals(never.kind()) && !onlySaysNoMember(problem, shown))
+                        .forEach(problem -> violations.accept(
+                                shown.violates(Violation.Type.WRONG_CAUSE, "never " + never.kind(), problem)));
+            }
+        }
+    }
+
+    /** A declaration must not hide a false alarm: a proxy that may ask knows when a job has left no records. */
+    private void checkDeclaredStop(Shown shown) {
+        if (sight.mayQuery() && !backlog.exists(shown.at()) && !backlog.exists(lately(shown))) {
+            shown.proxy()
+                    .applications()
+                    .verdictOn(recording.name())
+                    .findings()
+                    .ignored()
+                    .forEach(problem -> violations.accept(
+                            shown.violates(Violation.Type.FALSE_ALARM, "nothing to ignore", problem)));
+        }
+    }
+}

@@ -1,0 +1,141 @@
+package dev.topoxy.monitor.testkit;
+
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.Throttle;
+import dev.topoxy.filters.coordinator.Coordinator;
+import dev.topoxy.filters.coordinator.CoordinatorSettings;
+import dev.topoxy.filters.coordinator.version.TopologySummaryCache;
+import dev.topoxy.filters.deploy.TopologyChangeSettings;
+import dev.topoxy.filters.description.TopologyDescriptionSettings;
+import dev.topoxy.filters.description.TopologyListener;
+import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
+import dev.topoxy.filters.support.TaskRunner;
+import dev.topoxy.monitor.ClusterModel;
+import dev.topoxy.monitor.MonitorSettings;
+import dev.topoxy.monitor.MonitorSetup;
+import dev.topoxy.monitor.model.discovery.Brokers;
+import dev.topoxy.monitor.model.expectation.Norms;
+import dev.topoxy.monitor.observe.offset.AdminConnection;
+import dev.topoxy.monitor.observe.offset.AdminQueries;
+import dev.topoxy.monitor.observe.offset.BrokerQueries;
+import dev.topoxy.monitor.observe.telemetry.TelemetryListener;
+import dev.topoxy.monitor.observe.telemetry.TelemetrySettings;
+import dev.topoxy.monitor.share.fleet.Mode;
+import dev.topoxy.monitor.share.transport.FleetTransport;
+import java.util.Optional;
+
+/** Builds the model that the program runs. By default it is a gateway that is alone, has no store, and asks no broker. */
+public final class TestModel {
+
+    private final TaskRunner runner;
+    private Mode mode = Mode.GATEWAY;
+    private boolean monitors = true;
+    private boolean ownApplicationsOnly;
+    private HeapShare groupsShare = HeapShare.unlimited();
+    private HeapShare telemetryShare = HeapShare.unlimited();
+    private HeapShare backlogShare = HeapShare.unlimited();
+    private BrokerQueries queries;
+    private Optional<CoordinatorSettings> descriptions = Optional.empty();
+    private Optional<TelemetrySettings> telemetry = Optional.of(TelemetrySettings.DEFAULT);
+    private Optional<FleetTransport.Connector> fleet = Optional.empty();
+    private Optional<Brokers.Connector> discovery = Optional.empty();
+
+    private Norms norms = Norms.NONE;
+
+    private TestModel(TaskRunner runner) {
+        this.runner = runner;
+        queries = new AdminQueries(new AdminConnection("main", runner.clock()::nanoTime));
+    }
+
+    public static TestModel on(TaskRunner runner) {
+        return new TestModel(runner);
+    }
+
+    public TestModel mode(Mode value) {
+        mode = value;
+        return this;
+    }
+
+    public TestModel monitors(boolean value) {
+        monitors = value;
+        return this;
+    }
+
+    public TestModel ownApplicationsOnly() {
+        ownApplicationsOnly = true;
+        return this;
+    }
+
+    public TestModel heap(HeapShare forGroups, HeapShare forTelemetry) {
+        groupsShare = forGroups;
+        telemetryShare = forTelemetry;
+        return this;
+    }
+
+    public TestModel backlog(HeapShare value) {
+        backlogShare = value;
+        return this;
+    }
+
+    public TestModel queries(BrokerQueries value) {
+        queries = value;
+        return this;
+    }
+
+    public TestModel descriptions(TopologyDescriptionService service) {
+        descriptions = Optional.of(new CoordinatorSettings(
+                service, TopologyDescriptionSettings.memory(), TopologyChangeSettings.OFF, (group, version) -> {}));
+        return this;
+    }
+
+    public TestModel telemetry(Optional<TelemetrySettings> value) {
+        telemetry = value;
+        return this;
+    }
+
+    public TestModel fleet(FleetTransport.Connector connector) {
+        fleet = Optional.of(connector);
+        return this;
+    }
+
+    public TestModel discovery(Brokers.Connector connector) {
+        discovery = Optional.of(connector);
+        return this;
+    }
+
+    public TestModel norms(Norms value) {
+        norms = value;
+        return this;
+    }
+
+    public ClusterModel start() {
+        var setup = new MonitorSetup(
+                "main",
+                mode,
+                true,
+                ownApplicationsOnly,
+                groupsShare,
+                telemetryShare,
+                HeapShare.unlimited(),
+                backlogShare,
+                TelemetryListener.NONE);
+
+        var coordinator = new Coordinator(
+                "main",
+                HeapShare.unlimited(),
+                new TopologySummaryCache(HeapShare.unlimited(), new Throttle()),
+                TopologyListener.NONE,
+                runner.clock());
+        ClusterModel model = new ClusterModel(coordinator, setup, queries, runner);
+        reload(model);
+        return model;
+    }
+
+    public void reload(ClusterModel model) {
+        model.configure(
+                descriptions,
+                monitors
+                        ? Optional.of(new MonitorSettings(telemetry, fleet, discovery, false, norms))
+                        : Optional.empty());
+    }
+}
