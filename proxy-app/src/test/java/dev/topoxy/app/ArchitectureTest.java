@@ -149,6 +149,7 @@ class ArchitectureTest {
                         "monitor.observe.broker",
                         "monitor.observe.traffic",
                         "monitor.observe.group..",
+                        "monitor.limit",
                         "filters.coordinator..",
                         "filters.deploy",
                         "filters.description..",

@@ -1,8 +1,8 @@
 package dev.topoxy.monitor;
 
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.model.application.ActivityLog;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.application.LagHistories;
@@ -68,9 +68,9 @@ final class Snapshots {
         this.clock = clock;
         startedAt = clock.instant();
         memberLog = new MemberLog(fleet, share, clock);
-        siblings = new SiblingGroups(share.part(HeapPart.RESTARTS), clock::nanoTime);
-        lags = new LagHistories(share.part(HeapPart.LAG_HISTORY), clock);
-        activity = new ActivityLog(telemetryShare.part(HeapPart.ACTIVITY), clock::nanoTime);
+        siblings = new SiblingGroups(share.part(MonitorHeapParts.RESTARTS), clock::nanoTime);
+        lags = new LagHistories(share.part(MonitorHeapParts.LAG_HISTORY), clock);
+        activity = new ActivityLog(telemetryShare.part(MonitorHeapParts.ACTIVITY), clock::nanoTime);
     }
 
     ApplicationSources sources() {
@@ -155,9 +155,9 @@ final class Snapshots {
         if (share.isFull()) {
             return share.shortage();
         }
-        return share.part(HeapPart.SUMMARIES)
+        return share.part(MonitorHeapParts.SUMMARIES)
                 .shortage()
-                .or(() -> share.part(HeapPart.PLAIN_CONSUMERS)
+                .or(() -> share.part(MonitorHeapParts.PLAIN_CONSUMERS)
                         .shortage()
                         .filter(any -> !isStreams(fleet.membership(name))));
     }

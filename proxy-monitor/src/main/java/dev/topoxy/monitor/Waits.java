@@ -1,8 +1,8 @@
 package dev.topoxy.monitor;
 
 import dev.topoxy.core.filter.Feature;
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.model.application.WaitSource;
 import dev.topoxy.monitor.model.restore.ChangelogReaders;
 import dev.topoxy.monitor.model.restore.GroupReaders;
@@ -28,7 +28,7 @@ final class Waits implements WaitSource {
     private final Shared<Obstacles> obstaclesElsewhere;
 
     Waits(MonitorSetup setup, Traffic traffic, Fleet fleet, Checkpoints checkpoints, ModelClock clock) {
-        brokers = new BrokerTracker(traffic, setup.groupsShare().part(HeapPart.TRAFFIC), clock);
+        brokers = new BrokerTracker(traffic, setup.groupsShare().part(MonitorHeapParts.TRAFFIC), clock);
         activity = new ActivityTracker(traffic.attribution(), brokers, setup.telemetryShare(), clock::nanoTime);
         readers = new ChangelogReaders(traffic, fleet, checkpoints, setup.groupsShare(), clock);
         // These only go with the summaries that the traffic of a group causes anyway.

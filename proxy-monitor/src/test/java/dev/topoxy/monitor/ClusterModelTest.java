@@ -3,7 +3,6 @@ package dev.topoxy.monitor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.store.GroupRecords;
 import dev.topoxy.filters.testkit.ScriptedConnection;
@@ -11,6 +10,7 @@ import dev.topoxy.filters.testkit.ScriptedService;
 import dev.topoxy.filters.testkit.StubBroker;
 import dev.topoxy.filters.testkit.VirtualTime;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
+import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.share.fleet.Mode;
 import dev.topoxy.monitor.testkit.CheckpointHistory;
 import dev.topoxy.monitor.testkit.LastingRecords;
@@ -98,7 +98,7 @@ class ClusterModelTest {
 
     @Test
     void restarts_that_do_not_fit_into_their_part_are_a_shortage() {
-        HeapShare restarts = share.part(HeapPart.RESTARTS);
+        HeapShare restarts = share.part(MonitorHeapParts.RESTARTS);
         assertThat(restarts.tryAcquire(restarts.capacity())).isTrue();
 
         join("shop");

@@ -1,5 +1,6 @@
 package dev.topoxy.app.api;
 
+import dev.topoxy.app.config.Heap;
 import dev.topoxy.app.drawing.Diagram;
 import dev.topoxy.app.drawing.Dot;
 import dev.topoxy.app.drawing.Drawing;
@@ -7,7 +8,6 @@ import dev.topoxy.app.drawing.Mermaid;
 import dev.topoxy.app.drawing.Svg;
 import dev.topoxy.app.http.AdminResponse;
 import dev.topoxy.core.limit.BoundedMap;
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -28,7 +28,7 @@ final class Drawings {
 
     /** Lets the cache use an eighth of the share. A layout, of which one runs at a time, may use twice its size. */
     Drawings(HeapShare share) {
-        cache = new BoundedMap<>(share.part(HeapPart.DRAWINGS));
+        cache = new BoundedMap<>(share.part(Heap.DRAWINGS));
         maxNodes = (int) (2 * share.capacity() / BYTES_PER_NODE);
     }
 

@@ -1,12 +1,13 @@
 package dev.topoxy.app.config;
 
+import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.monitor.share.fleet.Mode;
 import java.util.List;
 
 /**
- * The division of the heap. All shares together take 67 % of it, and {@link dev.topoxy.core.limit.HeapPart} divides them
- * further. The rest is for the program, for garbage, and for what is bounded by a number of threads and the size of their
+ * The division of the heap. All shares together take 67 % of it, and each {@link HeapPart} divides
+ * one of them further. The rest is for the program, for garbage, and for what is bounded by a number of threads and the size of their
  * input.
  *
  * @param connections connections with their filters and pending requests
@@ -31,6 +32,10 @@ public record Heap(
         HeapShare store,
         HeapShare telemetry,
         HeapShare admin) {
+
+    /** The cache of diagrams. */
+    public static final HeapPart DRAWINGS = new HeapPart("drawings", "admin", 12);
+
     /** Divides a heap of the given size in bytes for a gateway. */
     public static Heap of(long bytes) {
         return of(bytes, Mode.GATEWAY);

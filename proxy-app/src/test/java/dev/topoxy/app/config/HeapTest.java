@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.topoxy.core.limit.ConnectionMemory;
 import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.support.CoordinatorHeapParts;
+import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.share.fleet.Mode;
+import java.lang.reflect.Field;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,8 +45,15 @@ class HeapTest {
     }
 
     @Test
-    void the_parts_of_each_share_and_of_each_part_add_up_to_at_most_all_of_it() {
-        Map<String, Integer> percents = Stream.of(HeapPart.values())
+    void the_parts_of_each_share_and_of_each_part_add_up_to_at_most_all_of_it() throws Exception {
+        List<HeapPart> parts = new ArrayList<>();
+        for (Class<?> table : List.of(CoordinatorHeapParts.class, MonitorHeapParts.class, Heap.class)) {
+            for (Field constant : table.getFields()) {
+                parts.add((HeapPart) constant.get(null));
+            }
+        }
+        assertThat(parts).extracting(HeapPart::name).doesNotHaveDuplicates();
+        Map<String, Integer> percents = parts.stream()
                 .collect(Collectors.groupingBy(HeapPart::whole, Collectors.summingInt(HeapPart::percent)));
 
         assertThat(percents)
@@ -51,8 +61,7 @@ class HeapTest {
         assertThat(percents.keySet())
                 .isSubsetOf(Stream.concat(
                                 Heap.of(MIB).shares().stream().map(HeapShare::name),
-                                Stream.of(HeapPart.values())
-                                        .map(part -> part.name().toLowerCase(Locale.ROOT)))
+                                parts.stream().map(HeapPart::name))
                         .toList());
     }
 

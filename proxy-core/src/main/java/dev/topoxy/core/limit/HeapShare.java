@@ -3,6 +3,7 @@ package dev.topoxy.core.limit;
 import dev.topoxy.core.limit.HeapPart.Loss;
 import dev.topoxy.core.log.RateLimitedLog;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -27,7 +28,7 @@ public final class HeapShare {
     private final long capacity;
     private final @Nullable HeapShare whole;
     private final Loss loss;
-    private final Map<HeapPart, HeapShare> parts = new ConcurrentSkipListMap<>();
+    private final Map<HeapPart, HeapShare> parts = new ConcurrentSkipListMap<>(Comparator.comparing(HeapPart::name));
     private final AtomicLong used = new AtomicLong();
     private final LongAdder rejections = new LongAdder();
     private final BoundedMap.EvictionGroup evictionGroup = new BoundedMap.EvictionGroup();

@@ -2,9 +2,18 @@ package dev.topoxy.core.limit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.core.limit.HeapPart.Loss;
 import org.junit.jupiter.api.Test;
 
 class HeapShareTest {
+
+    private static final HeapPart CACHE = new HeapPart("cache", "tests", 25);
+    private static final HeapPart OFFSETS =
+            new HeapPart("offsets", "groups", 10, Loss.EVIDENCE, "Commits and lag may be missing");
+    private static final HeapPart PENDING_COMMITS =
+            new HeapPart("pending_commits", "offsets", 25, Loss.EVIDENCE, "Commits in transactions may be missing");
+    private static final HeapPart PLAIN_CONSUMERS = new HeapPart(
+            "plain_consumers", "groups", 5, Loss.OWN_GROUPS, "Members of plain consumer groups may be missing");
 
     @Test
     void a_full_share_rejects_until_memory_is_returned() {
@@ -31,7 +40,7 @@ class HeapShareTest {
     @Test
     void a_cache_counts_in_its_share_and_is_full_without_a_shortage() {
         HeapShare share = HeapShare.ofBytes(100);
-        HeapShare part = share.part(HeapPart.DOCUMENT_COPIES);
+        HeapShare part = share.part(CACHE);
 
         assertThat(part.tryAcquire(20)).isTrue();
         assertThat(part.tryAcquire(6)).isFalse();
@@ -48,8 +57,7 @@ class HeapShareTest {
     void evidence_that_does_not_fit_into_its_part_is_a_shortage_of_the_share() {
         HeapShare share = new HeapShare("groups", 10_000, "Groups are missing");
 
-        assertThat(share.part(HeapPart.OFFSETS).part(HeapPart.PENDING_COMMITS).tryAcquire(1_000))
-                .isFalse();
+        assertThat(share.part(OFFSETS).part(PENDING_COMMITS).tryAcquire(1_000)).isFalse();
 
         assertThat(share.rejections()).isEqualTo(1);
         assertThat(share.isFull()).isFalse();
@@ -61,10 +69,10 @@ class HeapShareTest {
     void too_many_plain_consumers_are_counted_but_say_nothing_about_other_groups() {
         HeapShare share = HeapShare.ofBytes(10_000);
 
-        assertThat(share.part(HeapPart.PLAIN_CONSUMERS).tryAcquire(9_000)).isFalse();
+        assertThat(share.part(PLAIN_CONSUMERS).tryAcquire(9_000)).isFalse();
 
         assertThat(share.rejections()).isEqualTo(1);
-        assertThat(share.part(HeapPart.PLAIN_CONSUMERS).isFull()).isTrue();
+        assertThat(share.part(PLAIN_CONSUMERS).isFull()).isTrue();
         assertThat(share.shortage()).isEmpty();
     }
 
@@ -72,8 +80,8 @@ class HeapShareTest {
     void all_clusters_use_the_same_part() {
         HeapShare share = HeapShare.ofBytes(100);
 
-        assertThat(share.part(HeapPart.DOCUMENT_COPIES).tryAcquire(20)).isTrue();
-        assertThat(share.part(HeapPart.DOCUMENT_COPIES).tryAcquire(20)).isFalse();
+        assertThat(share.part(CACHE).tryAcquire(20)).isTrue();
+        assertThat(share.part(CACHE).tryAcquire(20)).isFalse();
     }
 
     @Test

@@ -1,11 +1,11 @@
 package dev.topoxy.filters.coordinator.version;
 
 import dev.topoxy.core.limit.BoundedMap;
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.GroupSummary;
+import dev.topoxy.filters.support.CoordinatorHeapParts;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -40,7 +40,7 @@ public final class TopologySummaryCache {
     public TopologySummaryCache(HeapShare share, Throttle throttle) {
         this.share = share;
         this.throttle = throttle;
-        this.summaries = new BoundedMap<>(share.part(HeapPart.TOPOLOGY_SUMMARIES));
+        this.summaries = new BoundedMap<>(share.part(CoordinatorHeapParts.TOPOLOGY_SUMMARIES));
     }
 
     /** Returns the heap size up to which a description may be worked with. */

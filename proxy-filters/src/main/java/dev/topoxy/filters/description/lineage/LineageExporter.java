@@ -1,12 +1,12 @@
 package dev.topoxy.filters.description.lineage;
 
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.description.store.DamagedDocumentException;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.PackedJson;
 import dev.topoxy.filters.support.Backoff;
+import dev.topoxy.filters.support.CoordinatorHeapParts;
 import dev.topoxy.filters.support.HttpReply;
 import dev.topoxy.filters.support.HttpWorker;
 import dev.topoxy.filters.topology.TopologyMatch;
@@ -58,7 +58,7 @@ public final class LineageExporter implements AutoCloseable {
                 settings.catalog(),
                 Map.of("Content-Type", "application/json"),
                 status -> status / 100 == 5 || status == 429);
-        this.worker = new HttpWorker<>(catalog, backoff, share.part(HeapPart.LINEAGE_QUEUE));
+        this.worker = new HttpWorker<>(catalog, backoff, share.part(CoordinatorHeapParts.LINEAGE_QUEUE));
         worker.start("openlineage-" + clusterName, this::send);
     }
 

@@ -4,9 +4,9 @@ import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.filter.ObservingFeature;
 import dev.topoxy.core.limit.BoundedMap;
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.observe.group.Retention;
 import dev.topoxy.monitor.observe.offset.CleanupPolicy;
 import dev.topoxy.monitor.observe.traffic.Attribution;
@@ -56,7 +56,7 @@ public final class ClientSettingsTracker implements ObservingFeature {
             Traffic traffic, Fleet fleet, Checkpoints checkpoints, HeapShare groups, ModelClock clock) {
         this.traffic = traffic;
         this.clock = clock;
-        HeapShare share = groups.part(HeapPart.RISKS).part(HeapPart.CLIENT_SETTINGS);
+        HeapShare share = groups.part(MonitorHeapParts.RISKS).part(MonitorHeapParts.CLIENT_SETTINGS);
         here = new BoundedMap<>(share, Retention.BEYOND_OFFSETS, clock::nanoTime);
         restores = new BoundedMap<>(share, RESTORE_PAUSE, clock::nanoTime);
         elsewhere = fleet.share(

@@ -1,12 +1,12 @@
 package dev.topoxy.monitor.judge.risk;
 
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.risk.NotChecked.Cause;
+import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.offset.OffsetBreak;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
@@ -54,10 +54,10 @@ public final class RiskChecks implements AutoCloseable {
             HeapShare groups,
             TaskRunner runner) {
         this.clients = clients;
-        facts = new BrokerFacts(queries, mode != Mode.SIDECAR, groups.part(HeapPart.RISKS), runner.clock());
+        facts = new BrokerFacts(queries, mode != Mode.SIDECAR, groups.part(MonitorHeapParts.RISKS), runner.clock());
         budget = queries.budget();
         sidecars = mode == Mode.SIDECAR
-                ? Optional.of(new SidecarFacts(fleet, facts, groups.part(HeapPart.RISKS), runner.clock()))
+                ? Optional.of(new SidecarFacts(fleet, facts, groups.part(MonitorHeapParts.RISKS), runner.clock()))
                 : Optional.empty();
         asker = runner.newQueue("risks-" + cluster);
     }

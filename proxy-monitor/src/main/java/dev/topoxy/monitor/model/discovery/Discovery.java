@@ -1,6 +1,5 @@
 package dev.topoxy.monitor.model.discovery;
 
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Rebalance;
@@ -8,6 +7,7 @@ import dev.topoxy.filters.support.Backoff;
 import dev.topoxy.filters.support.FeatureLoggers;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
+import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.observe.group.Membership;
 import dev.topoxy.monitor.observe.offset.BrokerQueries;
 import dev.topoxy.monitor.observe.offset.GroupFacts;
@@ -79,7 +79,7 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
         this.budget = queries.budget();
         this.connector = () -> connector.open(maxResponseBytes);
         this.whenUnreachable = connector.hasCredentials() ? Gap.UNREACHABLE : Gap.NO_CREDENTIALS;
-        this.scan = new GroupScan(queries, fleet::membership, share.part(HeapPart.DISCOVERY), runner.clock());
+        this.scan = new GroupScan(queries, fleet::membership, share.part(MonitorHeapParts.DISCOVERY), runner.clock());
         this.queue = runner.newQueue("discovery-" + cluster);
     }
 

@@ -1,7 +1,6 @@
 package dev.topoxy.monitor.model.member;
 
 import dev.topoxy.core.limit.BoundedMap;
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.Member;
@@ -12,6 +11,7 @@ import dev.topoxy.filters.group.MemberEvent.Profile;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.Trigger;
 import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.model.member.MemberHistory.Client;
 import dev.topoxy.monitor.model.member.MemberHistory.Rejoin;
 import dev.topoxy.monitor.model.member.MemberHistory.Run;
@@ -57,7 +57,7 @@ public final class MemberLog {
 
     /** Creates a log that listens to the groups of a fleet. */
     public MemberLog(Fleet fleet, HeapShare groupsShare, ModelClock clock) {
-        this.groups = new BoundedMap<>(groupsShare.part(HeapPart.RESTARTS), Retention.RECENT, clock::nanoTime);
+        this.groups = new BoundedMap<>(groupsShare.part(MonitorHeapParts.RESTARTS), Retention.RECENT, clock::nanoTime);
         this.clock = clock;
         this.elsewhere = fleet.share("turnover", Section.class, new Shared.Source<>(this::section));
         fleet.groups().subscribe(this::record);

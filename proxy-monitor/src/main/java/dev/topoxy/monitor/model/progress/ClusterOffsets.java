@@ -1,9 +1,9 @@
 package dev.topoxy.monitor.model.progress;
 
 import dev.topoxy.core.limit.BoundedMap;
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.expectation.Patience;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
@@ -62,9 +62,9 @@ public final class ClusterOffsets {
         this.tracker = feature.tracker();
         this.fleet = fleet;
         this.mode = mode;
-        HeapShare share = groups.part(HeapPart.PROGRESS);
+        HeapShare share = groups.part(MonitorHeapParts.PROGRESS);
         this.progress = new BoundedMap<>(share, Retention.RECENT, clock::nanoTime);
-        this.ledgers = new Ledgers(groups.part(HeapPart.LEDGERS), clock);
+        this.ledgers = new Ledgers(groups.part(MonitorHeapParts.LEDGERS), clock);
 
         this.recall = new GroupRecall(tracker, fleet, mode, share, clock);
         this.maxPartitions = (int) Math.min(Integer.MAX_VALUE, share.capacity() / SHARE_BYTES_PER_PARTITION);

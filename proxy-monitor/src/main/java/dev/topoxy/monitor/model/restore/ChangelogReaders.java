@@ -4,9 +4,9 @@ import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.filter.ObservingFeature;
 import dev.topoxy.core.limit.BoundedMap;
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.model.restore.ChangelogReader.Owner;
 import dev.topoxy.monitor.observe.group.Retention;
 import dev.topoxy.monitor.observe.traffic.Traffic;
@@ -43,7 +43,7 @@ public final class ChangelogReaders implements ObservingFeature {
     public ChangelogReaders(Traffic traffic, Fleet fleet, Checkpoints checkpoints, HeapShare share, ModelClock clock) {
         this.traffic = traffic;
         this.clock = clock;
-        HeapShare part = share.part(HeapPart.TRAFFIC).part(HeapPart.RESTORES);
+        HeapShare part = share.part(MonitorHeapParts.TRAFFIC).part(MonitorHeapParts.RESTORES);
         groups = new BoundedMap<>(part);
         beforeRestart = new BoundedMap<>(part, Retention.RECENT, clock::nanoTime);
         elsewhere = fleet.share(

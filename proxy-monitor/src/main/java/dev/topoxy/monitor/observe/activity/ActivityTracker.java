@@ -5,8 +5,8 @@ import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.filter.ObservingFeature;
 import dev.topoxy.core.limit.BoundedMap;
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.observe.activity.ConnectionMeter.Reading;
 import dev.topoxy.monitor.observe.activity.MeasuredConnection.Owner;
 import dev.topoxy.monitor.observe.activity.ThreadWaits.Share;
@@ -68,9 +68,9 @@ public final class ActivityTracker implements ObservingFeature {
         this.brokers = brokers;
         this.nanoTime = nanoTime;
         silentBrokers = new SilentBrokers(brokers);
-        HeapShare share = telemetry.part(HeapPart.ACTIVITY);
+        HeapShare share = telemetry.part(MonitorHeapParts.ACTIVITY);
         groups = new BoundedMap<>(share);
-        lost = new BoundedMap<>(share.part(HeapPart.LOST_CONNECTIONS));
+        lost = new BoundedMap<>(share.part(MonitorHeapParts.LOST_CONNECTIONS));
         sampledAt = nanoTime.getAsLong();
     }
 

@@ -1,7 +1,6 @@
 package dev.topoxy.monitor.observe.group;
 
 import dev.topoxy.core.limit.BoundedMap;
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.Measured;
 import dev.topoxy.filters.group.ClassicLayout;
@@ -9,6 +8,7 @@ import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.MemberEvent.Accepted;
 import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.monitor.limit.MonitorHeapParts;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -112,7 +112,7 @@ final class Memberships {
 
     Memberships(HeapShare share, LongSupplier nanoTime, InstantSource clock, PauseDetector pauses) {
         this.applications = new BoundedMap<>(share, Retention.GROUP, nanoTime);
-        this.others = new BoundedMap<>(share.part(HeapPart.PLAIN_CONSUMERS), Retention.GROUP, nanoTime);
+        this.others = new BoundedMap<>(share.part(MonitorHeapParts.PLAIN_CONSUMERS), Retention.GROUP, nanoTime);
         this.nanoTime = nanoTime;
         this.clock = clock;
         this.pauses = pauses;

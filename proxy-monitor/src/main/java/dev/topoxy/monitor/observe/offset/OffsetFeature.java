@@ -3,13 +3,13 @@ package dev.topoxy.monitor.observe.offset;
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.filter.ObservingFeature;
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.support.FeatureLoggers;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
+import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.observe.traffic.Attribution;
 import dev.topoxy.monitor.observe.traffic.Traffic;
 import java.time.Duration;
@@ -45,10 +45,10 @@ public final class OffsetFeature implements ObservingFeature, AutoCloseable {
         ModelClock clock = runner.clock();
         LongSupplier nanoTime = clock::nanoTime;
         // Stopped groups stay for days, and must not displace members.
-        HeapShare part = share.part(HeapPart.OFFSETS);
+        HeapShare part = share.part(MonitorHeapParts.OFFSETS);
         tracker = new OffsetTracker(part, queries::whyUnavailable, nanoTime, clock);
-        pending = new PendingCommits(part.part(HeapPart.PENDING_COMMITS), nanoTime);
-        early = new EarlyFetches(part.part(HeapPart.EARLY_FETCHES), nanoTime);
+        pending = new PendingCommits(part.part(MonitorHeapParts.PENDING_COMMITS), nanoTime);
+        early = new EarlyFetches(part.part(MonitorHeapParts.EARLY_FETCHES), nanoTime);
     }
 
     public OffsetTracker tracker() {

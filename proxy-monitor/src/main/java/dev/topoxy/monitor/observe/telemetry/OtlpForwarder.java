@@ -1,6 +1,5 @@
 package dev.topoxy.monitor.observe.telemetry;
 
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
@@ -9,6 +8,7 @@ import dev.topoxy.filters.support.FeatureLoggers;
 import dev.topoxy.filters.support.HttpEndpoint;
 import dev.topoxy.filters.support.HttpReply;
 import dev.topoxy.filters.support.HttpWorker;
+import dev.topoxy.monitor.limit.MonitorHeapParts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -67,7 +67,7 @@ final class OtlpForwarder implements AutoCloseable {
         this.collector = collector;
         this.listener = listener;
         var target = new HttpWorker.Target(clusterName, "client metrics", collector, HEADERS, RETRIABLE::contains);
-        this.worker = new HttpWorker<>(target, backoff, share.part(HeapPart.OTLP_QUEUE));
+        this.worker = new HttpWorker<>(target, backoff, share.part(MonitorHeapParts.OTLP_QUEUE));
         worker.start("otlp-" + clusterName, this::send);
     }
 

@@ -6,10 +6,10 @@ import dev.topoxy.core.filter.LoginObserver;
 import dev.topoxy.core.filter.MessageObserver;
 import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.filter.ObservingFeature;
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.monitor.limit.MonitorHeapParts;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -41,11 +41,11 @@ public final class Traffic implements ObservingFeature {
      * @param groups the share for groups, of which this object fills a part
      */
     public Traffic(HeapShare groups, LongSupplier nanoTime, InstantSource clock) {
-        HeapShare share = groups.part(HeapPart.TRAFFIC);
-        this.names = new TopicNames(share.part(HeapPart.TOPIC_NAMES), nanoTime, clock);
+        HeapShare share = groups.part(MonitorHeapParts.TRAFFIC);
+        this.names = new TopicNames(share.part(MonitorHeapParts.TOPIC_NAMES), nanoTime, clock);
         this.attribution = new Attribution(share, nanoTime);
         this.store = new TrafficStore(attribution, share, nanoTime);
-        this.transactions = new OpenTransactions(share.part(HeapPart.OPEN_TRANSACTIONS), nanoTime);
+        this.transactions = new OpenTransactions(share.part(MonitorHeapParts.OPEN_TRANSACTIONS), nanoTime);
         this.clock = clock;
     }
 

@@ -1,8 +1,8 @@
 package dev.topoxy.monitor.observe.traffic;
 
 import dev.topoxy.core.limit.BoundedMap;
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.observe.group.Retention;
 import dev.topoxy.monitor.observe.traffic.Attribution.Match;
 import java.time.Duration;
@@ -46,7 +46,7 @@ final class TrafficStore {
         this.attribution = attribution;
         this.groups = new BoundedMap<>(share, Retention.GROUP, nanoTime);
         // Clients that have not logged in fill this map, so it must not evict any other.
-        this.strangers = new BoundedMap<>(share.part(HeapPart.UNKNOWN_CLIENTS), STRANGER_EXPIRY, nanoTime);
+        this.strangers = new BoundedMap<>(share.part(MonitorHeapParts.UNKNOWN_CLIENTS), STRANGER_EXPIRY, nanoTime);
     }
 
     /** Returns a number that changes when a group gets a new object. */

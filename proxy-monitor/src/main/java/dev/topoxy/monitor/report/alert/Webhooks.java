@@ -1,6 +1,5 @@
 package dev.topoxy.monitor.report.alert;
 
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.support.HttpEndpoint;
 import dev.topoxy.filters.support.HttpWorker;
@@ -9,6 +8,7 @@ import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.monitor.Applications;
 import dev.topoxy.monitor.Verdict;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
+import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.report.alert.AlertSettings.Route;
 import java.time.Duration;
 import java.util.HashMap;
@@ -81,12 +81,12 @@ public final class Webhooks implements AutoCloseable {
 
     private Receiver newReceiver(HttpEndpoint endpoint) {
         return new Receiver(
-                new Announcer(share.part(HeapPart.ALERTS), runner.clock()),
+                new Announcer(share.part(MonitorHeapParts.ALERTS), runner.clock()),
                 new Webhook(
                         cluster,
                         endpoint,
                         HttpWorker.RETRY_BACKOFF,
-                        share.part(HeapPart.WEBHOOK_QUEUE),
+                        share.part(MonitorHeapParts.WEBHOOK_QUEUE),
                         delivery -> deliveries.merge(delivery, 1L, Long::sum)),
                 !isConfigured);
     }

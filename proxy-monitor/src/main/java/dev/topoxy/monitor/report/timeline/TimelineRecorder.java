@@ -1,12 +1,12 @@
 package dev.topoxy.monitor.report.timeline;
 
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.filters.description.store.GroupRecords;
 import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.ProblemEvent;
+import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.report.timeline.Timelines.Entry;
 import java.time.Duration;
@@ -30,7 +30,7 @@ public final class TimelineRecorder {
     private volatile Optional<TimelineArchive> archive = Optional.empty();
 
     public TimelineRecorder(HeapShare groupsShare, TaskRunner runner) {
-        this.timelines = new Timelines(groupsShare.part(HeapPart.TIMELINES), runner.clock()::nanoTime);
+        this.timelines = new Timelines(groupsShare.part(MonitorHeapParts.TIMELINES), runner.clock()::nanoTime);
         this.runner = runner;
     }
 

@@ -1,9 +1,9 @@
 package dev.topoxy.monitor.share.fleet;
 
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.group.Member;
+import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
 import dev.topoxy.monitor.observe.group.Membership;
 import dev.topoxy.monitor.observe.group.Retention;
@@ -76,7 +76,7 @@ public final class Fleet {
     public Fleet(GroupRegistry groups, Duration interval, HeapShare share, LongSupplier nanoTime) {
         this.groups = groups;
         this.interval = interval;
-        this.share = share.part(HeapPart.SUMMARIES);
+        this.share = share.part(MonitorHeapParts.SUMMARIES);
         this.nanoTime = nanoTime;
         summaries = new Summaries(this.share, nanoTime);
         lastReceivedNanos = longAgo();

@@ -3,11 +3,13 @@ package dev.topoxy.monitor.observe.offset;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapPart;
+import dev.topoxy.monitor.limit.MonitorHeapParts;
 import java.lang.reflect.Proxy;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the number of applications that the manual promises for a gateway with 1536Mi. */
 @Tag("long")
@@ -18,8 +20,16 @@ class CapacityTest {
     /** The simulation has no metrics of clients and no risks, which get the other half. */
     private static final double HALF_OF_VERDICTS_SHARE = 1536L * 1024 * 1024 * 0.35 * 0.02;
 
+    static List<HeapPart> partsPerApplication() {
+        return List.of(
+                MonitorHeapParts.OFFSETS,
+                MonitorHeapParts.PROGRESS,
+                MonitorHeapParts.LEDGERS,
+                MonitorHeapParts.SUMMARIES);
+    }
+
     @ParameterizedTest
-    @EnumSource(names = {"OFFSETS", "PROGRESS", "LEDGERS", "SUMMARIES"})
+    @MethodSource("partsPerApplication")
     void applications_with_five_threads_of_four_tasks_fit(HeapPart part) {
         Simulation world = new Simulation();
         Simulation.Proxy other = world.new Proxy();

@@ -2,10 +2,10 @@ package dev.topoxy.monitor.observe.offset;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.monitor.Applications;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
+import dev.topoxy.monitor.limit.MonitorHeapParts;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -78,7 +78,7 @@ class ForeignGroupsTest {
         world.run(180);
         assertThat(followedForeignGroups()).isPositive();
 
-        HeapShare offsets = world.proxy.share.part(HeapPart.OFFSETS);
+        HeapShare offsets = world.proxy.share.part(MonitorHeapParts.OFFSETS);
         assertThat(offsets.tryAcquire(offsets.capacity() / 2)).isTrue();
         world.run(30, () -> assertThat(world.proxy.applications.problemCounts()).isEmpty());
 

@@ -6,11 +6,13 @@ import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.monitor.Applications.Status;
 import dev.topoxy.monitor.Verdict;
+import dev.topoxy.monitor.limit.MonitorHeapParts;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** An application that keeps up is only healthy while the evidence is fresh and whole. */
 class ProofOfHealthTest {
@@ -37,8 +39,17 @@ class ProofOfHealthTest {
         assertThat(verdict().diagnosedAt()).contains(diagnosed);
     }
 
+    static List<HeapPart> partsWithEvidence() {
+        return List.of(
+                MonitorHeapParts.TRAFFIC,
+                MonitorHeapParts.OFFSETS,
+                MonitorHeapParts.PROGRESS,
+                MonitorHeapParts.RESTARTS,
+                MonitorHeapParts.SUMMARIES);
+    }
+
     @ParameterizedTest
-    @EnumSource(names = {"TRAFFIC", "OFFSETS", "PROGRESS", "RESTARTS", "SUMMARIES"})
+    @MethodSource("partsWithEvidence")
     void nothing_is_healthy_while_evidence_is_dropped(HeapPart part) {
         new BoundedMap<String, byte[]>(world.proxy.share.part(part)).put("evidence", new byte[10_000_000]);
         world.diagnoseNow();

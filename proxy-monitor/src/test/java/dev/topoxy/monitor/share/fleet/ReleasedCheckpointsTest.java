@@ -9,6 +9,7 @@ import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.ProblemTracker;
 import dev.topoxy.monitor.judge.risk.ClientSettingsTracker;
 import dev.topoxy.monitor.model.offset.Ledger;
+import dev.topoxy.monitor.model.progress.ClusterOffsets;
 import dev.topoxy.monitor.model.restore.GroupReaders;
 import dev.topoxy.monitor.testkit.CheckpointHistory;
 import dev.topoxy.monitor.testkit.LastingRecords;
@@ -39,7 +40,7 @@ class ReleasedCheckpointsTest {
         Map<String, Class<? extends Record>> types = Map.of(
                 "ledger", Ledger.class,
                 "restores", GroupReaders.class,
-                "progress", recordBeside(Ledger.class, "SavedProgress"),
+                "progress", recordBeside(ClusterOffsets.class, "SavedProgress"),
                 "problems", recordBeside(ProblemTracker.class, "SavedProblems"),
                 "producers", recordBeside(Applications.class, "ProducerCheckpoint"),
                 "changelogs", recordBeside(ClientSettingsTracker.class, "ClientSettingsTracker$CreatedChangelogs"));

@@ -1,9 +1,9 @@
 package dev.topoxy.filters.description.store.kafka;
 
 import dev.topoxy.core.limit.BoundedMap;
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.store.PackedJson;
+import dev.topoxy.filters.support.CoordinatorHeapParts;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.util.Optional;
@@ -27,7 +27,7 @@ final class DocumentContents implements AutoCloseable {
     DocumentContents(HeapShare share, TopicDocuments.Records records) {
         this.share = share;
         this.records = records;
-        this.copies = new BoundedMap<>(share.part(HeapPart.DOCUMENT_COPIES));
+        this.copies = new BoundedMap<>(share.part(CoordinatorHeapParts.DOCUMENT_COPIES));
         this.unwritten = new BoundedMap<>(share);
     }
 

@@ -1,6 +1,5 @@
 package dev.topoxy.filters.description.store.kafka;
 
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
@@ -15,6 +14,7 @@ import dev.topoxy.filters.description.store.StoreConfigKeys;
 import dev.topoxy.filters.description.store.StoreFullException;
 import dev.topoxy.filters.description.store.StoreRefusedException;
 import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.support.CoordinatorHeapParts;
 import dev.topoxy.filters.support.KafkaAccess;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
 import java.nio.charset.StandardCharsets;
@@ -118,11 +118,11 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
         var lookup = new RecordLookup(settings);
         var contents = new TopicDocuments(settings.topic(), history(), share(), lookup, keys, this);
         documents = contents;
-        var timelinePlaces =
-                new TopicGroupRecords("timeline", cluster, this::topic, lookup, share().part(HeapPart.TIMELINE_INDEX));
+        var timelinePlaces = new TopicGroupRecords(
+                "timeline", cluster, this::topic, lookup, share().part(CoordinatorHeapParts.TIMELINE_INDEX));
         timelines = timelinePlaces;
         var checkpointPlaces = new TopicGroupRecords(
-                "checkpoint", cluster, this::topic, lookup, share().part(HeapPart.CHECKPOINT_INDEX));
+                "checkpoint", cluster, this::topic, lookup, share().part(CoordinatorHeapParts.CHECKPOINT_INDEX));
         checkpoints = checkpointPlaces;
         var opened = new SharedTopic(settings, cluster, timelinePlaces.before(checkpointPlaces.before(contents)));
         topic = opened;

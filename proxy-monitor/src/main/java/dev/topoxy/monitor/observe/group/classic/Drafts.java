@@ -1,13 +1,13 @@
 package dev.topoxy.monitor.observe.group.classic;
 
 import dev.topoxy.core.limit.BoundedMap;
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.ConnectionId;
 import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.classic.Capture;
 import dev.topoxy.filters.group.classic.MemberSubscription;
 import dev.topoxy.filters.group.classic.Survey;
+import dev.topoxy.monitor.limit.MonitorHeapParts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -46,7 +46,7 @@ final class Drafts {
     private final BoundedMap<ConnectionId, Draft> drafts;
 
     Drafts(HeapShare share, LongSupplier nanoTime) {
-        drafts = new BoundedMap<>(share.part(HeapPart.ASSIGNMENT_DRAFTS), EXPIRY, nanoTime);
+        drafts = new BoundedMap<>(share.part(MonitorHeapParts.ASSIGNMENT_DRAFTS), EXPIRY, nanoTime);
     }
 
     /** Changes the draft of a connection, which is added first if necessary, and updates its size. */
