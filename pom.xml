@@ -19,6 +19,7 @@
     </licenses>
 
     <modules>
+        <module>proxy-plugin-api</module>
         <module>proxy-core</module>
         <module>proxy-filters</module>
         <module>proxy-monitor</module>
@@ -104,6 +105,11 @@
 
     <dependencyManagement>
         <dependencies>
+            <dependency>
+                <groupId>dev.topoxy</groupId>
+                <artifactId>proxy-plugin-api</artifactId>
+                <version>${project.version}</version>
+            </dependency>
             <dependency>
                 <groupId>dev.topoxy</groupId>
                 <artifactId>proxy-core</artifactId>

@@ -14,6 +14,10 @@
     <dependencies>
         <dependency>
             <groupId>dev.topoxy</groupId>
+            <artifactId>proxy-plugin-api</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.topoxy</groupId>
             <artifactId>proxy-core</artifactId>
         </dependency>
         <dependency>

@@ -1,11 +1,8 @@
 package dev.topoxy.app;
 
-import static com.tngtech.archunit.base.DescribedPredicate.anyElementThat;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -79,9 +76,6 @@ class ArchitectureTest {
             "java.util.concurrent.CompletableFuture.(\\w+Async\\([^,]*\\)|(orTimeout|completeOnTimeout|delayedExecutor)\\(.*)",
             ".*\\.(ModelClock|TaskRunner).SYSTEM");
 
-    private static final DescribedPredicate<JavaClass> INTERNAL =
-            resideInAnyPackage("dev.topoxy.core..", "dev.topoxy.filters..", MONITOR, "io.netty..");
-
     @ArchTest
     static final ArchRule loggers_of_the_monitor_are_named_after_their_feature = noClasses()
             .that()
@@ -97,29 +91,6 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAPackage(MONITOR);
-
-    /** The base class for plugins shares the tracking of pushes with the built-in stores. */
-    @ArchTest
-    static final ArchRule only_the_base_class_for_plugins_uses_internal_classes = noClasses()
-            .that()
-            .resideInAPackage("dev.topoxy.plugin..")
-            .and()
-            .doNotBelongToAnyOf(TopologyDescriptionStore.class)
-            .should()
-            .dependOnClassesThat(INTERNAL);
-
-    @ArchTest
-    static final ArchRule the_plugin_interface_does_not_expose_internal_classes = noMethods()
-            .that()
-            .areDeclaredInClassesThat()
-            .resideInAPackage("dev.topoxy.plugin..")
-            .and()
-            .areNotPrivate()
-            .should()
-            .haveRawReturnType(INTERNAL)
-            .orShould()
-            .haveRawParameterTypes(anyElementThat(INTERNAL))
-            .allowEmptyShould(true);
 
     @ArchTest
     static final ArchRule packages_of_the_core_have_no_cyclic_dependencies =

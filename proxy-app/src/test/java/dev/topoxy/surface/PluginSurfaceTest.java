@@ -20,7 +20,8 @@ class PluginSurfaceTest {
         for (JavaClass type : new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                 .importPackages(PACKAGE)) {
-            if (isVisible(type.reflect().getModifiers())) {
+            if (type.getPackageName().equals(PACKAGE)
+                    && isVisible(type.reflect().getModifiers())) {
                 add(type.reflect());
             }
         }

@@ -7,7 +7,7 @@ import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.ManualClock;
 import dev.topoxy.filters.testkit.Race;
 import dev.topoxy.filters.testkit.TestClient;
-import dev.topoxy.filters.topology.TopologyNames;
+import dev.topoxy.plugin.internal.DescriptionSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -220,7 +220,7 @@ class TopologyDescriptionStoreTest {
         pushRequested(store, FIRST);
         assertThatThrownBy(push(store, FIRST)::join)
                 .hasCauseInstanceOf(TopologyDescriptionTooLargeException.class)
-                .hasMessageContaining(TopologyNames.utf8Length(DESCRIPTION) + " bytes")
+                .hasMessageContaining(DescriptionSize.utf8Length(DESCRIPTION) + " bytes")
                 .hasMessageContaining("max.bytes = 10");
         assertThat(store.stores).isEmpty();
         clock.advance(24 * 3_600_000);

@@ -7,7 +7,6 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Node;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Processor;
@@ -84,16 +83,6 @@ public final class TopologyNames {
     /** Returns whether a node is a sink that chooses the topic for each record. */
     public static boolean isDynamicSink(Node node) {
         return node instanceof Sink sink && sink.topic().isEmpty();
-    }
-
-    /** Returns the length of all names in UTF-8, which is the minimum that any storage format must contain. */
-    public static long utf8Length(StreamsGroupTopologyDescription description) {
-        Stream<String> names = allNodes(description)
-                .flatMap(node -> Stream.of(Set.of(node.name()), node.successors(), topicsOf(node), storesOf(node)))
-                .flatMap(Set::stream);
-        return Stream.concat(description.subtopologies().stream().map(Subtopology::id), names)
-                .mapToLong(Utils::utf8Length)
-                .sum();
     }
 
     private static Set<String> sinkTopicsOf(Node node) {

@@ -6,6 +6,7 @@ import dev.topoxy.filters.description.push.DescriptionTracker.LookUp;
 import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.description.store.HistoryStore;
 import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.support.Backoff;
 import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.filters.topology.TopologyVersion;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
@@ -31,7 +32,12 @@ final class StoreService extends AbstractDescriptionService {
     StoreService(HistoryStore store, Parts parts) {
         super(parts);
         this.store = store;
-        this.tracker = parts.newTracker(LookUp.EVERY_ID, store.settings().backoff());
+        this.tracker = parts.newTracker(
+                LookUp.EVERY_ID,
+                Backoff.of(
+                        store.settings().backoffMs(),
+                        store.settings().backoffMaxMs(),
+                        store.settings().backoffJitter()));
     }
 
     @Override

@@ -4,9 +4,9 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
-import dev.topoxy.filters.description.push.StoreSettings;
-import dev.topoxy.filters.topology.TopologyNames;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
+import dev.topoxy.plugin.internal.DescriptionSize;
+import dev.topoxy.plugin.internal.StoreSettings;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.time.Instant;
@@ -444,7 +444,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
 
     @Override
     public final Optional<String> sizeProblem(StreamsGroupTopologyDescription description) {
-        return settings.sizeProblem(() -> TopologyNames.utf8Length(description));
+        return settings.sizeProblem(() -> DescriptionSize.utf8Length(description));
     }
 
     @Override

@@ -1,6 +1,6 @@
 package dev.topoxy.filters.description.store;
 
-import dev.topoxy.filters.description.push.StoreSettings;
+import dev.topoxy.plugin.internal.StoreSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

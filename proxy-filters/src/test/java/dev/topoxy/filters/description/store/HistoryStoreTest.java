@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.description.push.StoreSettings;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.ManualClock;
 import dev.topoxy.filters.testkit.PushedBy;
+import dev.topoxy.plugin.internal.StoreSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

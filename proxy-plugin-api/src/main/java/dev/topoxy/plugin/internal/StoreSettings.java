@@ -1,8 +1,8 @@
-package dev.topoxy.filters.description.push;
+package dev.topoxy.plugin.internal;
 
-import dev.topoxy.filters.support.Backoff;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
@@ -85,8 +85,11 @@ public record StoreSettings(
         return settings;
     }
 
-    public Backoff backoff() {
-        return Backoff.of(backoffMs, backoffMaxMs, backoffJitter);
+    /** Returns the time to wait after an attempt. It doubles with each attempt, of which the first has the number 0. */
+    public long delayMs(int attempt) {
+        double doubled = Math.min((double) backoffMaxMs, backoffMs * Math.pow(2, attempt));
+        double spread = 1 + backoffJitter * ThreadLocalRandom.current().nextDouble(-1, 1);
+        return Math.min(backoffMaxMs, (long) (doubled * spread));
     }
 
     /** Returns the time between two searches for expired groups, which is an hour at most. */

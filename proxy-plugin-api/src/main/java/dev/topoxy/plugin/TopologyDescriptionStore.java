@@ -1,13 +1,9 @@
 package dev.topoxy.plugin;
 
-import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.core.log.RateLimitedLog;
-import dev.topoxy.filters.description.push.DescriptionTracker;
-import dev.topoxy.filters.description.push.DescriptionTracker.Decision;
-import dev.topoxy.filters.description.push.DescriptionTracker.LookUp;
-import dev.topoxy.filters.description.push.DescriptionTracker.Status;
-import dev.topoxy.filters.description.push.StoreSettings;
-import dev.topoxy.filters.topology.TopologyNames;
+import dev.topoxy.plugin.DescriptionTracker.Decision;
+import dev.topoxy.plugin.DescriptionTracker.Status;
+import dev.topoxy.plugin.internal.DescriptionSize;
+import dev.topoxy.plugin.internal.StoreSettings;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -78,7 +74,7 @@ public abstract class TopologyDescriptionStore
 
     private final LongSupplier clock;
     private final Executor background;
-    private final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofMinutes(1));
+    private final ConcurrentHashMap<String, Long> warnedAtMs = new ConcurrentHashMap<>();
     private final AtomicInteger waitingLookUps = new AtomicInteger();
     private final ConcurrentHashMap<String, PendingPush> pendingPushes = new ConcurrentHashMap<>();
 
@@ -100,7 +96,7 @@ public abstract class TopologyDescriptionStore
     protected TopologyDescriptionStore(LongSupplier clock, Executor background) {
         this.clock = clock;
         this.background = background;
-        this.tracker = newTracker(clock, settings);
+        this.tracker = new DescriptionTracker(settings, clock);
     }
 
     /** Returns the settings that {@link #configure} supports, as a new copy to which a subclass can add settings. */
@@ -153,7 +149,7 @@ public abstract class TopologyDescriptionStore
      * length of all names in UTF-8.
      */
     protected long sizeOf(StreamsGroupTopologyDescription description) {
-        return TopologyNames.utf8Length(description);
+        return DescriptionSize.utf8Length(description);
     }
 
     /**
@@ -196,18 +192,8 @@ public abstract class TopologyDescriptionStore
     @Override
     public void configure(Map<String, ?> configs) {
         settings = StoreSettings.of(configs);
-        tracker = newTracker(clock, settings);
+        tracker = new DescriptionTracker(settings, clock);
         sweepLater();
-    }
-
-    private static DescriptionTracker newTracker(LongSupplier clock, StoreSettings settings) {
-        // The proxy creates plugins without arguments, so it cannot pass one of its shares.
-        var share = new HeapShare(
-                "the groups of a plugin",
-                Runtime.getRuntime().maxMemory() / 20,
-                "The least recently seen groups are looked up again when they return");
-        return new DescriptionTracker(
-                LookUp.EVERY_ID, settings.backoff(), clock, share, Duration.ofNanos(Long.MAX_VALUE));
     }
 
     @Override
@@ -380,7 +366,12 @@ public abstract class TopologyDescriptionStore
     }
 
     private void warn(String problem, Throwable failure) {
-        warnings.warn(problem, "{} {}", getClass().getName(), problem, failure);
+        long now = clock.getAsLong();
+        Long last = warnedAtMs.get(problem);
+        if (last == null || now - last >= TimeUnit.MINUTES.toMillis(1)) {
+            warnedAtMs.put(problem, now);
+            log.warn("{} {}", getClass().getName(), problem, failure);
+        }
     }
 
     /** Called after each periodic removal of expired groups, on the same thread. The default does nothing. */
