@@ -18,7 +18,7 @@ public record TopicCheck(boolean isFleetTopic, boolean isUsable, String text) {
     /**
      * Checks the topics of a store with these settings. Blocks, and changes nothing in the cluster.
      *
-     * @param forSidecars as for {@link FleetTopic#open}
+     * @param forSidecars whether a new fleet topic would get an index for sidecars
      */
     public static List<TopicCheck> of(Map<String, String> storeConfig, KafkaAccess cluster, boolean forSidecars)
             throws InterruptedException {
