@@ -4,6 +4,7 @@ import dev.topoxy.app.cli.Command;
 import dev.topoxy.app.cli.CommandException;
 import dev.topoxy.app.cli.Completion;
 import dev.topoxy.app.cli.RunOptions;
+import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.InvalidConfigException;
 import dev.topoxy.app.config.ProxyConfig;
@@ -13,6 +14,7 @@ import dev.topoxy.app.startup.ProcessSignals;
 import dev.topoxy.app.startup.RunningProxy;
 import dev.topoxy.app.startup.Summary;
 import dev.topoxy.core.server.ClassPreloader;
+import dev.topoxy.filters.description.plugin.PluginCheck;
 import dev.topoxy.filters.description.plugin.PluginLoadException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -21,6 +23,7 @@ import java.net.URL;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -170,16 +173,40 @@ public final class Topoxy {
             if (!checkOnly) {
                 return serve(config, file);
             }
-            Summary.of(config).forEach(out::println);
-            Summary.warnings(config).forEach(warning -> out.println("warning: " + warning));
-            out.println("The configuration is valid.");
-            return OK;
+            return check(config);
         } catch (InvalidConfigException e) {
-            e.errors().forEach(err::println);
-            int errors = e.errors().size();
-            err.println("topoxy: the configuration has " + (errors == 1 ? "1 error" : errors + " errors"));
-            return CommandException.INVALID;
+            return reject(e.errors());
         }
+    }
+
+    /** Adds the checks that a start or reload leaves out, and prints the result. */
+    private int check(ProxyConfig config) {
+        List<String> errors = new ArrayList<>();
+        List<String> warnings = new ArrayList<>(Summary.warnings(config));
+        for (ClusterConfig cluster : config.clusters()) {
+            String prefix = "cluster '" + cluster.name() + "': ";
+            try {
+                if (cluster.topologyDescription().isPresent()) {
+                    PluginCheck.checkLinks(cluster.topologyDescription().get())
+                            .forEach(warning -> warnings.add(prefix + warning));
+                }
+            } catch (PluginLoadException e) {
+                errors.add(prefix + e.getMessage());
+            }
+        }
+        if (!errors.isEmpty()) {
+            return reject(errors);
+        }
+        Summary.of(config).forEach(out::println);
+        warnings.forEach(warning -> out.println("warning: " + warning));
+        out.println("The configuration is valid.");
+        return OK;
+    }
+
+    private int reject(List<String> errors) {
+        errors.forEach(err::println);
+        err.println("topoxy: the configuration has " + (errors.size() == 1 ? "1 error" : errors.size() + " errors"));
+        return CommandException.INVALID;
     }
 
     private int serve(ProxyConfig config, Optional<ConfigFile> file) {

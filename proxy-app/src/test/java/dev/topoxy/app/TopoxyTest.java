@@ -3,6 +3,7 @@ package dev.topoxy.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.app.config.ProxyConfig;
+import dev.topoxy.filters.testkit.PluginJar;
 import dev.topoxy.testkit.SelfSigned;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,6 +52,20 @@ class TopoxyTest {
         assertThat(out.toString()).contains("The configuration is valid.");
         assertThat(run("run", "--bootstrap-servers", "b1:9092", "--check")).isZero();
         assertThat(started.get()).isNull();
+    }
+
+    @Test
+    @Tag("long")
+    void check_finds_a_library_that_a_plugin_lacks() throws IOException {
+        PluginJar.in(directory)
+                .withStore("acme.Shelf", "Object json() { return new com.fasterxml.jackson.databind.ObjectMapper(); }")
+                .writeTo(directory.resolve("plugins/shelf.jar"));
+
+        assertThat(run("check", "--bootstrap-servers", "b1:9092", "--topology-plugin", "acme.Shelf"))
+                .isEqualTo(2);
+        assertThat(err.toString())
+                .contains("cluster 'main'", "missing class com.fasterxml.jackson.databind.ObjectMapper");
+        assertThat(out.toString()).isEmpty();
     }
 
     @Test

@@ -9,7 +9,7 @@ import dev.topoxy.filters.description.RefreshMode;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.lineage.EventType;
 import dev.topoxy.filters.description.lineage.OpenLineageSettings;
-import dev.topoxy.filters.description.plugin.PluginLoader;
+import dev.topoxy.filters.description.plugin.PluginCheck;
 import dev.topoxy.filters.description.store.BuiltInStores;
 import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
 import dev.topoxy.filters.support.KafkaAccess;
@@ -194,10 +194,13 @@ final class TopologySection {
         return text;
     }
 
-    /** Returns the directory of plugins. The default directory does not have to exist. */
+    /**
+     * Returns the directory of plugins. The default directory does not have to exist. With a plugin class, no directory has
+     * to: its jar is then missing, and {@code startup.fail.fast} decides whether that stops the proxy.
+     */
     static Optional<Path> pluginsDirectory(SectionReader topology) {
         Path directory = topology.resolve(topology.getOrDefault(PLUGINS_DIRECTORY));
-        if (Files.isDirectory(directory)) {
+        if (Files.isDirectory(directory) || isClass(topology.getOrDefault(PLUGIN))) {
             return Optional.of(directory);
         }
         if (topology.has(PLUGINS_DIRECTORY)) {
@@ -236,7 +239,7 @@ final class TopologySection {
         if (plugin.equals(NO_PLUGIN)) {
             return Optional.empty();
         }
-        topology.check(PLUGIN, () -> PluginLoader.check(settings));
+        topology.check(PLUGIN, () -> PluginCheck.checkClassAndSettings(settings));
         return Optional.of(settings);
     }
 

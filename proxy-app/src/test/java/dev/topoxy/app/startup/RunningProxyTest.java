@@ -1,6 +1,7 @@
 package dev.topoxy.app.startup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.app.config.ConfigLoader;
@@ -55,6 +56,35 @@ class RunningProxyTest {
                     HttpResponse<String> response = readiness(admin);
                     assertThat(response.body())
                             .contains("\"status\":\"degraded\"", "{\"condition\":\"store of main\",\"ok\":false");
+                    assertThat(response.statusCode()).isEqualTo(200);
+                });
+            }
+        }
+    }
+
+    @Test
+    void a_sidecar_without_the_directory_of_its_plugin_is_ready_and_says_why_it_is_degraded(@TempDir Path home)
+            throws Exception {
+        try (ServerSocket broker = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            int admin = FreePorts.one();
+            String config = """
+                mode: sidecar
+                admin: {listen: "127.0.0.1:%d"}
+                clusters:
+                  - bootstrap.servers: 127.0.0.1:%d
+                    listen: 127.0.0.1:%d
+                    topology.description:
+                      group.streams.topology.description.class: com.example.Missing
+                      plugins.directory: nowhere
+                """.formatted(admin, broker.getLocalPort(), FreePorts.consecutive(62));
+            ConfigLoader loader = new ConfigLoader(home, Map.of());
+            assertThatThrownBy(() -> RunningProxy.start(loader.fromText("a.yaml", config + "startup.fail.fast: true")))
+                    .hasMessageContaining(home.resolve("nowhere") + " does not exist");
+
+            try (RunningProxy proxy = RunningProxy.start(loader.fromText("b.yaml", config))) {
+                await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+                    HttpResponse<String> response = readiness(admin);
+                    assertThat(response.body()).contains("\"status\":\"degraded\"", "its class cannot be found");
                     assertThat(response.statusCode()).isEqualTo(200);
                 });
             }

@@ -36,6 +36,35 @@ public final class PluginJar {
         return this;
     }
 
+    /** Adds a plugin that extends the base class, keeps one description in memory, and has these further members. */
+    public PluginJar withStore(String className, String members) throws IOException {
+        int dot = className.lastIndexOf('.');
+        return with(className, """
+            package %s;
+            import java.util.*;
+            import java.util.concurrent.*;
+            import org.apache.kafka.common.Uuid;
+            import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+            import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+            public class %s extends dev.topoxy.plugin.TopologyDescriptionStore {
+                private volatile StreamsGroupTopologyDescription stored;
+                protected CompletableFuture<Void> store(
+                        AuthorizableRequestContext c, String g, Uuid id, StreamsGroupTopologyDescription d) {
+                    stored = d;
+                    return CompletableFuture.completedFuture(null);
+                }
+                protected CompletableFuture<StreamsGroupTopologyDescription> load(String g, Uuid id) {
+                    return CompletableFuture.completedFuture(stored);
+                }
+                protected CompletableFuture<Void> remove(String g) {
+                    stored = null;
+                    return CompletableFuture.completedFuture(null);
+                }
+                %s
+            }
+            """.formatted(className.substring(0, dot), className.substring(dot + 1), members));
+    }
+
     public PluginJar withDependency(Path jar) {
         classPath.add(jar.toString());
         return this;
@@ -43,14 +72,8 @@ public final class PluginJar {
 
     public Path writeTo(Path jar) throws IOException {
         Path classes = Files.createDirectories(work.resolve("classes"));
-        var arguments = new ArrayList<>(List.of(
-                "-proc:none",
-                "--release",
-                "17",
-                "-cp",
-                String.join(File.pathSeparator, classPath),
-                "-d",
-                classes.toString()));
+        var arguments = new ArrayList<>(
+                List.of("-proc:none", "-cp", String.join(File.pathSeparator, classPath), "-d", classes.toString()));
         sources.forEach(source -> arguments.add(source.toString()));
         int result = ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new));
         assertThat(result).as("javac").isZero();

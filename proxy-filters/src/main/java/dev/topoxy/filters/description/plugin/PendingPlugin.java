@@ -4,54 +4,50 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.support.Backoff;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts a plugin on a thread of its own, and retries until it has started or this object is closed. Thread-safe. */
+/**
+ * Starts a plugin on a thread of its own, and retries until it has started or this object is closed. Thread-safe.
+ *
+ * <p>Every failure is retried, with a new class loader. Even a missing jar may still arrive: the init containers of an
+ * application run after its sidecar has started, and a ConfigMap can be corrected.
+ */
 final class PendingPlugin implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(PendingPlugin.class);
     private static final Backoff BACKOFF = Backoff.of(1_000, 60_000, 0.2);
 
-    /** How long the proxy waits to learn whether the plugin accepts its settings. */
+    /** How long the proxy waits for the first attempt, so that a working plugin serves the first clients. */
     private static final Duration FIRST_ATTEMPT = Duration.ofSeconds(5);
 
     private final ServiceSetup setup;
     private final HeapShare storeShare;
-    private final CompletableFuture<Void> firstAttempt = new CompletableFuture<>();
+    private final CountDownLatch firstAttempt = new CountDownLatch(1);
     private final CompletableFuture<LoadedPlugin> started = new CompletableFuture<>();
     private final Thread thread = new Thread(this::run, "plugin-start");
+
+    private volatile String reason = "it is still starting";
 
     private PendingPlugin(ServiceSetup setup, HeapShare storeShare) {
         this.setup = setup;
         this.storeShare = storeShare;
     }
 
-    /**
-     * Begins to start a plugin, and waits a few seconds for the first attempt.
-     *
-     * @throws PluginLoadException if that attempt shows that the class or its settings are invalid
-     */
-    static PendingPlugin start(ServiceSetup setup, HeapShare storeShare) throws PluginLoadException {
+    /** Begins to start a plugin, and waits a few seconds for the first attempt. */
+    static PendingPlugin start(ServiceSetup setup, HeapShare storeShare) {
         var pending = new PendingPlugin(setup, storeShare);
         pending.thread.setDaemon(true);
         pending.thread.start();
         try {
-            pending.firstAttempt.get(FIRST_ATTEMPT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof PluginLoadException invalid
-                    && !(invalid instanceof PluginLoadException.Retriable)) {
-                pending.close();
-                throw invalid;
+            if (!pending.firstAttempt.await(FIRST_ATTEMPT.toMillis(), TimeUnit.MILLISECONDS)) {
+                log.warn(
+                        "Plugin {} is still starting. Relaying traffic without topology descriptions until it has started.",
+                        setup.settings().plugin());
             }
-        } catch (TimeoutException e) {
-            log.warn(
-                    "Plugin {} is still starting. Relaying traffic without topology descriptions until it has started.",
-                    setup.settings().plugin());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -61,6 +57,11 @@ final class PendingPlugin implements AutoCloseable {
     /** Passes the plugin to its new owner as soon as it has started, which may be at once. */
     void whenStarted(Consumer<LoadedPlugin> owner) {
         CompletableFuture<Void> unused = started.thenAccept(owner);
+    }
+
+    /** Returns why the plugin has not started, as sentences without secrets. */
+    String outage() {
+        return "Plugin " + setup.settings().plugin() + " has not started: " + reason + ". The log has the details.";
     }
 
     private void run() {
@@ -82,14 +83,15 @@ final class PendingPlugin implements AutoCloseable {
             } else {
                 plugin.close(setup.settings().pluginTimeout());
             }
-            firstAttempt.complete(null);
             return true;
         } catch (PluginLoadException e) {
-            boolean isFirst = firstAttempt.completeExceptionally(e);
-            if (!started.isDone() && (!isFirst || e instanceof PluginLoadException.Retriable)) {
+            reason = e.reason().text;
+            if (!started.isDone()) {
                 log.warn("Relaying traffic without topology descriptions, and retrying: {}", e.getMessage());
             }
             return false;
+        } finally {
+            firstAttempt.countDown();
         }
     }
 

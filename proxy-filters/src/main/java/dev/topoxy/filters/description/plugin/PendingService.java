@@ -11,8 +11,11 @@ import org.jspecify.annotations.Nullable;
 /** Stands in for a {@link PendingPlugin}. It asks no member to push, and its calls fail as in any outage of a plugin. */
 final class PendingService extends AbstractDescriptionService {
 
-    PendingService(Parts parts) {
+    private final PendingPlugin plugin;
+
+    PendingService(PendingPlugin plugin, Parts parts) {
         super(parts);
+        this.plugin = plugin;
     }
 
     @Override
@@ -20,10 +23,9 @@ final class PendingService extends AbstractDescriptionService {
         return false;
     }
 
-    /** The plugin's own message is only in the log, because it may contain secrets. */
     @Override
     public Optional<String> outage() {
-        return Optional.of("Plugin " + calls.pluginName() + " has not started. The log contains the reason.");
+        return Optional.of(plugin.outage());
     }
 
     @Override

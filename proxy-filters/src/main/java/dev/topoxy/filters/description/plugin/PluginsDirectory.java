@@ -1,22 +1,32 @@
 package dev.topoxy.filters.description.plugin;
 
+import static dev.topoxy.filters.description.plugin.PluginLoadException.Reason.NOT_FOUND;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.MalformedURLException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The directory of plugin jars. Each jar and each sub-directory of jars is one plugin with a separate class loader. */
+/**
+ * The directory of plugin jars. Each jar and each sub-directory of jars is one plugin with a separate class loader.
+ *
+ * <p>Names that start with a dot are ignored. The volume of a ConfigMap or Secret shows each file three times: as {@code
+ * a.jar}, as {@code ..data/a.jar}, and in a directory such as {@code ..2026_01_31_12_00_00.1}.
+ */
 final class PluginsDirectory {
 
     private final Path directory;
@@ -25,89 +35,86 @@ final class PluginsDirectory {
         this.directory = directory;
     }
 
-    /** Returns a class loader for the jar or sub-directory that contains the class. The caller must close it. */
+    /**
+     * Returns a class loader for the jar or sub-directory that contains the class. The caller must close it. A directory
+     * that does not exist contains no class.
+     *
+     * @throws PluginLoadException if several entries contain the class, or if none does and one cannot be read. An entry
+     *     such as the {@code lost+found} of a volume does not matter as long as the class is found.
+     */
     Optional<URLClassLoader> findLoader(String className) throws PluginLoadException {
-        List<Bundle> matches = new ArrayList<>();
-        for (Bundle bundle : bundles()) {
-            if (bundle.contains(className)) {
-                matches.add(bundle);
+        Map<String, List<Path>> matches = new TreeMap<>();
+        List<PluginLoadException> unreadable = new ArrayList<>();
+        for (Path entry : list(directory)) {
+            try {
+                List<Path> jars = jarsOf(entry);
+                if (contain(jars, className)) {
+                    matches.put(entry.getFileName().toString(), jars);
+                }
+            } catch (PluginLoadException e) {
+                unreadable.add(e);
             }
         }
         if (matches.size() > 1) {
-            throw new PluginLoadException("plugin: class " + className + " is in more than one jar or sub-directory"
-                    + " of plugins.directory " + directory + ": "
-                    + String.join(
-                            " and ",
-                            matches.stream()
-                                    .map(bundle -> bundle.path.getFileName().toString())
-                                    .toList())
-                    + ": keep only one of them");
+            throw new PluginLoadException(
+                    NOT_FOUND,
+                    "plugin: class " + className + " is in more than one jar or sub-directory of plugins.directory "
+                            + directory + ": " + String.join(" and ", matches.keySet()) + ": keep only one of them");
         }
-        return matches.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new URLClassLoader("plugin", matches.get(0).urls(), new SharedClasses()));
+        if (matches.isEmpty() && !unreadable.isEmpty()) {
+            throw unreadable.get(0);
+        }
+        return matches.values().stream()
+                .findFirst()
+                .map(jars -> new URLClassLoader(
+                        "plugin", jars.stream().map(PluginsDirectory::url).toArray(URL[]::new), new SharedClasses()));
     }
 
-    private List<Bundle> bundles() throws PluginLoadException {
-        if (!Files.isDirectory(directory)) {
-            throw new PluginLoadException(
-                    "plugins.directory: " + directory + " is not a directory: create it or correct the setting");
-        }
-        var bundles = new ArrayList<Bundle>();
-        for (Path entry : list(directory)) {
-            if (isJar(entry)) {
-                bundles.add(new Bundle(entry, List.of(entry)));
-            } else if (Files.isDirectory(entry)) {
-                List<Path> jars =
-                        list(entry).stream().filter(PluginsDirectory::isJar).toList();
-                bundles.add(new Bundle(entry, jars));
-            }
-        }
-        return bundles;
+    private static List<Path> jarsOf(Path entry) throws PluginLoadException {
+        List<Path> files = Files.isDirectory(entry) ? list(entry) : List.of(entry);
+        return files.stream()
+                .filter(file -> file.getFileName().toString().endsWith(".jar") && Files.isRegularFile(file))
+                .toList();
     }
 
     private static List<Path> list(Path directory) throws PluginLoadException {
         try (Stream<Path> entries = Files.list(directory)) {
-            return entries.sorted().toList();
+            return entries.filter(entry -> !entry.getFileName().toString().startsWith("."))
+                    .sorted()
+                    .toList();
+        } catch (NoSuchFileException e) {
+            return List.of();
         } catch (IOException | UncheckedIOException e) {
-            throw new PluginLoadException("plugins.directory: cannot list " + directory + ": " + e.getMessage(), e);
+            throw new PluginLoadException(
+                    NOT_FOUND,
+                    "plugins.directory: cannot list " + directory + " (" + e + "): check the path and its permissions",
+                    e);
         }
     }
 
-    private static boolean isJar(Path path) {
-        return path.getFileName().toString().endsWith(".jar") && Files.isRegularFile(path);
+    private static boolean contain(List<Path> jars, String className) throws PluginLoadException {
+        String entry = className.replace('.', '/') + ".class";
+        for (Path jar : jars) {
+            try (var file = new JarFile(jar.toFile())) {
+                if (file.getEntry(entry) != null) {
+                    return true;
+                }
+            } catch (IOException | SecurityException e) {
+                throw new PluginLoadException(
+                        NOT_FOUND,
+                        "plugins.directory: " + jar + " is not a readable jar (" + e.getMessage()
+                                + "): replace or remove it",
+                        e);
+            }
+        }
+        return false;
     }
 
-    private record Bundle(Path path, List<Path> jars) {
-
-        boolean contains(String className) throws PluginLoadException {
-            String entry = className.replace('.', '/') + ".class";
-            for (Path jar : jars) {
-                try (var file = new JarFile(jar.toFile())) {
-                    if (file.getEntry(entry) != null) {
-                        return true;
-                    }
-                } catch (IOException | SecurityException e) {
-                    throw new PluginLoadException(
-                            "plugins.directory: " + jar + " is not a readable jar (" + e.getMessage()
-                                    + "): replace or remove it",
-                            e);
-                }
-            }
-            return false;
-        }
-
-        URL[] urls() throws PluginLoadException {
-            var urls = new URL[jars.size()];
-            for (int i = 0; i < urls.length; i++) {
-                try {
-                    urls[i] = jars.get(i).toUri().toURL();
-                } catch (MalformedURLException e) {
-                    throw new PluginLoadException(
-                            "plugins.directory: invalid file name " + jars.get(i) + ": rename the file", e);
-                }
-            }
-            return urls;
+    private static URL url(Path jar) {
+        try {
+            return jar.toUri().toURL();
+        } catch (MalformedURLException e) {
+            throw new IllegalStateException("The URI of a file is always a valid URL", e);
         }
     }
 
@@ -117,7 +124,10 @@ final class PluginsDirectory {
      */
     private static final class SharedClasses extends ClassLoader {
 
-        private static final List<String> SHARED = List.of("dev.topoxy.plugin.", "org.apache.kafka.", "org.slf4j.");
+        /** The packages of proxy-plugin-api and of its dependencies, which are what a plugin is compiled against. */
+        private static final List<String> SHARED =
+                List.of("dev.topoxy.plugin.", "org.apache.kafka.", "org.slf4j.", "org.jspecify.");
+
         private static final ClassLoader PRODUCT = SharedClasses.class.getClassLoader();
 
         private SharedClasses() {

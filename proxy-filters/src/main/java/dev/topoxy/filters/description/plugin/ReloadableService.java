@@ -173,8 +173,8 @@ public final class ReloadableService implements TopologyDescriptionService {
                                 new LineageExporter(clusterName, catalog, HttpWorker.RETRY_BACKOFF, storeShare)),
                 groupShare,
                 System::nanoTime);
-        if (loaded.instance() instanceof PendingPlugin) {
-            return new PendingService(parts);
+        if (loaded.instance() instanceof PendingPlugin pending) {
+            return new PendingService(pending, parts);
         }
         if (loaded.instance() instanceof HistoryStore store) {
             return new StoreService(store, parts);

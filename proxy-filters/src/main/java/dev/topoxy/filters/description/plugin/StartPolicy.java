@@ -1,6 +1,6 @@
 package dev.topoxy.filters.description.plugin;
 
-/** What happens if a store or plugin with valid settings cannot start, for example because its backend refuses it. */
+/** What happens if a plugin cannot start for any reason, or if the brokers refuse the {@code kafka} store. */
 public enum StartPolicy {
     /** The start fails. This suits gateways, whose previous replicas keep running. */
     FAIL_FAST,

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.DescribeTopics;
 import dev.topoxy.filters.description.NativeMode;
 import dev.topoxy.filters.description.RefreshMode;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
+import dev.topoxy.filters.support.KafkaAccess;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.PluginJar;
 import dev.topoxy.filters.testkit.TestClient;
@@ -25,11 +27,11 @@ import java.util.jar.JarOutputStream;
 import java.util.zip.ZipEntry;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("long")
 class PluginLoaderTest {
 
     private static final TopologyVersion VERSION = new TopologyVersion("g", 0, new Uuid(1, 1));
@@ -101,11 +103,15 @@ class PluginLoaderTest {
         return PluginJar.in(temporary).with(className, source).writeTo(plugins.resolve(name));
     }
 
-    private TopologyDescriptionSettings settings(String plugin, Optional<Path> directory) {
+    private static TopologyDescriptionSettings settings(String plugin, Optional<Path> directory) {
+        return settings(plugin, directory, Map.of("url", "x"));
+    }
+
+    static TopologyDescriptionSettings settings(String plugin, Optional<Path> directory, Map<String, String> config) {
         return new TopologyDescriptionSettings(
                 plugin,
                 directory,
-                Map.of("url", "x"),
+                config,
                 0,
                 NativeMode.AUTO,
                 Duration.ofSeconds(10),
@@ -157,10 +163,10 @@ class PluginLoaderTest {
                 "acme.OwnPlugin",
                 pluginSource("static final int SIDE_EFFECT = 1 / Integer.parseInt(\"0\");", "", "\"\""),
                 "eager.jar");
-        PluginLoader.check(settings("acme.OwnPlugin", Optional.of(plugins)));
+        PluginCheck.checkClassAndSettings(settings("acme.OwnPlugin", Optional.of(plugins)));
         assertThat(loadError("acme.OwnPlugin"))
                 .contains("class acme.OwnPlugin failed to initialize its static fields with", "ArithmeticException");
-        assertThatThrownBy(() -> PluginLoader.check(settings("acme.Other", Optional.of(plugins))))
+        assertThatThrownBy(() -> PluginCheck.checkClassAndSettings(settings("acme.Other", Optional.of(plugins))))
                 .isInstanceOf(PluginLoadException.class)
                 .hasMessageContaining("class acme.Other is neither in a jar of plugins.directory");
     }
@@ -178,29 +184,7 @@ class PluginLoaderTest {
 
     @Test
     void a_plugin_can_extend_TopologyDescriptionStore() throws Exception {
-        jar("acme.Shelf", """
-            package acme;
-            import dev.topoxy.plugin.TopologyDescriptionStore;
-            import java.util.concurrent.*;
-            import org.apache.kafka.common.Uuid;
-            import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
-            import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
-            public class Shelf extends TopologyDescriptionStore {
-                private volatile StreamsGroupTopologyDescription stored;
-                protected CompletableFuture<Void> store(
-                        AuthorizableRequestContext c, String g, Uuid id, StreamsGroupTopologyDescription d) {
-                    stored = d;
-                    return CompletableFuture.completedFuture(null);
-                }
-                protected CompletableFuture<StreamsGroupTopologyDescription> load(String g, Uuid id) {
-                    return CompletableFuture.completedFuture(stored);
-                }
-                protected CompletableFuture<Void> remove(String g) {
-                    stored = null;
-                    return CompletableFuture.completedFuture(null);
-                }
-            }
-            """, "shelf.jar");
+        PluginJar.in(temporary).withStore("acme.Shelf", "").writeTo(plugins.resolve("shelf.jar"));
         try (var service = create("acme.Shelf")) {
             await().atMost(Duration.ofSeconds(10))
                     .until(() -> service.requiresTopologyPush(TestClient.ALICE, VERSION, false));
@@ -278,7 +262,75 @@ class PluginLoaderTest {
         assertThat(loadError("acme.Any")).contains("broken.jar is not a readable jar", "replace or remove");
         Path absent = temporary.resolve("absent");
         assertThatThrownBy(() -> TestServices.open(settings("acme.Any", Optional.of(absent))))
-                .hasMessageContaining(absent + " is not a directory");
+                .hasMessageContaining(absent + " does not exist");
+    }
+
+    @Test
+    void a_corrupt_jar_does_not_hide_the_plugin_beside_it() throws Exception {
+        Files.writeString(plugins.resolve("broken.jar"), "no zip");
+        jar("acme.ReleasedPlugin", RELEASED, "released.jar");
+        try (var service = create("acme.ReleasedPlugin")) {
+            assertThat(service.outage()).isEmpty();
+        }
+    }
+
+    /** The kubelet writes the files into a hidden directory, and links each visible name to it. */
+    @ParameterizedTest
+    @CsvSource({"'', released.jar", "released, released.jar", "'', released/plugin.jar"})
+    void a_jar_is_loaded_from_the_volume_of_a_config_map_or_secret(String mountPath, String item) throws Exception {
+        Path volume = plugins.resolve(mountPath);
+        Path version = Path.of("..2026_01_31_12_00_00.1");
+        PluginJar.in(temporary)
+                .with("acme.ReleasedPlugin", RELEASED)
+                .writeTo(volume.resolve(version).resolve(item));
+        Files.createSymbolicLink(volume.resolve("..data"), version);
+        Path visible = Path.of(item).getName(0);
+        Files.createSymbolicLink(volume.resolve(visible), Path.of("..data").resolve(visible));
+
+        try (var service = create("acme.ReleasedPlugin")) {
+            assertThat(service.outage()).isEmpty();
+        }
+    }
+
+    @Test
+    void a_sidecar_loads_a_jar_that_arrives_after_its_start() throws Exception {
+        Path jar = PluginJar.in(temporary).with("acme.ReleasedPlugin", RELEASED).writeTo(temporary.resolve("a.jar"));
+        Path late = temporary.resolve("late");
+        var settings = settings("acme.ReleasedPlugin", Optional.of(late));
+        try (var service =
+                new ReloadableService("main", PluginListener.NONE, HeapShare.unlimited(), HeapShare.unlimited())) {
+            service.start(new ServiceSetup(KafkaAccess.plain(""), settings, Optional.empty()), StartPolicy.RETRY);
+            assertThat(service.outage()).isPresent();
+
+            Files.move(jar, Files.createDirectory(late).resolve("a.jar"));
+
+            await().atMost(Duration.ofSeconds(60)).until(() -> service.outage().isEmpty());
+        }
+    }
+
+    @Test
+    void a_plugin_with_its_own_copy_of_the_interface_of_the_draft_is_told_which_one_to_implement() throws Exception {
+        String kafkaPackage = "org.apache.kafka.coordinator.group.api.streams";
+        PluginJar.in(temporary)
+                .with(kafkaPackage + ".StreamsGroupTopologyDescriptionPlugin", """
+                    package org.apache.kafka.coordinator.group.api.streams;
+                    public interface StreamsGroupTopologyDescriptionPlugin
+                            extends org.apache.kafka.common.Configurable, AutoCloseable {}
+                    """)
+                .with("acme.OwnPlugin", pluginSource("", "", "\"\"").replace("dev.topoxy.plugin", kafkaPackage))
+                .writeTo(plugins.resolve("draft.jar"));
+
+        String error = loadError("acme.OwnPlugin");
+
+        assertThat(error).contains("does not implement", "setTopology", "implement dev.topoxy.plugin.Streams");
+        assertThatThrownBy(() -> PluginCheck.checkClassAndSettings(settings("acme.OwnPlugin", Optional.of(plugins))))
+                .hasMessage(error);
+    }
+
+    @Test
+    void a_class_that_the_jvm_refuses_to_define_is_reported() throws Exception {
+        jar("java.acme.ReleasedPlugin", RELEASED.replace("package acme", "package java.acme"), "refused.jar");
+        assertThat(loadError("java.acme.ReleasedPlugin")).contains("cannot be loaded", "SecurityException");
     }
 
     @Test

@@ -199,10 +199,22 @@ class ReloadableServiceTest {
     }
 
     @Test
-    void invalid_settings_of_a_plugin_are_not_retried() {
-        assertThatThrownBy(() -> service.start(setup(BackendPlugin.class.getName(), Map.of(), 10), StartPolicy.RETRY))
-                .hasMessageContaining("backend is missing");
-        assertThatThrownBy(() -> service.start(setup("com.example.Missing", Map.of(), 10), StartPolicy.RETRY))
-                .hasMessageContaining("correct the name");
+    void a_plugin_that_cannot_be_found_linked_or_configured_only_fails_a_start_that_must_fail_fast() throws Exception {
+        var reasons = Map.of(
+                "com.example.Missing",
+                "cannot be found",
+                String.class.getName(),
+                "cannot be linked",
+                BackendPlugin.class.getName(),
+                "rejects plugin.config");
+        for (var plugin : reasons.entrySet()) {
+            ServiceSetup setup = setup(plugin.getKey(), Map.of(), 10);
+            assertThatThrownBy(() -> begin(setup)).isInstanceOf(PluginLoadException.class);
+
+            service.start(setup, StartPolicy.RETRY);
+
+            await().untilAsserted(() ->
+                    assertThat(service.outage().orElseThrow()).contains(plugin.getKey(), plugin.getValue()));
+        }
     }
 }

@@ -1,0 +1,108 @@
+package dev.topoxy.filters.description.plugin;
+
+import static dev.topoxy.filters.description.plugin.PluginLoadException.Reason.NOT_LINKED;
+
+import dev.topoxy.filters.description.TopologyDescriptionSettings;
+import dev.topoxy.filters.description.store.BuiltInStores;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Checks a plugin without creating it, because its constructor or {@code configure} may connect to its backend. The only
+ * code of the plugin that runs is the optional method {@code public static void check(Map<String, ?> configs)}.
+ */
+public final class PluginCheck {
+
+    private static final int MAX_LISTED = 5;
+
+    @FunctionalInterface
+    private interface Step {
+        List<String> warnings(PluginClass plugin, Class<?> type) throws PluginLoadException, IOException;
+    }
+
+    private PluginCheck() {}
+
+    /**
+     * Checks that the class exists, is a complete plugin, and accepts its settings.
+     *
+     * @throws PluginLoadException if the plugin would not start
+     */
+    public static void checkClassAndSettings(TopologyDescriptionSettings settings) throws PluginLoadException {
+        inspect(settings, (plugin, type) -> {
+            Optional<Method> check = settingsCheck(type);
+            if (check.isPresent()) {
+                plugin.run(
+                        "to check its settings",
+                        () -> Optional.ofNullable(check.get().invoke(null, settings.pluginConfig())));
+            }
+            return List.of();
+        });
+    }
+
+    /**
+     * Checks that the plugin has all classes and methods that it uses. A start does not check this, because a plugin works
+     * as long as no call needs what is missing.
+     *
+     * @return warnings about what this class cannot decide
+     * @throws PluginLoadException if the plugin's own code uses something that is missing
+     */
+    public static List<String> checkLinks(TopologyDescriptionSettings settings) throws PluginLoadException {
+        return inspect(settings, (plugin, type) -> {
+            PluginLinks.Missing missing = PluginLinks.findMissing(type);
+            if (!missing.inOwnCode().isEmpty()) {
+                throw plugin.failure(
+                        NOT_LINKED,
+                        "cannot be linked (" + list(missing.inOwnCode()) + "): " + PluginClass.ADD_LIBRARIES
+                                + ", in the versions that it was compiled against. Topoxy only provides the plugin API"
+                                + " and its dependencies");
+            }
+            List<String> warnings = new ArrayList<>();
+            if (!missing.inLibraries().isEmpty()) {
+                warnings.add("the libraries of plugin " + type.getName() + " are incomplete ("
+                        + list(missing.inLibraries()) + "): add what is missing, unless it is optional");
+            }
+            if (settingsCheck(type)
+                    .filter(check -> !check.getDeclaringClass().getPackageName().equals("dev.topoxy.plugin"))
+                    .isEmpty()) {
+                warnings.add("the settings of plugin " + type.getName() + " are only checked when it starts: to check"
+                        + " them here, give it the method 'public static void check(Map<String, ?> configs)'");
+            }
+            return warnings;
+        });
+    }
+
+    private static List<String> inspect(TopologyDescriptionSettings settings, Step step) throws PluginLoadException {
+        if (BuiltInStores.names().contains(settings.plugin())) {
+            return List.of();
+        }
+        var plugin = new PluginClass(settings.plugin(), settings.pluginsDirectory());
+        try (plugin) {
+            return step.warnings(plugin, plugin.constructor().getDeclaringClass());
+        } catch (IOException e) {
+            throw plugin.failure(NOT_LINKED, "cannot be read (" + e + "): build its jar again", e);
+        }
+    }
+
+    /** Returns the class's own method {@code check}, or the one that it inherits. */
+    private static Optional<Method> settingsCheck(Class<?> type) {
+        try {
+            return Optional.of(type.getMethod("check", Map.class))
+                    .filter(method -> Modifier.isStatic(method.getModifiers()));
+        } catch (NoSuchMethodException | NoClassDefFoundError e) {
+            // Reflection also fails if another public method has a parameter of a missing class.
+            return Optional.empty();
+        }
+    }
+
+    private static String list(List<String> problems) {
+        int more = problems.size() - MAX_LISTED;
+        return more > 0
+                ? String.join("; ", problems.subList(0, MAX_LISTED)) + "; and " + more + " more"
+                : String.join("; ", problems);
+    }
+}

@@ -1,0 +1,165 @@
+package dev.topoxy.filters.description.plugin;
+
+import static dev.topoxy.filters.description.plugin.PluginLoadException.Reason.NOT_FOUND;
+import static dev.topoxy.filters.description.plugin.PluginLoadException.Reason.NOT_LINKED;
+import static dev.topoxy.filters.description.plugin.PluginLoadException.Reason.THREW;
+
+import dev.topoxy.filters.description.plugin.PluginLoadException.Reason;
+import dev.topoxy.plugin.StreamsGroupTopologyDescriptionPlugin;
+import java.io.Closeable;
+import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Modifier;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.config.ConfigException;
+
+/** The class of a plugin, with the jars that it is loaded from. Turns their failures into messages that name the fix. */
+final class PluginClass implements Closeable {
+
+    /** Code of the plugin, which may throw anything. */
+    @FunctionalInterface
+    interface PluginCode<T> {
+        T run() throws Exception;
+    }
+
+    static final String ADD_LIBRARIES =
+            "put the plugin's jar and its libraries into one sub-directory of plugins.directory";
+
+    private static final ClassLoader PRODUCT = PluginClass.class.getClassLoader();
+    private static final Class<?> INTERFACE_OF_KIP = StreamsGroupTopologyDescriptionPlugin.class;
+    private static final Class<?> INTERFACE_OF_KAFKA =
+            org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescriptionPlugin.class;
+
+    private final String name;
+    private final Optional<Path> directory;
+    private final Optional<URLClassLoader> jars;
+
+    /** Looks for the jars that belong to a class. If no jar contains it, it is loaded from the class path. */
+    PluginClass(String name, Optional<Path> pluginsDirectory) throws PluginLoadException {
+        this.name = name;
+        this.directory = pluginsDirectory;
+        this.jars = directory.isPresent() ? new PluginsDirectory(directory.get()).findLoader(name) : Optional.empty();
+    }
+
+    ClassLoader loader() {
+        return jars.isPresent() ? jars.get() : PRODUCT;
+    }
+
+    /** Loads the class without running its code, and returns its constructor if it is a complete plugin. */
+    Constructor<?> constructor() throws PluginLoadException {
+        try {
+            Class<?> type = Class.forName(name, false, loader());
+            requirePlugin(type);
+            return type.getConstructor();
+        } catch (ClassNotFoundException e) {
+            throw failure(NOT_FOUND, notFound(), e);
+        } catch (NoSuchMethodException e) {
+            throw failure(NOT_LINKED, "has no public constructor without arguments: add one", e);
+        } catch (LinkageError e) {
+            throw linkage(e);
+        } catch (IOException | SecurityException e) {
+            // A jar that merges signed libraries, and keeps their signatures, causes a SecurityException.
+            throw failure(NOT_LINKED, "cannot be loaded (" + e + "): build its jar again", e);
+        }
+    }
+
+    private void requirePlugin(Class<?> type) throws PluginLoadException, IOException {
+        if (!INTERFACE_OF_KIP.isAssignableFrom(type) && !INTERFACE_OF_KAFKA.isAssignableFrom(type)) {
+            throw failure(
+                    NOT_LINKED,
+                    "implements neither " + INTERFACE_OF_KIP.getName() + " nor " + INTERFACE_OF_KAFKA.getName()
+                            + ": specify a class that implements one of them");
+        }
+        if (Modifier.isAbstract(type.getModifiers()) || !Modifier.isPublic(type.getModifiers())) {
+            throw failure(
+                    NOT_LINKED, "is abstract or not public: make it public and not abstract, or specify another class");
+        }
+        List<String> missing = PluginLinks.unimplementedMethods(type);
+        if (!missing.isEmpty()) {
+            // The KIP's draft and Kafka 4.4 have different interfaces of the same name. That of Kafka 4.4 is shared
+            // with
+            // the plugin, so it hides a copy of the draft's in the plugin's jar.
+            String fix = INTERFACE_OF_KIP.isAssignableFrom(type)
+                    ? "compile it against the plugin API of this release, and the libraries that it runs with"
+                    : "it was compiled against another " + INTERFACE_OF_KAFKA.getName() + " than that of Kafka 4.4."
+                            + " For the methods of the KIP's draft, implement " + INTERFACE_OF_KIP.getName()
+                            + " instead, and remove your copy of the interface";
+            throw failure(NOT_LINKED, "does not implement " + String.join(", ", missing) + ": " + fix);
+        }
+    }
+
+    private String notFound() {
+        if (directory.filter(Files::isDirectory).isPresent()) {
+            return "is neither in a jar of plugins.directory " + directory.get() + " nor on the class path: "
+                    + "correct the name, or put the plugin's jar there";
+        }
+        return "is not on the class path, and plugins.directory "
+                + directory.map(path -> path + " does not exist").orElse("is not set")
+                + ": correct the name, or put the plugin's jar into that directory";
+    }
+
+    /**
+     * Runs code of the plugin, with the plugin's class loader as the context class loader.
+     *
+     * @param where completes the message "failed ...", such as "in its constructor"
+     */
+    <T> T run(String where, PluginCode<T> code) throws PluginLoadException {
+        Thread thread = Thread.currentThread();
+        ClassLoader before = thread.getContextClassLoader();
+        thread.setContextClassLoader(loader());
+        try {
+            return code.run();
+        } catch (Throwable e) {
+            throw thrown(where, e);
+        } finally {
+            thread.setContextClassLoader(before);
+        }
+    }
+
+    private PluginLoadException thrown(String where, Throwable thrown) {
+        if (thrown instanceof InvocationTargetException && thrown.getCause() != null) {
+            return thrown(where, thrown.getCause());
+        }
+        if (thrown instanceof ExceptionInInitializerError && thrown.getCause() != null) {
+            return thrown("to initialize its static fields", thrown.getCause());
+        }
+        if (thrown instanceof LinkageError error) {
+            return linkage(error);
+        }
+        if (thrown instanceof ConfigException) {
+            return new PluginLoadException(
+                    Reason.INVALID_SETTINGS, "plugin.config of " + name + ": " + thrown.getMessage(), thrown);
+        }
+        return failure(THREW, "failed " + where + " with " + PluginFailures.describe(thrown), thrown);
+    }
+
+    private PluginLoadException linkage(LinkageError error) {
+        String problem = error instanceof UnsupportedClassVersionError
+                ? "requires a newer Java version than " + Runtime.version() + " (" + error.getMessage()
+                        + "): run the proxy with that version, or compile the plugin for this one"
+                : "requires a class that is missing or incompatible (" + PluginFailures.describe(error) + "): "
+                        + ADD_LIBRARIES;
+        return failure(NOT_LINKED, problem, error);
+    }
+
+    PluginLoadException failure(Reason reason, String problem) {
+        return new PluginLoadException(reason, "plugin: class " + name + " " + problem);
+    }
+
+    PluginLoadException failure(Reason reason, String problem, Throwable cause) {
+        return new PluginLoadException(reason, "plugin: class " + name + " " + problem, cause);
+    }
+
+    /** Closes the jars. Classes that are not loaded yet are then missing. */
+    @Override
+    public void close() throws IOException {
+        if (jars.isPresent()) {
+            jars.get().close();
+        }
+    }
+}
