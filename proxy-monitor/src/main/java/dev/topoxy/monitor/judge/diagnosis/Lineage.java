@@ -1,6 +1,7 @@
 package dev.topoxy.monitor.judge.diagnosis;
 
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
+import dev.topoxy.filters.support.LegalTopicNames;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.monitor.observe.telemetry.LiveMetrics;
 import java.util.ArrayDeque;
@@ -12,7 +13,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.apache.kafka.common.internals.Topic;
 
 /**
  * The topics that applications read and write, from their descriptions, their traffic and their metrics.
@@ -78,7 +78,7 @@ public final class Lineage {
     }
 
     private void add(String application, Direction direction, String topic) {
-        if (topics == MAX_TOPICS || !Topic.isValid(topic)) {
+        if (topics == MAX_TOPICS || !LegalTopicNames.isLegal(topic)) {
             return;
         }
         boolean isWritten = direction == Direction.PRODUCED;

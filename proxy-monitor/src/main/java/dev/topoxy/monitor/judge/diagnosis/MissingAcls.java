@@ -1,5 +1,6 @@
 package dev.topoxy.monitor.judge.diagnosis;
 
+import dev.topoxy.filters.support.LegalTopicNames;
 import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.monitor.model.application.Application;
@@ -16,7 +17,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -139,7 +139,7 @@ public final class MissingAcls {
     }
 
     private void allow(String topic, String... operations) {
-        if (Topic.isValid(topic)) {
+        if (LegalTopicNames.isLegal(topic)) {
             operationsByTopic.computeIfAbsent(topic, first -> new TreeSet<>()).addAll(List.of(operations));
         }
     }

@@ -1,5 +1,6 @@
 package dev.topoxy.monitor.judge.risk;
 
+import dev.topoxy.filters.support.LegalTopicNames;
 import dev.topoxy.monitor.observe.offset.CleanupPolicy;
 import java.time.Instant;
 import java.util.Comparator;
@@ -10,7 +11,6 @@ import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.internals.Topic;
 
 /**
  * What the requests of an application's clients reveal about them. Proxies share these records, so their names must stay.
@@ -57,7 +57,7 @@ public record ClientSettings(
 
     private static <T> Map<String, T> limited(Map<String, T> topics) {
         return topics.entrySet().stream()
-                .filter(each -> Topic.isValid(each.getKey()))
+                .filter(each -> LegalTopicNames.isLegal(each.getKey()))
                 .sorted(Map.Entry.comparingByKey())
                 .limit(MAX_TOPICS)
                 .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));

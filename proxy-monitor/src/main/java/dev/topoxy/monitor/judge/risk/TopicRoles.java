@@ -1,5 +1,6 @@
 package dev.topoxy.monitor.judge.risk;
 
+import dev.topoxy.filters.support.LegalTopicNames;
 import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.monitor.model.application.Application;
@@ -16,7 +17,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.internals.Topic;
 
 /**
  * What the topics of an application are for. All names are valid.
@@ -83,7 +83,7 @@ record TopicRoles(
     }
 
     private static SortedSet<String> valid(Stream<String> names) {
-        return names.filter(Topic::isValid).collect(Collectors.toCollection(TreeSet::new));
+        return names.filter(LegalTopicNames::isLegal).collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Returns the topics that the application writes. */

@@ -1,6 +1,7 @@
 package dev.topoxy.monitor.model.progress;
 
 import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.support.LegalTopicNames;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.expectation.Patience;
 import dev.topoxy.monitor.observe.offset.PartitionFacts;
@@ -17,7 +18,6 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.internals.Topic;
 
 /**
  * Decides which partitions a group reads. A topic counts with all its partitions, also with those that no proxy has
@@ -48,7 +48,7 @@ final class PartitionSelection {
                         && !application.instances().isPartial());
         group.facts().partitions().forEach(facts -> known.put(facts.name(), withOwner(facts)));
         owners.assigned().stream()
-                .filter(name -> Topic.isValid(name.topic()) && name.partition() >= 0)
+                .filter(name -> LegalTopicNames.isLegal(name.topic()) && name.partition() >= 0)
                 .forEach(name -> known.computeIfAbsent(name, this::unseen));
         lastReadAt =
                 known.values().stream().mapToLong(ReadPartition::readAt).max().orElse(Uptime.NEVER);

@@ -10,6 +10,7 @@ import dev.topoxy.core.wire.Field;
 import dev.topoxy.core.wire.FieldSelection;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.MemberEvent.Profile;
+import dev.topoxy.filters.support.LegalTopicNames;
 import dev.topoxy.monitor.model.restore.ChangelogReader.Owner;
 import dev.topoxy.monitor.observe.traffic.Attribution;
 import dev.topoxy.monitor.observe.traffic.ClientRole;
@@ -18,7 +19,6 @@ import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -208,7 +208,7 @@ final class ReaderObserver implements FieldObserver {
             }
             for (var topic : response.topics()) {
                 topic.partitions().stream()
-                        .filter(each -> each.errorCode() == Errors.NONE.code() && Topic.isValid(topic.name()))
+                        .filter(each -> each.errorCode() == Errors.NONE.code() && LegalTopicNames.isLegal(topic.name()))
                         .forEach(each ->
                                 reader.listed(topic.name(), each.partitionIndex(), each.offset(), readers.now()));
             }

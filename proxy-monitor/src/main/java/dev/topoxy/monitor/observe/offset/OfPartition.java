@@ -1,8 +1,8 @@
 package dev.topoxy.monitor.observe.offset;
 
+import dev.topoxy.filters.support.LegalTopicNames;
 import java.util.Comparator;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.internals.Topic;
 
 /** A record about one partition. Shared and stored records cannot contain a {@link TopicPartition}. */
 public interface OfPartition {
@@ -22,7 +22,7 @@ public interface OfPartition {
 
     /** Rejects a partition that cannot exist. Anyone may have written its record. */
     static void check(String topic, int partition) {
-        if (!Topic.isValid(topic) || partition < 0) {
+        if (!LegalTopicNames.isLegal(topic) || partition < 0) {
             throw new IllegalArgumentException("Invalid partition");
         }
     }

@@ -3,6 +3,7 @@ package dev.topoxy.monitor.observe.offset;
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.MessageObserver;
 import dev.topoxy.core.filter.Observer;
+import dev.topoxy.filters.support.LegalTopicNames;
 import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.monitor.observe.offset.PendingCommits.Committer;
 import dev.topoxy.monitor.observe.offset.PendingCommits.Producer;
@@ -20,7 +21,6 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.EndTxnRequestData;
@@ -124,7 +124,7 @@ record OffsetObservers(
                     connection.client(),
                     committed.stream()
                             .map(CommittedOffset::topic)
-                            .filter(Topic::isValid)
+                            .filter(LegalTopicNames::isLegal)
                             .collect(Collectors.toSet()));
         }
     }

@@ -1,5 +1,6 @@
 package dev.topoxy.monitor.observe.offset;
 
+import dev.topoxy.filters.support.LegalTopicNames;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -8,7 +9,6 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
 /** The partitions of one group by topic and number, up to a maximum. Not thread-safe. */
@@ -64,7 +64,7 @@ final class PartitionTable implements Iterable<TrackedPartition> {
     /** Adds a partition that is not known yet. Returns null if its name is invalid, or if the table is full. */
     @Nullable
     TrackedPartition add(String topic, int number) {
-        if (number < 0 || !(hasTopic(topic) || Topic.isValid(topic))) {
+        if (number < 0 || !(hasTopic(topic) || LegalTopicNames.isLegal(topic))) {
             return null;
         }
         if (all.size() == capacity) {

@@ -1,12 +1,12 @@
 package dev.topoxy.monitor.observe.offset;
 
+import dev.topoxy.filters.support.LegalTopicNames;
 import io.netty.util.collection.IntObjectHashMap;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
 /** The changelog partitions that one group has recently written or restored, up to a maximum. Not thread-safe. */
@@ -28,7 +28,7 @@ final class TrackedChangelogs {
     TrackedTrail add(String topic, int partition) {
         IntObjectHashMap<TrackedTrail> partitions = topics.get(topic);
         TrackedTrail trail = partitions == null ? null : partitions.get(partition);
-        if (trail == null && size < capacity && partition >= 0 && Topic.isValid(topic)) {
+        if (trail == null && size < capacity && partition >= 0 && LegalTopicNames.isLegal(topic)) {
             trail = new TrackedTrail();
             topics.computeIfAbsent(topic, first -> new IntObjectHashMap<>()).put(partition, trail);
             size++;
