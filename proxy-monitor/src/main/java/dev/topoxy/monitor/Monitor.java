@@ -37,11 +37,10 @@ import dev.topoxy.monitor.share.fleet.Fleet;
 import dev.topoxy.monitor.share.fleet.FleetExchange;
 import dev.topoxy.monitor.share.transport.FleetTransport;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Assembles the monitor of one cluster, which finds out how its applications are doing. As a {@link Feature}, it learns
@@ -62,7 +61,7 @@ public final class Monitor implements Feature, AutoCloseable {
     private final MonitorSetup setup;
     private final Coordinator coordinator;
     private final Observations observations;
-    private final InstantSource present;
+    private final MissedTraffic missedTraffic;
     private final TaskRunner runner;
     private final ModelClock clock;
     private final BrokerQueries queries;
@@ -93,13 +92,13 @@ public final class Monitor implements Feature, AutoCloseable {
         this.coordinator = coordinator;
         this.queries = queries;
         observations = new Observations(setup.cluster(), setup.backlogShare(), system);
-        present = system.clock();
         runner = new TaskRunner(observations);
         clock = runner.clock();
         HeapShare share = setup.groupsShare();
         groups = new GroupRegistry(share, clock::nanoTime, clock);
         traffic = new Traffic(share, clock::nanoTime, clock);
         groups.subscribe(traffic::record);
+        missedTraffic = new MissedTraffic(traffic.attribution(), groups.gaps(), system.clock());
         offsets = new OffsetFeature(setup.cluster(), traffic, queries, share, runner);
         fleet = new Fleet(groups, settings.fleetInterval(), share, clock::nanoTime);
         checkpoints = new Checkpoints(fleet, setup.mode(), share, runner);
@@ -269,15 +268,12 @@ public final class Monitor implements Feature, AutoCloseable {
 
     @Override
     public List<Observer> observers(ClientConnection connection) {
-        return List.of(observations.recorder(connection, features, this::missed));
+        return List.of(observations.recorder(connection, features, missedTraffic));
     }
 
-    private void missed(Optional<ClientConnection> connection) {
-        Instant now = present.instant();
-        connection
-                .map(known -> traffic.attribution().of(known).possibleGroupIds())
-                .ifPresentOrElse(
-                        ids -> groups.gaps().add(ids, now), () -> groups.gaps().addForAll(now));
+    @Override
+    public Set<ApiKeys> observedApis() {
+        return Observations.apis();
     }
 
     @Override

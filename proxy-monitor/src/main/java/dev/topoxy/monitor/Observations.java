@@ -14,12 +14,11 @@ import dev.topoxy.monitor.observe.group.HeartbeatSampler;
 import dev.topoxy.monitor.observe.traffic.ResultFields;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.EnumSet;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
@@ -61,8 +60,13 @@ final class Observations implements TaskRunner.Backend, ModelClock {
         relay = backlog.newSource();
     }
 
+    /** Returns the APIs that observers may read. */
+    static Set<ApiKeys> apis() {
+        return Collections.unmodifiableSet(APIS);
+    }
+
     /** Returns what stands in for the observers of a feature on the event loop. */
-    Observer recorder(ClientConnection connection, Feature feature, Consumer<Optional<ClientConnection>> gaps) {
+    Observer recorder(ClientConnection connection, Feature feature, Recorder.GapListener gaps) {
         return new Recorder(connection, new Recorder.Audience(backlog, APIS, feature::observers, gaps));
     }
 

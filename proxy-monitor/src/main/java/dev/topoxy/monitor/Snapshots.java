@@ -96,7 +96,9 @@ final class Snapshots {
 
     Verdicts.Overview overview() {
         return new Verdicts.Overview(
-                fleet.whyGroupsAreMissing(), sources.discovered().gaps(), traffic.rejectedClients());
+                fleet.whyGroupsAreMissing().or(fleet::whyGroupsAreUnobserved),
+                sources.discovered().gaps(),
+                traffic.rejectedClients());
     }
 
     /** Returns the applications of which more is known than a stored description, in a new set. */

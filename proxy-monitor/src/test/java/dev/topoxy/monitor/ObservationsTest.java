@@ -8,6 +8,7 @@ import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.FieldObserver;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.filter.Recorder;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.wire.Field;
 import dev.topoxy.core.wire.FieldSelection;
@@ -22,6 +23,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -77,9 +79,21 @@ class ObservationsTest {
         }
     }
 
+    private record NotedGaps(List<String> notes) implements Recorder.GapListener {
+        @Override
+        public void backlogFull(Optional<ClientConnection> connection) {
+            notes.add("gap");
+        }
+
+        @Override
+        public void unknownVersion(ClientConnection connection, ApiKeys api, short version) {
+            notes.add("unknown version");
+        }
+    }
+
     private Feature recording(BiFunction<ClientConnection, Exchange, String> note) {
         Feature deferred = new Watching(connection -> new Partitions(each -> seen.add(note.apply(connection, each))));
-        return new Watching(connection -> observations.recorder(connection, deferred, gap -> seen.add("gap")));
+        return new Watching(connection -> observations.recorder(connection, deferred, new NotedGaps(seen)));
     }
 
     private static FetchResponseData fetched(FetchResponseData.PartitionData... partitions) {

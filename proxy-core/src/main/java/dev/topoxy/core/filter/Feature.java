@@ -3,8 +3,11 @@ package dev.topoxy.core.filter;
 import dev.topoxy.core.address.Broker;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Something that the proxy adds to a cluster. It attaches filters and observers to each client connection. They are
@@ -21,6 +24,14 @@ public interface Feature {
     /** Returns the observers of a connection. They do not see ApiVersions requests that precede all others. */
     default List<Observer> observers(ClientConnection connection) {
         return List.of();
+    }
+
+    /**
+     * Returns the APIs that the {@link #observers} of any connection read. Clients are offered no version of them that is
+     * too new to be read.
+     */
+    default Set<ApiKeys> observedApis() {
+        return Set.of();
     }
 
     /** Receives the cluster id of each response that contains one. Called on an event loop. */
@@ -61,6 +72,13 @@ public interface Feature {
                 List<Observer> observers = new ArrayList<>();
                 tellEach("connections", feature -> observers.addAll(feature.observers(connection)));
                 return observers;
+            }
+
+            @Override
+            public Set<ApiKeys> observedApis() {
+                Set<ApiKeys> apis = EnumSet.noneOf(ApiKeys.class);
+                tellEach("API versions", feature -> apis.addAll(feature.observedApis()));
+                return apis;
             }
 
             @Override

@@ -3,6 +3,8 @@ package dev.topoxy.core.filter;
 import dev.topoxy.core.address.Broker;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /** A feature that passes all calls on to another one. */
 public interface ForwardingFeature extends Feature {
@@ -18,6 +20,11 @@ public interface ForwardingFeature extends Feature {
     @Override
     default List<Observer> observers(ClientConnection connection) {
         return delegate().observers(connection);
+    }
+
+    @Override
+    default Set<ApiKeys> observedApis() {
+        return delegate().observedApis();
     }
 
     @Override

@@ -7,7 +7,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  *
  * <p>An observer cannot change, hold back or fail anything. It gets copies, from memory that is reserved for observers,
  * and its exceptions are logged and counted. In return, it may miss an exchange: one that is invalid or does not fit into that
- * memory, or whose version kafka-clients does not know.
+ * memory, or whose version kafka-clients does not know. {@link Feature#observedApis} keeps clients from newer versions.
  *
  * <p>All methods are called on the connection's event loop, and must return at once. Behind a {@link Recorder}, they are
  * called later, by the thread that applies its {@link TrafficBacklog}.

@@ -100,7 +100,7 @@ public final class Observers {
         if (tap != null && copying != null) {
             tap.add(messageTap(ApiKeys.forId(apiKey), copying));
         }
-        return recorder != null && recorder.records(apiKey, version)
+        return recorder != null && recorder.admit(apiKey, version)
                 ? record(recorder, tap, ApiKeys.forId(apiKey), version)
                 : tap;
     }

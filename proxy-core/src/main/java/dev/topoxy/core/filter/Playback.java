@@ -100,7 +100,7 @@ final class Playback implements ClientConnection {
             live = null;
             if (entries == 0) {
                 isOver = true;
-                audience.backlog().reportExhaustion(() -> audience.gaps().accept(Optional.empty()));
+                audience.backlog().reportExhaustion(() -> audience.gaps().backlogFull(Optional.empty()));
             } else {
                 source.conclude(() -> closeObservers(isGap));
             }
@@ -130,7 +130,7 @@ final class Playback implements ClientConnection {
                 peers.client.address(),
                 header.requestApiKey(),
                 header.requestApiVersion(),
-                Objects.requireNonNullElse(header.clientId(), ""),
+                Objects.requireNonNullElse(header.clientId(), peers.client.id()),
                 header.correlationId());
     }
 
@@ -140,7 +140,7 @@ final class Playback implements ClientConnection {
         observers().connectionClosed();
         observers = null;
         if (isGap) {
-            audience.gaps().accept(Optional.of(this));
+            audience.gaps().backlogFull(Optional.of(this));
         }
     }
 

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -29,13 +28,21 @@ public final class Recorder implements LoginObserver {
      *
      * @param apis the APIs to copy. Of a Produce request, that is only the part up to {@code acks}.
      * @param observers returns the observers for a playback. They cannot be message observers of APIs with records.
-     * @param gaps is told that exchanges of a connection have been missed, until about now. Empty means any connection.
      */
     public record Audience(
             TrafficBacklog backlog,
             Set<ApiKeys> apis,
             Function<ClientConnection, List<Observer>> observers,
-            Consumer<Optional<ClientConnection>> gaps) {}
+            GapListener gaps) {}
+
+    /** Is told which exchanges the observers have missed. */
+    public interface GapListener {
+        /** Exchanges of a connection did not fit into the backlog, until about now. Empty means any connection. */
+        void backlogFull(Optional<ClientConnection> connection);
+
+        /** A client has sent a request in a version that kafka-clients does not know. The broker may reject it. */
+        void unknownVersion(ClientConnection connection, ApiKeys api, short version);
+    }
 
     private final ClientConnection connection;
     private final Audience audience;
@@ -56,12 +63,25 @@ public final class Recorder implements LoginObserver {
         contexts = ofRequests;
     }
 
-    boolean records(short apiKey, short version) {
+    /** Returns whether to record a request that has just started. Reports it as a gap if only its version is the obstacle. */
+    boolean admit(short apiKey, short version) {
         if (!ApiKeys.hasId(apiKey)) {
             return false;
         }
         ApiKeys api = ApiKeys.forId(apiKey);
-        return audience.apis.contains(api) && version >= api.oldestVersion() && version <= api.latestVersion();
+        if (!audience.apis.contains(api)) {
+            return false;
+        }
+        if (version < api.oldestVersion() || version > api.latestVersion()) {
+            ObserverGuard.run(api.name(), () -> reportUnknown(api, version));
+            return false;
+        }
+        return true;
+    }
+
+    private void reportUnknown(ApiKeys api, short version) {
+        Playback to = playback();
+        to.append(0, () -> audience.gaps.unknownVersion(to, api, version));
     }
 
     RecordedExchange start(ApiKeys api, short version) {

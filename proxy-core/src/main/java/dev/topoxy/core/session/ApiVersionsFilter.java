@@ -3,29 +3,47 @@ package dev.topoxy.core.session;
 import dev.topoxy.core.address.AddressRewriters;
 import dev.topoxy.core.filter.BrokerApis;
 import dev.topoxy.core.filter.Call;
+import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.core.wire.ApiVersionRange;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.LoggerFactory;
 
 /**
- * Advertises the API versions that the broker supports. A filter can change the versions of its API. If responses of an
- * API contain broker addresses, only the versions that the proxy can rewrite are advertised. All other APIs are
- * advertised unchanged, even if kafka-clients does not know them.
+ * Advertises the API versions that the broker supports, except for newer ones than the proxy can read of an API that it
+ * needs to read. For example, a broker has JoinGroup 0-10, and kafka-clients knows 0-9. Clients are offered 0-9 while
+ * groups are observed, and otherwise 0-10.
+ *
+ * <ul>
+ *   <li>A filter decides about the versions of its API.
+ *   <li>If responses of an API contain broker addresses, only the versions that the proxy can rewrite are advertised.
+ *   <li>An observed API loses its newer versions, unless none would be left: observers never make a client fail.
+ *   <li>All other APIs are advertised unchanged, even if kafka-clients does not know them.
+ * </ul>
  */
 final class ApiVersionsFilter implements Filter<ApiVersionsRequestData, ApiVersionsResponseData> {
 
     private static final int MAX_REQUEST_BYTES = 128 * 1024;
 
+    /** Logs once for each cluster and release of its brokers. */
+    private static final RateLimitedLog log = new RateLimitedLog(
+            LoggerFactory.getLogger(ApiVersionsFilter.class), ChronoUnit.CENTURIES.getDuration(), Integer.MAX_VALUE);
+
     private final Relay relay;
     private final FilteredConnection connection;
+    private final Feature features;
 
-    ApiVersionsFilter(Relay relay, FilteredConnection connection) {
+    ApiVersionsFilter(Relay relay, FilteredConnection connection, Feature features) {
+        this.features = features;
         this.relay = relay;
         this.connection = connection;
     }
@@ -77,7 +95,38 @@ final class ApiVersionsFilter implements Filter<ApiVersionsRequestData, ApiVersi
             Optional<ApiVersionRange> supported = AddressRewriters.supported(api);
             offer(response, api.id, broker.range(api).flatMap(range -> supported.flatMap(range::intersect)));
         }
+        features.observedApis().forEach(api -> removeNewerVersions(response, api));
+        if (response.errorCode() == Errors.NONE.code()) {
+            logHeldBack(broker, response);
+        }
         return response;
+    }
+
+    private static void removeNewerVersions(ApiVersionsResponseData response, ApiKeys api) {
+        ApiVersion offered = response.apiKeys().find(api.id);
+        if (offered != null && offered.minVersion() <= api.latestVersion()) {
+            offered.setMaxVersion((short) Math.min(offered.maxVersion(), api.latestVersion()));
+        }
+    }
+
+    private void logHeldBack(BrokerApis broker, ApiVersionsResponseData response) {
+        StringJoiner heldBack = new StringJoiner(", ");
+        for (ApiKeys api : ApiKeys.values()) {
+            ApiVersion offered = response.apiKeys().find(api.id);
+            broker.range(api)
+                    .map(ApiVersionRange::max)
+                    .filter(newest -> newest > api.latestVersion())
+                    .filter(newest -> offered == null || offered.maxVersion() < newest)
+                    .ifPresent(newest -> heldBack.add(api.name + " v" + newest));
+        }
+        if (heldBack.length() > 0) {
+            log.warn(
+                    connection.clusterName() + heldBack,
+                    "Cluster {}: the brokers support newer API versions than Topoxy can read: {}. Topoxy does not offer"
+                            + " them, so clients use older ones. Upgrade Topoxy if a client needs them.",
+                    connection.clusterName(),
+                    heldBack.toString());
+        }
     }
 
     private static void offer(ApiVersionsResponseData response, short apiKey, Optional<ApiVersionRange> versions) {

@@ -103,7 +103,7 @@ final class FilteredConnection implements ClientConnection {
                         ? new SaslRejection().filters()
                         : new SaslObserver(session.clientInfo(), new RawSaslTokens(relay), observers::loginFailed)
                                 .filters());
-        filters.add(new ApiVersionsFilter(relay, this));
+        filters.add(new ApiVersionsFilter(relay, this, settings.features()));
         chains = FilterChain.of(filters, observers);
         apiKeys = chains.stream().mapToInt(chain -> chain.apiKey().id).toArray();
     }
@@ -223,7 +223,8 @@ final class FilteredConnection implements ClientConnection {
                 session.clientInfo().address().getAddress(),
                 header.requestApiKey(),
                 header.requestApiVersion(),
-                header.clientId() == null ? "" : header.clientId(),
+                // With KIP-1313, only the first request of a connection has the id.
+                header.clientId() == null ? clientId : header.clientId(),
                 header.correlationId());
     }
 

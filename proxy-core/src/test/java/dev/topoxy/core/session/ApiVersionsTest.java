@@ -3,23 +3,33 @@ package dev.topoxy.core.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.filter.Call;
+import dev.topoxy.core.filter.ObservingFeature;
 import dev.topoxy.core.testkit.Frames;
 import dev.topoxy.core.testkit.ScriptedBroker;
 import dev.topoxy.core.testkit.TestFilter;
 import dev.topoxy.core.testkit.TestProxy;
 import dev.topoxy.core.testkit.Wire;
 import dev.topoxy.core.wire.ApiVersionRange;
+import dev.topoxy.core.wire.Messages;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,6 +60,9 @@ class ApiVersionsTest {
             add(response, ApiKeys.HEARTBEAT.id, 0, 4);
             add(response, ApiKeys.LIST_GROUPS.id, 0, 5);
             add(response, ApiKeys.FETCH.id, 4, 99);
+            add(response, ApiKeys.OFFSET_COMMIT.id, 0, 99);
+            add(response, ApiKeys.DELETE_TOPICS.id, 1, 99);
+            add(response, ApiKeys.SYNC_GROUP.id, 98, 99);
             add(response, UNKNOWN_API, 2, 9);
             return Frames.response(request.version(), request.correlationId(), response);
         });
@@ -100,6 +113,53 @@ class ApiVersionsTest {
             assertThat(offered(response, UNKNOWN_API)).isEqualTo("2-9");
             assertThat(offered(response, ApiKeys.API_VERSIONS.id)).isEqualTo("0-4");
         }
+    }
+
+    private record Observing(Set<ApiKeys> observedApis) implements ObservingFeature {}
+
+    @Test
+    void only_observed_apis_lose_their_newer_versions_and_none_loses_all() throws Exception {
+        var feature = new Observing(Set.of(ApiKeys.OFFSET_COMMIT, ApiKeys.SYNC_GROUP, ApiKeys.JOIN_GROUP));
+        try (ScriptedBroker broker = broker();
+                TestProxy proxy = TestProxy.of(List.of(broker.address()), feature);
+                Wire client = proxy.connect()) {
+            client.send(request(4, 1));
+            ApiVersionsResponseData response = readResponse(client, 4, 1);
+            assertThat(offered(response, ApiKeys.OFFSET_COMMIT.id))
+                    .isEqualTo("0-" + ApiKeys.OFFSET_COMMIT.latestVersion());
+            assertThat(offered(response, ApiKeys.DELETE_TOPICS.id)).isEqualTo("1-99");
+            assertThat(offered(response, ApiKeys.SYNC_GROUP.id)).isEqualTo("98-99");
+            assertThat(offered(response, ApiKeys.JOIN_GROUP.id)).isEqualTo("nothing");
+        }
+    }
+
+    @Test
+    void a_request_without_a_client_id_has_that_of_the_first_request() throws Exception {
+        List<String> clientIds = new CopyOnWriteArrayList<>();
+        TestFilter<HeartbeatRequestData, HeartbeatResponseData> filter =
+                new TestFilter<>(ApiKeys.HEARTBEAT, (request, call) -> {
+                    clientIds.add(call.context().clientId());
+                    return CompletableFuture.completedFuture(new HeartbeatResponseData());
+                });
+        try (ScriptedBroker broker = broker();
+                TestProxy proxy = TestProxy.of(broker, filter);
+                Wire client = proxy.connect()) {
+            client.send(heartbeat("orders"), heartbeat(null));
+            client.read();
+            client.read();
+            assertThat(clientIds).containsExactly("orders", "orders");
+        }
+    }
+
+    private static byte[] heartbeat(@Nullable String clientId) {
+        var header = new RequestHeaderData()
+                .setRequestApiKey(ApiKeys.HEARTBEAT.id)
+                .setRequestApiVersion((short) 4)
+                .setClientId(clientId);
+        ByteBuf frame = Messages.requestFrame(ByteBufAllocator.DEFAULT, header, new HeartbeatRequestData());
+        byte[] bytes = ByteBufUtil.getBytes(frame);
+        frame.release();
+        return bytes;
     }
 
     @Test

@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * The groups with the streams protocol: their current topologies, their members at this proxy, and what became of the
@@ -57,6 +59,11 @@ public final class StreamsGroups implements Feature {
     @Override
     public List<Observer> observers(ClientConnection connection) {
         return List.of(new StreamsObserver(connection.id(), this::record));
+    }
+
+    @Override
+    public Set<ApiKeys> observedApis() {
+        return Set.of(ApiKeys.STREAMS_GROUP_HEARTBEAT);
     }
 
     /** Records what a broker has said about a member with the streams protocol. */

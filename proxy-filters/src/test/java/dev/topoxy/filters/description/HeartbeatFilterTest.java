@@ -19,6 +19,7 @@ import dev.topoxy.filters.testkit.TestFilters;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.DisconnectException;
@@ -319,6 +320,21 @@ class HeartbeatFilterTest {
         group.sourceTopic = "other";
         send(group.join("m1"), 1);
         assertThat(service.pushChecks).hasSize(2).doesNotHaveDuplicates();
+    }
+
+    /** No released broker updates a topology yet. One that does needs no new version of the heartbeat. */
+    @Test
+    void a_topology_with_a_higher_epoch_is_requested_although_its_topics_are_the_same() {
+        send(group.join("m1"), 1);
+        service.requiresPush = topology -> !topology.equals(group.topology());
+        StreamsGroupHeartbeatRequestData update = group.join("m2");
+        Objects.requireNonNull(update.topology()).setEpoch(group.topology().epoch() + 1);
+
+        assertThat(send(update, 1).topologyDescriptionRequired()).isTrue();
+        assertThat(filters.groups().current(group.id).orElseThrow().epoch())
+                .isEqualTo(group.topology().epoch() + 1);
+        respondWithStatus(List.of(StreamsGroup.staleTopology()));
+        assertThat(send(group.heartbeat("m1"), 1).topologyDescriptionRequired()).isFalse();
     }
 
     private void respondWithStatus(List<StreamsGroupHeartbeatResponseData.Status> status) {

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -33,6 +34,7 @@ public final class RelayedConnection extends TestConnection {
 
     private final Client client;
     private final Observers observers;
+    private BrokerApis apis = BrokerApis.ALL_SUPPORTED;
 
     /**
      * @param address an IP address
@@ -67,6 +69,18 @@ public final class RelayedConnection extends TestConnection {
         };
     }
 
+    /** Starts a request in a version that kafka-clients cannot encode. */
+    public void sendUnknownVersion(ApiKeys api, int version) {
+        if (observers.tap(api.id, (short) version) != null) {
+            throw new IllegalArgumentException(api + " v" + version + " is known");
+        }
+    }
+
+    /** Replaces the versions of the broker. Call it before the first request. */
+    public void brokerSupports(BrokerApis versions) {
+        apis = versions;
+    }
+
     public void disconnect() {
         observers.connectionClosed();
     }
@@ -93,6 +107,6 @@ public final class RelayedConnection extends TestConnection {
 
     @Override
     BrokerApis apis() {
-        return BrokerApis.ALL_SUPPORTED;
+        return apis;
     }
 }

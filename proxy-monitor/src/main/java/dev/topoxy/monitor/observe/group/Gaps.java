@@ -6,38 +6,71 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Remembers the groups of which this proxy has missed traffic, because its backlog was full. Thread-safe. */
+/** Remembers the groups of which this proxy has relayed traffic without observing it. Thread-safe. */
 public final class Gaps {
     /** Within this time, heartbeats, commits and queries make up for what was missed. */
     private static final Duration RECOVERY = Duration.ofMinutes(1);
 
-    private final BoundedMap<String, Instant> ends;
-    private volatile Instant endForAll = Instant.MIN;
+    /**
+     * A time of missed traffic.
+     *
+     * @param reason the cause and the fix, as sentences for the user
+     */
+    public record Gap(Instant end, String reason) {
+        public static Gap ofFullBacklog(Instant end) {
+            return new Gap(
+                    end,
+                    "Topoxy has relayed requests without observing them, because the heap share for its backlog was"
+                            + " full. Give it more CPU, or raise -Xmx.");
+        }
+
+        public static Gap ofUnknownVersion(Instant end, ApiKeys api, short version) {
+            return new Gap(
+                    end,
+                    "A client sends " + api.name + " v" + version + ", which Topoxy cannot read. Upgrade "
+                            + (version > api.latestVersion() ? "Topoxy." : "that client."));
+        }
+
+        private Optional<String> reasonAt(Instant now) {
+            return now.isBefore(end.plus(RECOVERY)) ? Optional.of(reason) : Optional.empty();
+        }
+    }
+
+    private final BoundedMap<String, Gap> lastByGroup;
+    private volatile Gap lastForAll = new Gap(Instant.MIN, "");
 
     Gaps(HeapShare share) {
-        ends = new BoundedMap<>(share);
+        lastByGroup = new BoundedMap<>(share);
     }
 
-    public void add(List<String> groupIds, Instant end) {
-        groupIds.forEach(id -> ends.put(id, end));
+    public void add(List<String> groupIds, Gap gap) {
+        groupIds.forEach(id -> lastByGroup.put(id, gap));
     }
 
-    public void addForAll(Instant end) {
-        endForAll = end;
+    /** Adds a gap that may affect any group, also one that is not known. */
+    public void addForAll(Gap gap) {
+        lastForAll = gap;
     }
 
     /** Returns the end of a group's last gap, or {@link Instant#MIN} if there was none. */
     public Instant lastEnd(String groupId) {
-        Instant end = ends.get(groupId);
-        return end != null && end.isAfter(endForAll) ? end : endForAll;
+        return last(groupId).end;
+    }
+
+    private Gap last(String groupId) {
+        Gap own = lastByGroup.get(groupId);
+        return own != null && own.end.isAfter(lastForAll.end) ? own : lastForAll;
     }
 
     /** Returns why facts about a group may be missing, as sentences for the user. */
     public Optional<String> whyIncomplete(String groupId, Instant now) {
-        return now.isBefore(lastEnd(groupId).plus(RECOVERY))
-                ? Optional.of("Topoxy has relayed requests without observing them, because the heap share for its"
-                        + " backlog was full. Give it more CPU, or raise -Xmx.")
-                : Optional.empty();
+        return last(groupId).reasonAt(now);
+    }
+
+    /** Returns why whole groups may be missing, as sentences for the user. */
+    public Optional<String> whyGroupsAreMissing(Instant now) {
+        return lastForAll.reasonAt(now);
     }
 }

@@ -258,6 +258,11 @@ public final class Fleet {
                 : coverage.flatMap(reading -> reading.whyIncomplete(true)).or(this::whyIgnored);
     }
 
+    /** Returns why groups whose clients use this proxy may be missing. */
+    public Optional<String> whyGroupsAreUnobserved() {
+        return groups.gaps().whyGroupsAreMissing(groups.now());
+    }
+
     /** Returns why the members of a group at other proxies may be missing. */
     public Optional<String> whyMembersAreMissing(String groupId) {
         return hasClientsHere(groupId) ? whyOwnIncomplete() : whyGroupsAreMissing();

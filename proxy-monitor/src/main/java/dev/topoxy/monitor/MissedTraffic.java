@@ -1,0 +1,49 @@
+package dev.topoxy.monitor;
+
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Recorder;
+import dev.topoxy.monitor.observe.group.Gaps;
+import dev.topoxy.monitor.observe.group.HeartbeatSampler;
+import dev.topoxy.monitor.observe.traffic.Attribution;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/**
+ * Finds the groups that are affected by requests which no observer has seen, and records a gap for them.
+ *
+ * @param present the real time, and not that of the entry of the backlog
+ */
+record MissedTraffic(Attribution attribution, Gaps gaps, InstantSource present) implements Recorder.GapListener {
+
+    @Override
+    public void backlogFull(Optional<ClientConnection> connection) {
+        var gap = Gaps.Gap.ofFullBacklog(present.instant());
+        connection.map(this::groupsOf).ifPresentOrElse(ids -> gaps.add(ids, gap), () -> gaps.addForAll(gap));
+    }
+
+    @Override
+    public void unknownVersion(ClientConnection connection, ApiKeys api, short version) {
+        var gap = Gaps.Gap.ofUnknownVersion(present.instant(), api, version);
+        List<String> groupIds = groupsOf(connection);
+        if (!groupIds.isEmpty()) {
+            gaps.add(groupIds, gap);
+        } else if (mayBeOfMember(connection, api, version)) {
+            gaps.addForAll(gap);
+        }
+    }
+
+    /** Returns whether the request may make its sender a member of a group. Only the request itself says of which. */
+    private static boolean mayBeOfMember(ClientConnection connection, ApiKeys api, short version) {
+        return (api == ApiKeys.JOIN_GROUP || HeartbeatSampler.APIS.contains(api))
+                && connection
+                        .knownBrokerApis()
+                        .filter(broker -> broker.supports(api, version))
+                        .isPresent();
+    }
+
+    private List<String> groupsOf(ClientConnection connection) {
+        return attribution.of(connection).possibleGroupIds();
+    }
+}
