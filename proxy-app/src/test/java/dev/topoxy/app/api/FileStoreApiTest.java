@@ -38,7 +38,7 @@ class FileStoreApiTest extends AbstractApiTest {
     }
 
     static List<Path> releases() throws IOException {
-        return list(RELEASES);
+        return list(RELEASES).stream().filter(Files::isDirectory).toList();
     }
 
     private static List<Path> list(Path directory) throws IOException {

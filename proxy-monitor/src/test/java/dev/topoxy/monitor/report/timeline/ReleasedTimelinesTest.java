@@ -36,7 +36,10 @@ class ReleasedTimelinesTest {
         "3edb2048, o-published",
         "a177538b, q-classic",
         "a177538b, q-published",
-        "a177538b, q-pushed"
+        "a177538b, q-pushed",
+        "bc000ebe, s-classic",
+        "bc000ebe, s-published",
+        "bc000ebe, s-pushed"
     })
     void a_timeline_of_the_file_store_opens_whole_and_is_written_as_it_was(
             String release, String application, @TempDir Path directory) throws IOException {
@@ -63,7 +66,10 @@ class ReleasedTimelinesTest {
         "3edb2048, p-denied",
         "a177538b, r-classic",
         "a177538b, r-published",
-        "a177538b, r-pushed"
+        "a177538b, r-pushed",
+        "bc000ebe, t-classic",
+        "bc000ebe, t-published",
+        "bc000ebe, t-pushed"
     })
     void a_timeline_of_the_kafka_store_opens_whole_and_is_written_as_it_was(String release, String application)
             throws IOException {

@@ -30,7 +30,8 @@ class ReleasedRecordsTest {
         "c43acf81, true, m-join m-names",
         "c43acf81, false, m-join m-names",
         "3edb2048, true, p-blocked p-classic p-denied p-published",
-        "a177538b, true, r-classic r-published r-pushed"
+        "a177538b, true, r-classic r-published r-pushed",
+        "bc000ebe, true, t-classic t-published t-pushed"
     })
     void the_records_of_a_release_load_whole(String release, boolean hasTopic, String groups) throws Exception {
         Path stored = stored(release);
