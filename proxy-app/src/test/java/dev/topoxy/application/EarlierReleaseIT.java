@@ -10,6 +10,7 @@ import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.SharedBrokers;
 import dev.topoxy.testkit.StreamsApp;
+import dev.topoxy.testkit.Workspace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -122,11 +123,12 @@ class EarlierReleaseIT {
                       plugin.config: {topic: upgrade-topologies, fleet.topic: upgrade-fleet}
                     telemetry: {interval.ms: 5000}
                 """.formatted(admin, cluster.bootstrap(), listen));
+        Files.deleteIfExists(log(admin));
         return ProxyProcess.start(build, List.of("--config", config.toString()), Map.of(), listen, log(admin));
     }
 
-    private Path log(int admin) {
-        return directory.resolve(admin + ".log");
+    private static Path log(int admin) {
+        return Workspace.target("logs").resolve("earlier-release-" + admin + ".log");
     }
 
     private void startApplication(String name, String protocol, ProxyProcess proxy, int ownAdmin, int otherAdmin) {
