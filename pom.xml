@@ -28,7 +28,7 @@
     </modules>
 
     <properties>
-        <!-- The version of the program, the archive and the image. docs/generate copies it to the chart. -->
+        <!-- The version of the program, the archive and the image. docs/generate copies it to the chart and the example plugin. -->
         <revision>0.2.0</revision>
 
         <maven.compiler.release>17</maven.compiler.release>
@@ -405,6 +405,21 @@
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-assembly-plugin</artifactId>
                     <version>3.7.1</version>
+                </plugin>
+                <plugin>
+                    <groupId>org.apache.maven.plugins</groupId>
+                    <artifactId>maven-source-plugin</artifactId>
+                    <version>3.3.1</version>
+                </plugin>
+                <plugin>
+                    <groupId>org.apache.maven.plugins</groupId>
+                    <artifactId>maven-javadoc-plugin</artifactId>
+                    <version>3.11.2</version>
+                    <configuration>
+                        <doclint>all,-missing</doclint>
+                        <quiet>true</quiet>
+                        <detectOfflineLinks>false</detectOfflineLinks>
+                    </configuration>
                 </plugin>
                 <plugin>
                     <groupId>io.github.git-commit-id</groupId>
@@ -798,7 +813,6 @@
                     <plugin>
                         <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-source-plugin</artifactId>
-                        <version>3.3.1</version>
                         <executions>
                             <execution>
                                 <goals>
@@ -810,12 +824,8 @@
                     <plugin>
                         <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-javadoc-plugin</artifactId>
-                        <version>3.11.2</version>
                         <configuration>
-                            <doclint>all,-missing</doclint>
                             <failOnWarnings>true</failOnWarnings>
-                            <quiet>true</quiet>
-                            <detectOfflineLinks>false</detectOfflineLinks>
                         </configuration>
                         <executions>
                             <execution>

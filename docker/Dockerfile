@@ -34,9 +34,9 @@ RUN --mount=type=bind,source=docker/options,target=/options \
 RUN --mount=type=bind,from=distribution,source=/distribution,target=/distribution \
     mkdir /opt/topoxy && tar -xzf /distribution/topoxy-*.tar.gz -C /opt/topoxy --strip-components=1 --no-same-owner
 WORKDIR /opt/topoxy
-# Removes native libraries for other processors, start scripts and documentation.
+# Removes native libraries for other processors, start scripts, documentation and the Maven repository.
 RUN case "$(uname -m)" in x86_64) other=aarch_64 ;; aarch64) other=x86_64 ;; *) other=none ;; esac \
-    && rm -rf bin config docker docs examples helm README.md CHANGELOG.md CONTRIBUTING.md lib/native/*"$other"* \
+    && rm -rf bin config docker docs examples helm maven README.md CHANGELOG.md CONTRIBUTING.md lib/native/*"$other"* \
     && mkdir -p plugins
 # Creates an archive of loaded classes, like bin/share-classes. An archive is only valid for one class path, so the order
 # of the jars is saved.

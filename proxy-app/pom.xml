@@ -199,6 +199,7 @@
                                     <directory>${project.build.directory}</directory>
                                     <includes>
                                         <include>topoxy/lib/**</include>
+                                        <include>topoxy/maven/**</include>
                                         <include>topoxy-*.tar.gz</include>
                                     </includes>
                                     <excludes>

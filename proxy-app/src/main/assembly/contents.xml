@@ -48,6 +48,17 @@
             <outputDirectory>config</outputDirectory>
         </fileSet>
         <fileSet>
+            <!-- A Maven repository for the authors of plugins. -->
+            <directory>${project.basedir}/../proxy-plugin-api/target</directory>
+            <outputDirectory>maven/dev/topoxy/proxy-plugin-api/${project.version}</outputDirectory>
+            <includes>
+                <include>proxy-plugin-api-${project.version}.*</include>
+                <include>proxy-plugin-api-${project.version}-*sources.jar</include>
+                <include>proxy-plugin-api-${project.version}-javadoc.jar</include>
+                <include>proxy-plugin-api-${project.version}-tests.jar</include>
+            </includes>
+        </fileSet>
+        <fileSet>
             <directory>${project.basedir}/..</directory>
             <outputDirectory>.</outputDirectory>
             <includes>
@@ -62,6 +73,9 @@
                 <include>examples/**</include>
                 <include>helm/topoxy/**</include>
             </includes>
+            <excludes>
+                <exclude>examples/plugin/target/**</exclude>
+            </excludes>
         </fileSet>
     </fileSets>
 </component>
