@@ -3,106 +3,170 @@ package dev.topoxy.description;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpServer;
+import dev.topoxy.docs.Example;
+import dev.topoxy.docs.ExampleKind;
+import dev.topoxy.testkit.ChildJvm;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;
+import dev.topoxy.testkit.Maven;
 import dev.topoxy.testkit.NativeTopology;
-import dev.topoxy.testkit.ProxyConfigFile;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.SharedBrokers;
-import dev.topoxy.testkit.TestPluginJar;
+import dev.topoxy.testkit.StreamsApp;
 import dev.topoxy.testkit.Workspace;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Collectors;
+import java.util.Optional;
+import java.util.jar.JarFile;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Builds and runs the example plugin as described in the guide for plugin authors. */
+/** Follows docs/plugins.md as the author of a plugin does: with Maven and the unpacked archive, outside the checkout. */
+@Tag("long")
 class ExamplePluginIT {
 
-    private static final Path ROOT = Workspace.module().resolve("..").normalize();
-    private static final Path SOURCE = ROOT.resolve("examples/plugin/com/example/AnnouncingPlugin.java");
-
     @TempDir
-    Path directory;
+    static Path directory;
 
-    private final List<String> announced = new CopyOnWriteArrayList<>();
-    private HttpServer chatRoom;
+    private static Path home;
+    private static Path example;
 
-    @BeforeEach
-    void openChatRoom() throws IOException {
-        chatRoom = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        chatRoom.createContext("/hook", exchange -> {
-            announced.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
-            exchange.sendResponseHeaders(204, -1);
-            exchange.close();
-        });
-        chatRoom.start();
+    @BeforeAll
+    static void buildAndInstallTheExample() throws IOException {
+        home = Files.createDirectory(directory.resolve("topoxy"));
+        example = home.resolve("examples/plugin");
+        run("tar -xzf '" + Workspace.target(".") + "'/topoxy-*.tar.gz --strip-components=1", 0);
+
+        List<String> commands = ExampleKind.PLUGIN.texts();
+        assertThat(commands).first().isEqualTo("mvn -f examples/plugin package");
+        Maven.runWithoutTopoxy(
+                directory.resolve("repository"),
+                example,
+                "package",
+                KafkaArtifacts.BUILD_CLASSPATH,
+                "-DincludeScope=compile",
+                "-Dmdep.outputFile=target/classpath");
+        commands.stream().skip(1).forEach(command -> run(command, 0));
     }
 
-    @AfterEach
-    void closeChatRoom() {
-        chatRoom.stop(0);
+    private static String run(String command, int exitCode) {
+        List<String> line = List.of("sh", "-e", "-c", "cd '" + home + "'; " + command);
+        try (ChildJvm shell =
+                ChildJvm.startScript(command, line, Map.of(), directory.resolve(command.hashCode() + ".log"))) {
+            assertThat(shell.exitCode(120)).as(shell::logTail).isEqualTo(exitCode);
+            return shell.logTail();
+        }
     }
 
     @Test
-    void the_example_plugin_announces_applications_and_returns_their_topologies() throws Exception {
-        Path plugins = Files.createDirectory(directory.resolve("plugins"));
-        // A plugin author only needs the libraries of the distribution.
-        String libraries = libraries();
-        TestPluginJar.built(SOURCE, plugins.resolve("announcing.jar"), libraries);
-        String hook = "http://127.0.0.1:" + chatRoom.getAddress().getPort() + "/hook";
-        String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
+    void the_example_passes_the_contract_test() {
+        assertThat(example.resolve("target/surefire-reports/TEST-com.example.DirectoryPluginTest.xml"))
+                .content()
+                .contains("a_description_outlives_its_proxy", "errors=\"0\" skipped=\"0\" failures=\"0\"");
+    }
+
+    @Test
+    void a_plugin_is_compiled_against_what_it_gets_at_run_time() throws IOException {
+        List<String> jars = Stream.of(
+                        Files.readString(example.resolve("target/classpath")).split(File.pathSeparator, -1))
+                .map(jar -> Path.of(jar).getFileName().toString())
+                .toList();
+
+        // PluginsDirectory shares the packages of these.
+        assertThat(jars)
+                .map(jar -> jar.replaceFirst("-\\d.*", ""))
+                .containsExactlyInAnyOrder(
+                        "proxy-plugin-api", "kafka-clients", "kafka-group-coordinator-api", "slf4j-api", "jspecify");
+        assertThat(home.resolve("lib").toFile().list())
+                .containsAll(jars)
+                .noneMatch(jar -> jar.matches("(kafka-streams|junit).*|.*-tests.jar"));
+    }
+
+    @Test
+    void the_api_has_sources_and_javadoc_and_a_pom_that_needs_no_other() throws IOException {
+        Path version = only(home.resolve("maven/dev/topoxy/proxy-plugin-api"));
+        String artifact =
+                version.resolve("proxy-plugin-api-" + version.getFileName()).toString();
+
+        assertThat(entry(artifact + "-sources.jar", "dev/topoxy/plugin/PushContext.java"))
+                .contains("memberId");
+        assertThat(entry(artifact + "-javadoc.jar", "dev/topoxy/plugin/PushContext.html"))
+                .contains("memberId");
+        assertThat(entry(artifact + ".jar", "META-INF/maven/dev.topoxy/proxy-plugin-api/pom.xml"))
+                .doesNotContain("${", "<parent>");
+    }
+
+    private static Path only(Path parent) throws IOException {
+        try (Stream<Path> children = Files.list(parent)) {
+            List<Path> all = children.toList();
+            assertThat(all).hasSize(1);
+            return all.get(0);
+        }
+    }
+
+    private static String entry(String jar, String name) throws IOException {
+        try (var file = new JarFile(jar)) {
+            return new String(file.getInputStream(file.getEntry(name)).readAllBytes(), UTF_8);
+        }
+    }
+
+    @Test
+    void check_accepts_the_documented_settings_without_touching_the_directory_and_finds_a_missing_one()
+            throws IOException {
+        Path untouched = directory.resolve("untouched");
+        Files.writeString(home.resolve("topoxy.yaml"), configuration("broker1:9092", untouched));
+
+        assertThat(run("bin/topoxy check --config topoxy.yaml", 0)).doesNotContain("warning: cluster 'main': the");
+        assertThat(untouched).doesNotExist();
+        assertThat(run("bin/topoxy check --bootstrap-servers b:9092 --topology-plugin com.example.DirectoryPlugin", 2))
+                .contains("directory is missing");
+    }
+
+    @Test
+    void a_sidecar_that_starts_later_returns_what_was_pushed_to_another() throws Exception {
         KafkaCluster cluster = SharedBrokers.of(KafkaArtifacts.V4_3);
-        Path config = ProxyConfigFile.write(
-                directory,
-                "main",
-                cluster.bootstrap(),
+        try (ProxyProcess first = startSidecar(cluster, "first")) {
+            StreamsApp.Setup setup = StreamsApp.Setup.of(first.bootstrap(), "example-plugin");
+            cluster.createTopics(2, setup.topics().all().toArray(String[]::new));
+            try (StreamsApp app = StreamsApp.start(setup)) {
+                var pushed = NativeTopology.awaitAvailable(first.bootstrap(), "example-plugin")
+                        .topologyDescription();
+                assertThat(pushed.orElseThrow().toString()).contains("orders-by-product", "totals-sink");
+
+                try (ProxyProcess second = startSidecar(cluster, "second")) {
+                    assertThat(NativeTopology.awaitAvailable(second.bootstrap(), "example-plugin")
+                                    .topologyDescription())
+                            .isEqualTo(pushed);
+                }
+            }
+        }
+    }
+
+    private static ProxyProcess startSidecar(KafkaCluster cluster, String name) throws IOException {
+        String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
+        Path file = Files.writeString(
+                directory.resolve(name + ".yaml"),
+                configuration(cluster.bootstrap(), directory.resolve("shared")) + "    listen: " + listen
+                        + "\nmode: sidecar\n");
+        return ProxyProcess.start(
+                Optional.of(home),
+                List.of("--config", file.toString()),
+                Map.of(),
                 listen,
-                Map.of(
-                        "group.streams.topology.description.class",
-                        "com.example.AnnouncingPlugin",
-                        "plugins.directory",
-                        plugins.toString(),
-                        "plugin.config",
-                        "{announce.url: '" + hook + "'}"));
-        try (ProxyProcess proxy = ProxyProcess.withConfig(config, listen, directory.resolve("proxy.log"))) {
-            assertThat(NativeTopology.printed(cluster, proxy.bootstrap(), "announced"))
-                    .contains("orders-by-product", "totals-sink");
-        }
-        assertThat(announced)
-                .containsExactly("announced has a new topology with 2 sub-topologies, pushed by User:ANONYMOUS");
+                directory.resolve(name + ".log"));
     }
 
-    @Test
-    void the_distribution_has_the_clients_of_kafka_but_not_kafka_streams() throws IOException {
-        try (Stream<Path> files = Files.walk(lib())) {
-            List<String> names = files.map(Path::toFile).map(File::getName).toList();
-            assertThat(names).anyMatch(name -> name.startsWith("kafka-clients"));
-            assertThat(names).noneMatch(name -> name.startsWith("kafka-streams"));
-        }
-    }
-
-    private static Path lib() {
-        return Path.of(Objects.requireNonNull(System.getProperty("topoxy.distribution")), "lib");
-    }
-
-    private static String libraries() throws IOException {
-        try (Stream<Path> jars = Files.list(lib())) {
-            return jars.map(Path::toString).collect(Collectors.joining(File.pathSeparator));
-        }
+    private static String configuration(String brokers, Path descriptions) {
+        return Example.find("docs/plugins.md", "clusters:")
+                .replace("broker1:9092", brokers)
+                .replace("/var/lib/descriptions", descriptions.toString());
     }
 }

@@ -87,7 +87,6 @@ class CommandsIT {
             mkdir orders tls
             cp -Rp "$DISTRIBUTION" topoxy
             ln -s ../topoxy/bin/topoxy bin
-            ln -s topoxy/lib lib
             cp -r "$ROOT/examples" .
             openssl x509 -in "$KEY" | tee ca.pem > tls/tls.crt
             openssl pkey -in "$KEY" | tee old.key > tls/tls.key
@@ -139,7 +138,6 @@ class CommandsIT {
         assertThat(shell.run("topoxy-*/bin/topoxy --version"))
                 .startsWith("topoxy ")
                 .contains(" (commit " + commit.strip() + ")");
-        assertThat(shell.run("jar --list --file plugins/announcing.jar")).contains("AnnouncingPlugin.class");
     }
 
     @Test

@@ -27,6 +27,8 @@ public enum ExampleKind {
     /** Parsed by OptionsTest. A run needs an idle machine. */
     BENCHMARK("sh", "scripts/bench .*"),
 
+    /** Run by ExamplePluginIT. */
+    PLUGIN("sh", ".* examples/plugin.*"),
     /** Run by ManagedClusterIT. */
     MANAGED_CLUSTER("sh", "bin/topoxy (doctor )?--command-config .*"),
 
@@ -42,7 +44,7 @@ public enum ExampleKind {
 
     // CommandsIT
     FIRST_DESCRIPTION("sh", ".*\\$KAFKA_HOME.*"),
-    INSTALLATION("sh", "(tar|cd|javac|mkdir|jar|openssl|source) .*"),
+    INSTALLATION("sh", "(tar|cd|mkdir|openssl|source) .*"),
     CONFIGURATION_CHECK("sh", "bin/topoxy (check .*|.* --check)"),
     AUDIT("sh", "bin/topoxy audit .*"),
     VIEWER("sh", "bin/topoxy --mode viewer .*"),

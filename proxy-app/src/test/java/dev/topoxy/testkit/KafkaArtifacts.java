@@ -35,7 +35,9 @@ public final class KafkaArtifacts {
     /** The first release that supports topology descriptions in brokers, clients and tools. */
     public static final String V4_4 = "4.4.0";
 
-    private static final String GOAL = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath";
+    /** The Maven goal that writes the class path of a project to the file {@code mdep.outputFile}. */
+    public static final String BUILD_CLASSPATH =
+            "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath";
 
     private KafkaArtifacts() {}
 
@@ -74,7 +76,11 @@ public final class KafkaArtifacts {
                 }
             }
             Path fresh = Files.createTempFile(remembered.getParent(), prefix + version, ".new");
-            Maven.run(Workspace.kafkaFile(pom), GOAL, "-Dkafka.version=" + version, "-Dmdep.outputFile=" + fresh);
+            Maven.run(
+                    Workspace.kafkaFile(pom),
+                    BUILD_CLASSPATH,
+                    "-Dkafka.version=" + version,
+                    "-Dmdep.outputFile=" + fresh);
             Files.move(fresh, remembered, StandardCopyOption.ATOMIC_MOVE);
             return Files.readString(remembered).strip();
         } catch (IOException e) {

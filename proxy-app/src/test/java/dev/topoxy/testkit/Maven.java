@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Runs Maven with the settings of the build that runs the tests.
@@ -26,13 +27,36 @@ public final class Maven {
     private Maven() {}
 
     /** Runs goals that must succeed. Maven 3.8 does not lock its repository, so only one JVM may do this at a time. */
-    public static synchronized void run(Path pom, String... arguments) throws IOException {
+    public static void run(Path pom, String... arguments) throws IOException {
+        runWith(file("testkit.maven.repository"), pom, arguments);
+    }
+
+    /**
+     * Runs goals with a local repository that has nothing of Topoxy, so that no earlier build can stand in for what is
+     * tested. To save downloads, it links to all other groups in the usual repository.
+     *
+     * @param repository a directory that does not exist yet
+     */
+    public static void runWithoutTopoxy(Path repository, Path pom, String... arguments) throws IOException {
+        Path usual =
+                file("testkit.maven.repository").orElse(Path.of(System.getProperty("user.home"), ".m2/repository"));
+        Files.createDirectory(repository);
+        try (Stream<Path> groups = Files.list(usual.toAbsolutePath())) {
+            for (Path group : groups.filter(each -> !each.endsWith("dev")).toList()) {
+                Files.createSymbolicLink(repository.resolve(group.getFileName()), group);
+            }
+        }
+        runWith(Optional.of(repository), pom, arguments);
+    }
+
+    private static synchronized void runWith(Optional<Path> repository, Path pom, String... arguments)
+            throws IOException {
         List<String> command = new ArrayList<>(List.of(program(), "-q", "-B"));
         if (property("testkit.maven.offline").equals("offline:true")) {
-            command.add("-o");
+            command.addAll(List.of("-o", "-Daether.offline.protocols=file"));
         }
         file("testkit.maven.settings").ifPresent(path -> command.addAll(List.of("-s", path.toString())));
-        file("testkit.maven.repository").ifPresent(path -> command.add("-Dmaven.repo.local=" + path));
+        repository.ifPresent(path -> command.add("-Dmaven.repo.local=" + path));
         command.addAll(List.of("-f", pom.toString()));
         command.addAll(List.of(arguments));
         try (FileChannel lockFile = FileChannel.open(Workspace.target("kafka").resolve("maven.lock"), CREATE, WRITE);

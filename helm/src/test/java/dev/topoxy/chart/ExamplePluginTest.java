@@ -1,0 +1,37 @@
+package dev.topoxy.chart;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class ExamplePluginTest {
+
+    private static final Path EXAMPLE = Path.of("../examples/plugin");
+
+    @Test
+    void the_example_depends_on_the_api_of_this_version() {
+        assertThat(EXAMPLE.resolve("pom.xml"))
+                .content()
+                .as("Run docs/generate")
+                .contains("<topoxy.version>" + System.getProperty("project.version") + "<");
+    }
+
+    @Test
+    @Tag("long")
+    void its_values_give_each_sidecar_the_image_the_class_and_the_shared_directory() {
+        Manifests manifests = Chart.render(
+                Optional.of(EXAMPLE.resolve("values.yaml")),
+                Map.of("mode", "sidecar", "bootstrapServers", "kafka:9092"));
+
+        assertThat(manifests.configurations())
+                .singleElement()
+                .asString()
+                .contains("com.example.DirectoryPlugin", "/var/lib/descriptions");
+        assertThat(manifests.only("MutatingAdmissionPolicy").toString())
+                .contains("registry.example.com/topoxy-plugin:1.0", "topology-descriptions");
+    }
+}
