@@ -11,6 +11,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,10 +60,13 @@ public final class BreakpointLink implements AutoCloseable {
     private record Cut(
             String clientId, Predicate<StreamsGroupHeartbeatResponseData> response, CompletableFuture<Void> done) {}
 
+    private record Delay(String clientId, ApiKeys api, Duration time) {}
+
     private final int targetPort;
     private final ServerSocket listener;
     private final List<Breakpoint> breakpoints = new CopyOnWriteArrayList<>();
     private final List<Cut> cuts = new CopyOnWriteArrayList<>();
+    private final List<Delay> delays = new CopyOnWriteArrayList<>();
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "breakpoint-link");
@@ -107,6 +111,16 @@ public final class BreakpointLink implements AutoCloseable {
         Cut cut = new Cut(clientId, response, new CompletableFuture<>());
         cuts.add(cut);
         return cut.done();
+    }
+
+    /** Delays the next requests of an API, and all that follow them on their connections. */
+    public void delay(String clientId, ApiKeys api, int requests, Duration time) {
+        delays.addAll(Collections.nCopies(requests, new Delay(clientId, api, time)));
+    }
+
+    /** Returns the number of delays that have not begun yet. */
+    public int remainingDelays() {
+        return delays.size();
     }
 
     /** Delays the responses to heartbeats, and all that follow them, until they are released. */
@@ -156,6 +170,14 @@ public final class BreakpointLink implements AutoCloseable {
         }
     }
 
+    private static void pause(Duration time) {
+        try {
+            Thread.sleep(time.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     /** Decides whether a direction stops at a message, which is given without its size. */
     @FunctionalInterface
     private interface Stop {
@@ -191,6 +213,11 @@ public final class BreakpointLink implements AutoCloseable {
             if (api == ApiKeys.STREAMS_GROUP_HEARTBEAT) {
                 heartbeats.put(correlationId, RequestHeader.parse(request.duplicate()));
             }
+            delays.stream()
+                    .filter(delay -> delay.api() == api && clientId.startsWith(delay.clientId()))
+                    .findFirst()
+                    .filter(delays::remove)
+                    .ifPresent(delay -> pause(delay.time()));
             for (Breakpoint each : List.copyOf(breakpoints)) {
                 int next = matched.getOrDefault(each, 0);
                 if (!clientId.startsWith(each.clientId) || each.requests.get(next) != api) {

@@ -10,69 +10,109 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Assignment;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Member;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Asks coordinators for the assignments of members. A group can only be described as a whole, so the members that ask
- * within {@link #LINGER} form a batch and share one description. It is requested with the rights of the first, and each
- * member only learns its own tasks. Nothing is kept beyond the heartbeats that wait. Thread-safe.
+ * within {@link #LINGER} form a batch and share one description. It is requested on the connection and with the rights of
+ * the first, and each member only learns its own tasks. Nothing is kept beyond the heartbeats that wait. Thread-safe.
  */
 final class CurrentAssignments {
 
     /** The time for which members that reconnect are collected, before their group is described once for all. */
     static final Duration LINGER = Duration.ofMillis(250);
 
-    /** The longest time for which a heartbeat waits for the description of its group. */
+    /**
+     * The longest time for which a member waits for the connection of another one. The first member of a batch has no
+     * limit, because the broker would not serve its next heartbeat before the description anyway.
+     */
     static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    /** The result of asking for an assignment. */
+    sealed interface Lookup {}
+
+    record Found(Assignment assignment) implements Lookup {}
+
+    /** The client may not describe its group or its topics. */
+    record Denied() implements Lookup {}
+
+    /** The description has failed or is late, or the member has another epoch in it. */
+    record Failed() implements Lookup {}
 
     /** Includes the broker, because a former coordinator may have an outdated state. */
     private record Key(String groupId, Optional<Broker> coordinator) {}
 
-    /** The batches whose request has not been sent yet. Each completes with the members by their ids. */
-    private final Map<Key, CompletableFuture<Map<String, Member>>> openBatches = new ConcurrentHashMap<>();
+    private record Description(boolean isDenied, Map<String, Member> members) {
+
+        static final Description MISSING = new Description(false, Map.of());
+
+        static Description of(DescribedGroup group) {
+            Errors error = Errors.forCode(group.errorCode());
+            return new Description(
+                    error == Errors.GROUP_AUTHORIZATION_FAILED || error == Errors.TOPIC_AUTHORIZATION_FAILED,
+                    group.members().stream().collect(Collectors.toMap(Member::memberId, member -> member)));
+        }
+
+        Lookup lookUp(String memberId, int memberEpoch) {
+            Member member = members.get(memberId);
+            if (member != null && member.memberEpoch() == memberEpoch) {
+                return new Found(member.assignment());
+            }
+            return isDenied ? new Denied() : new Failed();
+        }
+    }
+
+    /** The batches whose request has not been sent yet. */
+    private final Map<Key, CompletableFuture<Description>> openBatches = new ConcurrentHashMap<>();
 
     /**
-     * Returns a member's assignment, from a description that is requested after this call. Completes on the caller's event
-     * loop. The result is empty if the description fails or is late, or if the member has another epoch in it.
+     * Looks up a member's assignment in a description that is requested after this call. Completes on the caller's event
+     * loop, after that has read what the client has sent meanwhile.
      */
-    CompletableFuture<Optional<Assignment>> find(Call call, String groupId, String memberId, int memberEpoch) {
-        Key key = new Key(groupId, call.connection().broker());
-        return openBatches
-                .computeIfAbsent(key, absent -> openBatch(key, call))
-                .thenApply(members -> Optional.ofNullable(members.get(memberId)))
-                .thenApplyAsync(
-                        member -> member.filter(found -> found.memberEpoch() == memberEpoch)
-                                .map(Member::assignment),
-                        call.connection().eventLoop());
-    }
-
-    private CompletableFuture<Map<String, Member>> openBatch(Key key, Call call) {
-        CompletableFuture<Map<String, Member>> batch = new CompletableFuture<>();
+    CompletableFuture<Lookup> find(Call call, String groupId, String memberId, int memberEpoch) {
         EventExecutor eventLoop = call.connection().eventLoop();
-        Future<?> timeout =
-                eventLoop.schedule(() -> batch.complete(Map.of()), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        Runnable send = () -> {
-            openBatches.remove(key);
-            var unused = describe(call, key.groupId()).thenAccept(members -> {
+        Key key = new Key(groupId, call.connection().broker());
+        CompletableFuture<Description> own = new CompletableFuture<>();
+        CompletableFuture<Description> open = openBatches.putIfAbsent(key, own);
+        if (open == null) {
+            Runnable send = () -> {
+                openBatches.remove(key);
+                var unused = describe(call, groupId).thenAccept(own::complete);
+            };
+            var unused = eventLoop.schedule(send, LINGER.toMillis(), TimeUnit.MILLISECONDS);
+        } else {
+            Future<?> timeout = eventLoop.schedule(
+                    () -> own.complete(Description.MISSING), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            var unused = open.thenAccept(description -> {
                 timeout.cancel(false);
-                batch.complete(members);
+                own.complete(description);
             });
-        };
-        var unused = eventLoop.schedule(send, LINGER.toMillis(), TimeUnit.MILLISECONDS);
-        return batch;
+        }
+        return own.thenApplyAsync(description -> description.lookUp(memberId, memberEpoch), afterNextRead(eventLoop));
     }
 
-    /** Returns no members if the group cannot be described. */
-    private static CompletableFuture<Map<String, Member>> describe(Call call, String groupId) {
+    /**
+     * The relay does not read from a client while a request of the proxy is pending on its connection. An event loop
+     * reads before it runs what one of its tasks has scheduled.
+     */
+    private static Executor afterNextRead(EventExecutor eventLoop) {
+        return task -> eventLoop.execute(() -> {
+            var unused = eventLoop.schedule(task, 0, TimeUnit.MILLISECONDS);
+        });
+    }
+
+    private static CompletableFuture<Description> describe(Call call, String groupId) {
         if (call.connection().isLoggingIn()) {
-            return CompletableFuture.completedFuture(Map.of());
+            return CompletableFuture.completedFuture(Description.MISSING);
         }
         return GroupQueries.describe(call, groupId)
-                .thenApply(
-                        group -> group.members().stream().collect(Collectors.toMap(Member::memberId, member -> member)))
-                .exceptionally(failure -> Map.of());
+                .thenApply(Description::of)
+                .exceptionally(failure -> Description.MISSING);
     }
 }

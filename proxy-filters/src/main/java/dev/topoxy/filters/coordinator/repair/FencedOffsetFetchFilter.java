@@ -12,9 +12,11 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Keeps a stream thread alive that fetches offsets before it has learned that an outage has cost it its membership. The
- * broker's error would stop the thread, so it becomes one that the client retries. Meanwhile, a heartbeat fences the member.
- * Until then it gets no offsets, and so cannot resume a task that has a new owner.
+ * Keeps a stream thread alive that fetches offsets before it has learned that an outage has cost it its membership.
+ *
+ * <p>Kafka's {@code StreamsGroup.validateOffsetFetch} rejects such a member, and the client's {@code CommitRequestManager}
+ * passes the error on, which stops the thread. So the error becomes one that the client retries. Meanwhile, a heartbeat
+ * fences the member. Until then it gets no offsets, and so cannot resume a task that has a new owner.
  *
  * <p>The requests of other clients are not decoded.
  */

@@ -10,9 +10,11 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Lets a member join again whose join has an epoch other than 0. A joining client takes the epoch from a late response to
- * an earlier heartbeat. The broker then answers "Topology can only be provided when (re-)joining", which stops the
- * stream thread. A fenced member resets its epoch and joins instead.
+ * Lets a member join again whose join has an epoch other than 0.
+ *
+ * <p>Kafka's {@code StreamsMembershipManager.onHeartbeatSuccess} takes the epoch from a late response to an earlier
+ * heartbeat, also while the member is joining. {@code GroupCoordinatorService} then answers "Topology can only be provided
+ * when (re-)joining", which stops the stream thread. A fenced member resets its epoch and joins instead.
  */
 final class StaleJoinFilter implements Filter<StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData> {
 

@@ -145,6 +145,65 @@ class StreamsRepairsTest {
     }
 
     @Test
+    void a_member_gets_its_tasks_with_the_first_heartbeat_after_any_number_of_failures() {
+        broker.respondLater(
+                ApiKeys.STREAMS_GROUP_DESCRIBE, CompletableFuture.failedFuture(DisconnectException.INSTANCE));
+        assertThat(Stream.generate(this::heartbeat).limit(20)).allMatch(response -> response.activeTasks() == null);
+
+        broker.respond(ApiKeys.STREAMS_GROUP_DESCRIBE, request -> description);
+
+        assertThat(heartbeat().activeTasks()).hasSize(1);
+    }
+
+    @Test
+    void a_member_learns_a_new_epoch_only_with_its_tasks() {
+        group.setErrorCode(Errors.COORDINATOR_LOAD_IN_PROGRESS.code()).members().clear();
+        assertThat(heartbeat(EPOCH - 1).errorCode()).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS.code());
+
+        group.setErrorCode(Errors.NONE.code());
+        assign("a", 1);
+        StreamsGroupHeartbeatResponseData response = heartbeat(EPOCH - 1);
+
+        assertThat(response.memberEpoch()).isEqualTo(EPOCH);
+        assertThat(response.activeTasks()).hasSize(1);
+    }
+
+    @Test
+    void a_client_that_may_not_describe_its_topics_learns_a_new_epoch_as_without_a_proxy() {
+        group.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code()).members().clear();
+
+        assertThat(heartbeat(EPOCH - 1).memberEpoch()).isEqualTo(EPOCH);
+    }
+
+    @Test
+    void a_slow_description_is_used_by_the_member_on_whose_connection_it_was_requested() {
+        CompletableFuture<StreamsGroupDescribeResponseData> slow = new CompletableFuture<>();
+        broker.respondLater(ApiKeys.STREAMS_GROUP_DESCRIBE, slow);
+        var response = send(connection, "a", EPOCH);
+        advance(CurrentAssignments.TIMEOUT.multipliedBy(2));
+
+        slow.complete(description);
+        advance(Duration.ZERO);
+
+        assertThat(completed(response).activeTasks()).hasSize(1);
+    }
+
+    @Test
+    void an_assignment_that_a_late_heartbeat_of_the_broken_connection_has_taken_is_repeated_once() {
+        assertThat(Stream.generate(this::heartbeat).limit(5))
+                .filteredOn(response -> response.activeTasks() != null)
+                .hasSize(1);
+
+        assign("a", 2);
+
+        assertThat(Stream.generate(this::heartbeat).limit(95))
+                .filteredOn(response -> response.activeTasks() != null)
+                .map(response -> response.activeTasks().get(0).partitions())
+                .containsExactly(List.of(2));
+        assertThat(broker.received(ApiKeys.STREAMS_GROUP_DESCRIBE)).hasSize(7);
+    }
+
+    @Test
     void a_description_that_hangs_or_fails_leaves_the_response_as_it_is() {
         CompletableFuture<StreamsGroupDescribeResponseData> hanging = new CompletableFuture<>();
         broker.respondLater(ApiKeys.STREAMS_GROUP_DESCRIBE, hanging);
@@ -234,7 +293,11 @@ class StreamsRepairsTest {
     }
 
     private StreamsGroupHeartbeatResponseData heartbeat() {
-        var response = send(connection, "a", EPOCH);
+        return heartbeat(EPOCH);
+    }
+
+    private StreamsGroupHeartbeatResponseData heartbeat(int epoch) {
+        var response = send(connection, "a", epoch);
         advance(CurrentAssignments.TIMEOUT);
         return completed(response);
     }
