@@ -1,6 +1,7 @@
 package dev.topoxy.monitor.judge.diagnosis;
 
 import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.model.application.Application;
@@ -110,7 +111,7 @@ final class ErrorDiagnosis {
         Optional<Problem> problem = ErrorCatalog.find(failure.error())
                 .map(entry -> new ErrorText(application.name(), failure).problem(entry.kind(), instance));
         return failure.error().equals("UNRELEASED_INSTANCE_ID") && !isHeldByLivingMember(failure)
-                ? heldByCrashedMember(failure, instance)
+                ? heldByEarlierSession(failure, instance)
                 : problem;
     }
 
@@ -131,21 +132,26 @@ final class ErrorDiagnosis {
                         && !each.time().isBefore(time));
     }
 
-    private Optional<Problem> heldByCrashedMember(Failure failure, String instance) {
-        boolean hasCrashed = hasTimedOutSince(failure.first())
+    private Optional<Problem> heldByEarlierSession(Failure failure, String instance) {
+        boolean isSilent = hasTimedOutSince(failure.first())
                 || application.membership().members().stream()
                         .anyMatch(member -> !application.stateOf(member).isAlive());
-        if (!hasCrashed || errors.hasJoinedAfter(failure.last())) {
+        if (!isSilent || errors.hasJoinedAfter(failure.last())) {
             return Optional.empty();
         }
+        String cause = application.membership().protocol().equals(Optional.of(Protocol.STREAMS))
+                ? "Either an instance did not close its consumer, or a thread joined again after a lost response, which"
+                        + " Kafka 4.4.0 rejects for static members. To wait less, lower the"
+                        + " group's `streams.session.timeout.ms`."
+                : "Find out why its instance did not close its consumer, or lower the group's"
+                        + " `consumer.session.timeout.ms`.";
         return Optional.of(Problem.of(
                 Problem.Kind.REQUEST_REJECTED,
                 failure.error(),
-                "A crashed instance still holds its group.instance.id",
+                "An earlier session still holds a group.instance.id",
                 "The consumer of " + instance + " got " + failure.error() + " "
                         + HumanReadable.plural(failure.count(), "time")
-                        + ". It can join when the session of the crashed instance has ended. Find out why that one did not"
-                        + " close its consumer, or lower the group's `consumer.session.timeout.ms`.",
+                        + ". It can join when the earlier session has ended. " + cause,
                 failure.first()));
     }
 

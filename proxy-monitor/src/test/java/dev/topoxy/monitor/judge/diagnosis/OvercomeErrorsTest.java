@@ -142,7 +142,7 @@ class OvercomeErrorsTest {
             }
             assertThat(problems())
                     .extracting(Problem::title)
-                    .containsExactly("A crashed instance still holds its group.instance.id");
+                    .containsExactly("An earlier session still holds a group.instance.id");
             shop.run(1);
             pod.join();
             assertThat(problems()).isEmpty();
