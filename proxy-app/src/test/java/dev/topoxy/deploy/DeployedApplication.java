@@ -70,6 +70,23 @@ record DeployedApplication(KafkaCluster cluster, StreamsApp.Setup setup) {
                 "topology.changes.timeout.ms: " + timeout.toMillis());
     }
 
+    /** Starts a proxy that allows safe changes, and shares its descriptions with the other sidecars of this application. */
+    ProxyProcess startSidecar(Path directory) throws IOException {
+        return startSidecar(cluster.bootstrap(), setup.applicationId(), directory);
+    }
+
+    /** Starts a proxy that allows safe changes, and shares its descriptions with the other sidecars of this name. */
+    static ProxyProcess startSidecar(String brokers, String name, Path directory) throws IOException {
+        return startProxy(
+                brokers,
+                name,
+                Files.createTempFile(directory, "topoxy", ".yaml"),
+                ALLOW_SAFE,
+                CONFIRMED,
+                "topology.description: {group.streams.topology.description.class: kafka,"
+                        + " plugin.config: {topic: descriptions-" + name + "}}");
+    }
+
     /** Starts a proxy with these settings for its cluster. */
     ProxyProcess startProxy(Path config, String... settings) throws IOException {
         return startProxy(cluster.bootstrap(), setup.applicationId(), config, settings);

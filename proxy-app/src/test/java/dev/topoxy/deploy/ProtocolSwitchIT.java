@@ -21,8 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class ProtocolSwitchIT {
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(30);
-
     private static final Map<String, String> CLASSIC = Map.of(
             "group.protocol", "classic",
             "client.id", "old",
@@ -40,8 +38,8 @@ class ProtocolSwitchIT {
                 Map.of("processing.guarantee", "exactly_once_v2"));
         // The old instances use no proxy, so that neither of these has ever seen one.
         StreamsApp.Setup classic = application.setup().withSettings(CLASSIC);
-        try (ProxyProcess one = application.startProxy(directory, TIMEOUT);
-                ProxyProcess two = application.startProxy(directory, TIMEOUT);
+        try (ProxyProcess one = application.startSidecar(directory);
+                ProxyProcess two = application.startSidecar(directory);
                 OrderLoad load = OrderLoad.start(application);
                 StreamsApp old1 = StreamsApp.start(classic);
                 StreamsApp old2 = StreamsApp.start(classic.withSetting("client.id", "older"))) {

@@ -49,8 +49,8 @@ class RollingDeploymentIT {
             throws Exception {
         DeployedApplication application =
                 DeployedApplication.create(cluster, "rolled", Map.of("processing.guarantee", "exactly_once_v2"));
-        try (ProxyProcess one = application.startProxy(directory, LONG);
-                ProxyProcess two = application.startProxy(directory, LONG);
+        try (ProxyProcess one = application.startSidecar(directory);
+                ProxyProcess two = application.startSidecar(directory);
                 OrderLoad load = OrderLoad.start(application);
                 StreamsApp old1 = application.start(one, Topologies::orders);
                 StreamsApp old2 = application.start(two, Topologies::orders)) {

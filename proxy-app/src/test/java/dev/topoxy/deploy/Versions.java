@@ -53,6 +53,16 @@ final class Versions {
         return builder.build();
     }
 
+    /** Has the topics of {@link #observingAndCounting}, but keeps the last return in the store, instead of their number. */
+    static Topology observingAndReducing(Topologies.Topics topics, Runnable observer) {
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.stream(topics.orders(), TEXT).foreach((customer, product) -> observer.run());
+        builder.stream(Topologies.returns(topics), TEXT)
+                .groupByKey()
+                .reduce((earlier, later) -> later, Materialized.as(Stores.inMemoryKeyValueStore("returns")));
+        return builder.build();
+    }
+
     /** Counts all orders and the large ones in two unnamed stores. Both orders of the counts have the same topics. */
     static Topology twoCounts(Topologies.Topics topics, boolean swapped) {
         StreamsBuilder builder = new StreamsBuilder();

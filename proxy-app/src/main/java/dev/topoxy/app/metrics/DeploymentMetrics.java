@@ -25,5 +25,6 @@ public final class DeploymentMetrics implements MetricSource {
         out.add(Metric.DEPLOYMENTS_ENDED, deployments.completed(), cluster, "completed");
         out.add(Metric.DEPLOYMENTS_ENDED, deployments.refused(), cluster, "refused");
         out.add(Metric.DEPLOYMENTS_ENDED, deployments.expired(), cluster, "expired");
+        out.add(Metric.UNREVIEWED_INSTANCES, deployments.unreviewed(), cluster);
     }
 }

@@ -221,6 +221,11 @@ public enum Metric {
             "Finished deployments of changed topologies by result: `completed`, `refused` or `expired`.",
             "cluster",
             "result"),
+    UNREVIEWED_INSTANCES(
+            "topoxy_unreviewed_instances",
+            Kind.COUNTER,
+            "Instances that have joined without a review, because the description store was unavailable.",
+            "cluster"),
     STREAMS_REPAIRS(
             "topoxy_streams_repairs",
             Kind.COUNTER,

@@ -11,6 +11,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -102,24 +103,16 @@ final class Admission {
                                 : CompletableFuture.failedFuture(failure));
     }
 
-    /**
-     * A new version waits for its review. Any other instance may only have restarted, so it waits only as long as it would
-     * for a description. That bridges a short outage, and the start of its own sidecar.
-     */
     private CompletableFuture<Void> withoutStore(Candidate candidate) {
-        boolean waits = candidate.isChanged();
-        if (waits) {
-            candidate.postponeReview(deployments.nanoTime());
-        } else {
-            candidate.askAgain();
-        }
+        candidate.storeUnavailable(reviewer.isStoreLoading(), deployments.nanoTime());
+        boolean isChanged = candidate.isChanged();
         log.warn(
-                candidate.groupId() + waits,
+                candidate.groupId() + isChanged,
                 "Cannot review a new instance of application {}, because the description store or plugin is unavailable. {}",
                 LogText.quoted(candidate.groupId()),
-                waits
+                isChanged
                         ? "Its topology has changed, so it waits."
-                        : "If that lasts and its topics are unchanged, it joins without a review.");
+                        : "With allow-safe, it waits while the group has other members.");
         return CompletableFuture.completedFuture(null);
     }
 
@@ -194,6 +187,10 @@ final class Admission {
         if (outcome instanceof HandoverSteps.Refuse refuse) {
             return rejections.cannotDeploy(member, refuse.reason());
         }
+        return startOver(member);
+    }
+
+    private StreamsGroupHeartbeatResponseData startOver(WaitingMember member) {
         member.candidate().startOver(deployments.nanoTime());
         return keepWaiting(
                 member, member.candidate().nextStep(member.id(), deployments.nanoTime()) == Candidate.Step.ASK);
@@ -223,6 +220,7 @@ final class Admission {
         Optional<NewVersion> version = member.candidate().version();
         if (version.isPresent()
                 && member.candidate().isRejectedByBroker()
+                && !member.candidate().lacksStore()
                 && version.get().isExpired(now)) {
             return rejections.expired(member, version.get().handover());
         }
@@ -244,9 +242,62 @@ final class Admission {
         });
     }
 
-    /** Sends the member's join. Returns empty if the broker rejects it because of the running version. */
+    /** Lets the member join if it may. Returns empty if the broker rejects it because of the running version. */
     private CompletableFuture<Optional<StreamsGroupHeartbeatResponseData>> join(WaitingMember member, Call call) {
         StreamsGroupHeartbeatRequestData join = member.join();
+        if (!mustJoinAlone(member.candidate())) {
+            return send(member, join, call, accepted -> respond(member, join, accepted, call));
+        }
+        SoleJoin sole = new SoleJoin(join, call);
+        return sole.isGroupTaken()
+                .thenCompose(isTaken -> isTaken
+                        ? CompletableFuture.completedFuture(Optional.of(awaitComparison(member)))
+                        : send(member, join, call, accepted -> respondIfAlone(sole, member, join, accepted, call)));
+    }
+
+    private boolean mustJoinAlone(Candidate candidate) {
+        return deployments.allowed(candidate.groupId()) == TopologyChanges.ALLOW_SAFE
+                && candidate.version().filter(NewVersion::isDeployed).isEmpty()
+                && candidate.mustJoinAlone(reviewer.isStoreShared(), deployments.nanoTime());
+    }
+
+    private CompletableFuture<StreamsGroupHeartbeatResponseData> respondIfAlone(
+            SoleJoin sole,
+            WaitingMember member,
+            StreamsGroupHeartbeatRequestData join,
+            StreamsGroupHeartbeatResponseData accepted,
+            Call call) {
+        if (!member.candidate().lacksStore()) {
+            // Others wait for this description, and the store's own request may have gone to a member that has left.
+            accepted.setTopologyDescriptionRequired(true);
+        }
+        return sole.stayIfAlone()
+                .thenCompose(stays -> stays
+                        ? respond(member, join, accepted, call)
+                        : CompletableFuture.completedFuture(awaitComparison(member)));
+    }
+
+    /** Has a member reviewed again, until it has been compared with the group's members or these have left. */
+    private StreamsGroupHeartbeatResponseData awaitComparison(WaitingMember member) {
+        Candidate candidate = member.candidate();
+        if (!candidate.lacksStore()) {
+            candidate.foundOthers(deployments.nanoTime());
+            log.log(
+                    Level.INFO,
+                    "description of " + candidate.groupId(),
+                    "A new instance of application {} waits for the description of the instances that have joined first.",
+                    LogText.quoted(candidate.groupId()));
+        }
+        return startOver(member);
+    }
+
+    /** Sends a join. Returns empty if the broker rejects it because of the running version. */
+    private CompletableFuture<Optional<StreamsGroupHeartbeatResponseData>> send(
+            WaitingMember member,
+            StreamsGroupHeartbeatRequestData join,
+            Call call,
+            Function<StreamsGroupHeartbeatResponseData, CompletableFuture<StreamsGroupHeartbeatResponseData>>
+                    ifAccepted) {
         return JoinResult.send(join, call).thenCompose(result -> {
             StreamsGroupHeartbeatResponseData response = result.response();
             if (result.isRejected()) {
@@ -256,7 +307,9 @@ final class Admission {
                 // Clients retry immediately in this case.
                 return CompletableFuture.completedFuture(Optional.of(keepWaiting(member, false)));
             }
-            return respond(member, join, response, call).thenApply(Optional::of);
+            return response.errorCode() == Errors.NONE.code()
+                    ? ifAccepted.apply(response).thenApply(Optional::of)
+                    : CompletableFuture.completedFuture(Optional.of(response));
         });
     }
 
@@ -305,7 +358,17 @@ final class Admission {
     }
 
     private StreamsGroupHeartbeatResponseData joined(WaitingMember member, StreamsGroupHeartbeatResponseData response) {
-        deployed(member.candidate());
+        Candidate candidate = member.candidate();
+        if (candidate.instance().passReview() && candidate.lacksStore()) {
+            deployments.joinedUnreviewed();
+            log.warn(
+                    "instance " + candidate.instance().id(),
+                    "Process {} of application {} has joined without a review, because the description store or plugin"
+                            + " is unavailable. Check that its version can use the application's state.",
+                    LogText.quoted(member.details().processId()),
+                    LogText.quoted(candidate.groupId()));
+        }
+        deployed(candidate);
         deployments.remove(member);
         return response;
     }

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 
 /**
@@ -13,12 +14,14 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
  * RollingDeployments#nanoTime}. Thread-safe.
  *
  * <pre>
- * Unasked -> Asked -> Described -> Unchanged   the broker decides about its join
- *              |          +------> Reviewed    it is rejected, joins, or waits for a {@link Handover}
- *              +-----------------> Reviewed    by its topics, if it sends no description
+ * Unasked -> Asked -> Described -> Unchanged      the broker decides about its join
+ *              |          +------> Unreviewable   the store is unavailable, so it may only join an empty group
+ *              |          +------> Reviewed       it is rejected, joins, or waits for a {@link Handover}
+ *              +-----------------> Reviewed       by its topics, if it sends no description
  * </pre>
  *
- * A candidate starts over if the running version or the setting changes while it waits.
+ * A candidate starts over if the running version or the setting changes while it waits, and if it finds members that it
+ * has not been compared with.
  */
 final class Candidate {
 
@@ -42,6 +45,14 @@ final class Candidate {
         SKIP
     }
 
+    /** What has kept the instance from being compared with members that have the same topics. */
+    private enum Missing {
+        NOTHING,
+        /** No description is stored for its topics. A version that joins an empty group only pushes it afterwards. */
+        DESCRIPTION,
+        STORE
+    }
+
     private sealed interface Phase {}
 
     private record Unasked() implements Phase {}
@@ -51,6 +62,8 @@ final class Candidate {
     private record Described() implements Phase {}
 
     private record Unchanged() implements Phase {}
+
+    private record Unreviewable() implements Phase {}
 
     private record Reviewed(Ruling ruling) implements Phase {}
 
@@ -63,6 +76,9 @@ final class Candidate {
     private Phase phase = new Unasked();
     private long reviewStartedAt;
     private Optional<NewVersion> version = Optional.empty();
+    private Missing missing = Missing.NOTHING;
+    private OptionalLong foundOthersAt = OptionalLong.empty();
+    private boolean expectsNoDescription;
     private boolean differsFromStored;
     private boolean wasComparedInFull;
     private boolean rejectedByBroker;
@@ -112,7 +128,14 @@ final class Candidate {
 
     /** Returns the next step towards a description. The caller must ask its member if that is the step. */
     synchronized Step nextStep(String memberId, long now) {
-        if (!canDescribe || phase instanceof Unchanged || now - reviewStartedAt > DESCRIPTION_NANOS) {
+        if (phase instanceof Described) {
+            // However slow the store is, the review of the push ends with a result or a failure.
+            return Step.WAIT;
+        }
+        if (!canDescribe
+                || phase instanceof Unchanged
+                || phase instanceof Unreviewable
+                || now - reviewStartedAt > DESCRIPTION_NANOS) {
             return Step.SKIP;
         }
         if (phase instanceof Asked asked && asked.memberId().equals(memberId)) {
@@ -151,6 +174,48 @@ final class Candidate {
         reviewStartedAt = now;
     }
 
+    /**
+     * Records that the push could not be reviewed without the store. A version that is known to differ waits for it. So
+     * does any instance at first while the store is loading, because a sidecar starts together with its application.
+     */
+    synchronized void storeUnavailable(boolean isLoading, long now) {
+        missing = Missing.STORE;
+        if (isChanged() || (isLoading && now - arrival.nanoTime() <= DESCRIPTION_NANOS)) {
+            postponeReview(now);
+        } else {
+            phase = new Unreviewable();
+        }
+    }
+
+    synchronized boolean lacksStore() {
+        return missing == Missing.STORE;
+    }
+
+    /** Records that the description of a running version will never be available, as with a plugin in the brokers. */
+    synchronized void expectNoDescription() {
+        expectsNoDescription = true;
+    }
+
+    /**
+     * Returns whether the instance may only join a group without members of other instances.
+     *
+     * <p>It waits for their description without a limit if that is certain to come: the previous version has pushed
+     * one, and all proxies share the store. Otherwise these members may use an old client, or another proxy's memory.
+     */
+    synchronized boolean mustJoinAlone(boolean isStoreShared, long now) {
+        return switch (missing) {
+            case NOTHING -> false;
+            case STORE -> true;
+            case DESCRIPTION ->
+                (wasComparedInFull && isStoreShared) || now - foundOthersAt.orElse(now) <= DESCRIPTION_NANOS;
+        };
+    }
+
+    /** Records that the instance could not join alone. */
+    synchronized void foundOthers(long now) {
+        foundOthersAt = OptionalLong.of(foundOthersAt.orElse(now));
+    }
+
     /** Records that another push would fail too. */
     synchronized void cannotDescribe(String memberId, long now) {
         phase = new Asked(memberId, now, MAX_HEARTBEATS_WITHOUT_PUSH);
@@ -162,6 +227,7 @@ final class Candidate {
      */
     synchronized boolean screen(String digest, Optional<String> storedDigest) {
         instance.describedAs(digest);
+        missing = storedDigest.isPresent() || expectsNoDescription ? Missing.NOTHING : Missing.DESCRIPTION;
         differsFromStored =
                 storedDigest.filter(stored -> !stored.equals(digest)).isPresent();
         if (storedDigest.isPresent() && !differsFromStored && !rejectedByBroker) {
@@ -212,8 +278,8 @@ final class Candidate {
     /** Records that the broker rejects the join because of the running version. */
     synchronized void rejectedByBroker() {
         rejectedByBroker = true;
-        if (phase instanceof Unchanged) {
-            // Settings of internal topics have changed, which the description does not contain.
+        if (phase instanceof Unchanged || phase instanceof Unreviewable) {
+            // The version has changed after all, for example in settings of internal topics, which no description has.
             phase = new Unasked();
         }
     }

@@ -53,6 +53,16 @@ final class ChangeReviewer {
         this.switches = new SwitchReviewer(service);
     }
 
+    /** Returns whether the store has not been read yet, or the plugin has not started. */
+    boolean isStoreLoading() {
+        return !service.isLoaded();
+    }
+
+    /** Returns whether descriptions that other proxies store arrive here. Only such a store can lag. */
+    boolean isStoreShared() {
+        return service.history().map(history -> history.lag().isPresent()).orElse(true);
+    }
+
     /** Returns whether a description may be stored with which that of a joining instance can be compared. */
     CompletableFuture<Boolean> mayHaveDescription(
             String groupId, StreamsGroupHeartbeatRequestData.Topology joining, Call call) {

@@ -69,13 +69,16 @@ final class DeploymentFilter implements Filter<StreamsGroupHeartbeatRequestData,
             StreamsGroupHeartbeatRequestData request, Call call) {
         boolean isJoin = request.topology() != null;
         if (isJoin && deployments.isEnabled(request.groupId())) {
-            return JoinResult.send(request, call)
-                    .thenCompose(result -> result.isRejected()
-                            ? rejected(request, result.response(), call)
-                            : CompletableFuture.completedFuture(result.response()));
+            return JoinResult.send(request, call).thenCompose(result -> {
+                recordJoin(request, result.response(), call);
+                return result.isRejected()
+                        ? rejected(request, result.response(), call)
+                        : CompletableFuture.completedFuture(result.response());
+            });
         }
         return call.<StreamsGroupHeartbeatResponseData>proceed(request).thenCompose(response -> {
             if (isJoin) {
+                recordJoin(request, response, call);
                 rejectedJoins.log(
                         request.groupId(),
                         Objects.requireNonNull(request.topology()).subtopologies(),
@@ -87,6 +90,13 @@ final class DeploymentFilter implements Filter<StreamsGroupHeartbeatRequestData,
         });
     }
 
+    private void recordJoin(
+            StreamsGroupHeartbeatRequestData join, StreamsGroupHeartbeatResponseData response, Call call) {
+        if (response.errorCode() == Errors.NONE.code()) {
+            instances.of(join, call.context().clientId()).passReview();
+        }
+    }
+
     /** Returns whether this is the join of a new instance in a group whose versions are reviewed. */
     private boolean needsReview(StreamsGroupHeartbeatRequestData request, Call call) {
         return request.memberEpoch() == 0
@@ -94,13 +104,13 @@ final class DeploymentFilter implements Filter<StreamsGroupHeartbeatRequestData,
                 && call.version() >= 1
                 && !request.memberId().isBlank()
                 && deployments.isEnabled(request.groupId())
-                && (deployments.isWaiting(request.groupId(), request.memberId()) || !isAdmitted(request, call));
+                && (deployments.isWaiting(request.groupId(), request.memberId()) || !hasPassedReview(request, call));
     }
 
-    private boolean isAdmitted(StreamsGroupHeartbeatRequestData join, Call call) {
+    private boolean hasPassedReview(StreamsGroupHeartbeatRequestData join, Call call) {
         return instances
                 .find(join, call.context().clientId())
-                .filter(Instance::isAdmitted)
+                .filter(Instance::hasPassedReview)
                 .isPresent();
     }
 
@@ -131,9 +141,17 @@ final class DeploymentFilter implements Filter<StreamsGroupHeartbeatRequestData,
     /** Handles a join that the broker has rejected because of the running version. */
     private CompletableFuture<StreamsGroupHeartbeatResponseData> rejected(
             StreamsGroupHeartbeatRequestData join, StreamsGroupHeartbeatResponseData rejection, Call call) {
-        Optional<WaitingMember> member = add(join, call);
-        member.ifPresent(added -> added.candidate().rejectedByBroker());
-        return member.map(added -> advance(added, call)).orElseGet(() -> CompletableFuture.completedFuture(rejection));
+        return broker.server(call, join.groupId()).thenCompose(server -> {
+            Optional<WaitingMember> member = add(join, call);
+            if (member.isEmpty()) {
+                return CompletableFuture.completedFuture(rejection);
+            }
+            member.get().candidate().rejectedByBroker();
+            if (server == NativeSupport.Server.BROKER) {
+                member.get().candidate().expectNoDescription();
+            }
+            return advance(member.get(), call);
+        });
     }
 
     private Optional<WaitingMember> add(StreamsGroupHeartbeatRequestData join, Call call) {

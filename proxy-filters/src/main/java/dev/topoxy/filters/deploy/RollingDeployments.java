@@ -44,6 +44,7 @@ public final class RollingDeployments {
     private final LongAdder completed = new LongAdder();
     private final LongAdder refused = new LongAdder();
     private final LongAdder expired = new LongAdder();
+    private final LongAdder unreviewed = new LongAdder();
 
     /**
      * Creates an empty registry.
@@ -93,6 +94,11 @@ public final class RollingDeployments {
     /** Returns how many changed topologies have timed out while they waited. */
     public long expired() {
         return expired.sum();
+    }
+
+    /** Returns how many instances have joined without a review, because the description store was unavailable. */
+    public long unreviewed() {
+        return unreviewed.sum();
     }
 
     /** Returns whether this member is waiting for its review, or for the running version to stop. */
@@ -203,6 +209,10 @@ public final class RollingDeployments {
 
     void joined() {
         completed.increment();
+    }
+
+    void joinedUnreviewed() {
+        unreviewed.increment();
     }
 
     void failed(Deployment.State state) {

@@ -55,10 +55,12 @@ final class WaitingResponses {
         long waitedMs =
                 TimeUnit.NANOSECONDS.toMillis(now - member.candidate().arrival().nanoTime());
         long intervalMs = Math.max(MIN_REVIEW_INTERVAL_MS, Math.min(MAX_REVIEW_INTERVAL_MS, waitedMs / 4));
+        String detail = member.candidate().lacksStore()
+                ? "The proxy waits for its description store to compare the topology with the running one."
+                : "The proxy is comparing the topology with the running one.";
         return withoutTasks(member, (int) intervalMs)
                 .setTopologyDescriptionRequired(askForDescription)
-                .setStatus(
-                        status(Status.ASSIGNMENT_DELAYED, "The proxy is comparing the topology with the running one."));
+                .setStatus(status(Status.ASSIGNMENT_DELAYED, detail));
     }
 
     /** Lets the client reach the state RUNNING, so that a rolling update stops the next instance of the old version. */

@@ -13,6 +13,8 @@
  *       what is known about both versions, and {@code VersionComparison} decides.
  *   <li>If the broker rejects the join of an allowed version, {@code HandoverSteps} copies the committed offsets, waits
  *       until the group has no members, and resets it.
+ *   <li>An instance that could not be compared with others of the same topics only stays if it is alone in the group.
+ *       {@code SoleJoin} checks that.
  *   <li>The response to the accepted join goes to the client after any expired offsets have been restored.
  * </ol>
  *

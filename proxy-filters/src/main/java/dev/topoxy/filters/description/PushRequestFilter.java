@@ -92,7 +92,6 @@ final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData
         }
         StreamsGroups groups = cluster.groups();
         Instance instance = groups.instances().of(request, call.context().clientId());
-        instance.admit();
         return call.connection().clusterId().thenApply(clusterId -> {
             TopologyVersion topology = TopologyDescriptionIds.of(clusterId, request.groupId(), joined);
             groups.learn(topology);

@@ -29,7 +29,7 @@ public final class Instance {
     private final Map<Integer, Integer> threads = new HashMap<>(2);
 
     private Optional<String> digest = Optional.empty();
-    private boolean admitted;
+    private boolean passedReview;
 
     Instance(long now) {
         startedAt = now;
@@ -52,13 +52,15 @@ public final class Instance {
         threads.put(clientId.hashCode(), memberId.hashCode());
     }
 
-    /** Records that the broker has accepted a member of this instance. */
-    public synchronized void admit() {
-        admitted = true;
+    /** Records that further threads of this instance need no review, because one has joined. Returns whether that is new. */
+    public synchronized boolean passReview() {
+        boolean isNew = !passedReview;
+        passedReview = true;
+        return isNew;
     }
 
-    public synchronized boolean isAdmitted() {
-        return admitted;
+    public synchronized boolean hasPassedReview() {
+        return passedReview;
     }
 
     /** Records the digest of the description that the instance has pushed for a review. */

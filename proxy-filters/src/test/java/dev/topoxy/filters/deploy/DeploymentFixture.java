@@ -95,6 +95,22 @@ abstract class DeploymentFixture {
         return send(AppVersion.heartbeat(member, epoch));
     }
 
+    /**
+     * Sends the heartbeats of a waiting member, and its description on request, until it has joined, is rejected, or the
+     * time is over. Returns the last response.
+     */
+    StreamsGroupHeartbeatResponseData run(Duration time, AppVersion version, String member) {
+        long end = now + time.toNanos();
+        StreamsGroupHeartbeatResponseData response;
+        do {
+            response = beat(member);
+            if (response.topologyDescriptionRequired()) {
+                describe(version, member);
+            }
+        } while (now < end && response.memberEpoch() == WaitingResponses.WAITING_EPOCH);
+        return response;
+    }
+
     void leave(String member) {
         send(AppVersion.heartbeat(member, -1));
     }

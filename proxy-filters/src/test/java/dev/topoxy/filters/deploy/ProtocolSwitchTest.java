@@ -127,6 +127,7 @@ class ProtocolSwitchTest extends DeploymentFixture {
         coordinator.members.add("other");
 
         assertThat(beat("new").topologyDescriptionRequired()).isTrue();
+        describe(unnamed, "other");
         describe(unnamed, "new");
 
         assertThat(beat("new").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);

@@ -88,6 +88,13 @@ final class SimulatedCoordinator {
     /** The group while it is that of classic members, also after they have left. */
     Optional<DescribeGroupsResponseData.DescribedGroup> classic = Optional.empty();
 
+    /** Runs after each accepted join, before its response. */
+    Runnable afterJoin = () -> {};
+
+    /** Runs after each description of the group, before its response. */
+    Runnable afterDescribe = () -> {};
+
+    private final Map<String, String> processes = new HashMap<>();
     private boolean isClassic;
 
     SimulatedCoordinator() {
@@ -126,6 +133,8 @@ final class SimulatedCoordinator {
                     .flatMap(subtopology -> subtopology.repartitionSourceTopics().stream())
                     .forEach(topic ->
                             topics.putIfAbsent(topic.name(), topic.partitions() > 0 ? topic.partitions() : PARTITIONS));
+            processes.put(request.memberId(), request.processId());
+            afterJoin.run();
         } else if (topology.isEmpty()) {
             return response.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code());
         } else if (!members.contains(request.memberId())) {
@@ -259,12 +268,14 @@ final class SimulatedCoordinator {
                 .setMembers(members.stream()
                         .map(member -> new StreamsGroupDescribeResponseData.Member()
                                 .setMemberId(member)
+                                .setProcessId(processes.getOrDefault(member, "process-of-" + member))
                                 .setClientId("client-of-" + member)
                                 .setClientHost("/127.0.0.1")
                                 .setUserEndpoint(new Endpoint().setHost("h").setPort(1))
                                 .setAssignment(new Assignment())
                                 .setTargetAssignment(new Assignment()))
                         .toList());
+        afterDescribe.run();
         return new StreamsGroupDescribeResponseData().setGroups(List.of(group));
     }
 

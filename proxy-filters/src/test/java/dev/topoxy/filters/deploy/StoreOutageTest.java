@@ -3,9 +3,11 @@ package dev.topoxy.filters.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
+import dev.topoxy.filters.testkit.LogLines;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +25,8 @@ class StoreOutageTest extends DeploymentFixture {
 
     private volatile boolean isDown;
     private volatile boolean isPlugin;
+    private volatile boolean isLoaded = true;
+    private volatile boolean hangs;
 
     @BeforeEach
     void startOldVersionAndFailReads() {
@@ -34,6 +38,12 @@ class StoreOutageTest extends DeploymentFixture {
                     if (isPlugin && method.getName().equals("history")) {
                         return Optional.empty();
                     }
+                    if (method.getName().equals("isLoaded")) {
+                        return isLoaded;
+                    }
+                    if (hangs && method.getName().equals("storedDigest")) {
+                        return new CompletableFuture<>();
+                    }
                     return isDown && Set.of("getTopology", "storedDigest").contains(method.getName())
                             ? CompletableFuture.failedFuture(new IOException("down"))
                             : method.invoke(working, arguments);
@@ -43,12 +53,82 @@ class StoreOutageTest extends DeploymentFixture {
         isDown = true;
     }
 
-    @Test
-    void an_instance_with_the_same_topics_joins_although_the_outage_lasts() {
-        join(CACHING, "restarted");
-        run(Duration.ofSeconds(22), CACHING, "restarted");
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void an_instance_waits_while_others_work_and_then_joins_the_empty_group_unreviewed(boolean plugin) {
+        isPlugin = plugin;
+        join(CACHING, "new");
+        StreamsGroupHeartbeatResponseData waiting = run(TIMEOUT.multipliedBy(2), CACHING, "new");
+        assertThat(waiting.status().get(0).statusDetail()).contains("description store");
+        assertThat(coordinator.members).containsExactly("old");
+        assertThat(deployments.unreviewed()).isZero();
 
-        assertThat(coordinator.members).contains("restarted");
+        leave("old");
+        try (LogLines log = new LogLines(Admission.class)) {
+            assertThat(beat("new").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
+            assertThat(log.warnings()).anyMatch(line -> line.contains("'process-of-new'"));
+        }
+        assertThat(deployments.unreviewed()).isOne();
+    }
+
+    @Test
+    void only_the_threads_of_one_instance_join_an_empty_group_unreviewed() {
+        leave("old");
+        join(CACHING, "first");
+        connection.clientId("second-thread");
+        send(CACHING.join("sibling").setProcessId("process-of-first"));
+        join(CACHING, "second");
+
+        for (String member : List.of("first", "second", "sibling")) {
+            run(Duration.ofSeconds(30), CACHING, member);
+        }
+
+        assertThat(coordinator.members).containsExactlyInAnyOrder("first", "sibling");
+        assertThat(deployments.unreviewed()).isOne();
+    }
+
+    @Test
+    void a_store_that_is_loading_may_still_protect_an_empty_group() {
+        AppVersion unsafe = CACHING.withLocalStores("renamed");
+        leave("old");
+        isLoaded = false;
+        join(unsafe, "new");
+        run(Duration.ofSeconds(10), unsafe, "new");
+
+        isLoaded = true;
+        isDown = false;
+
+        assertThat(run(Duration.ofSeconds(10), unsafe, "new").errorMessage()).contains("cache");
+    }
+
+    @Test
+    void a_store_that_never_loads_does_not_keep_an_application_down() {
+        leave("old");
+        isLoaded = false;
+        join(CACHING, "new");
+        run(Duration.ofSeconds(30), CACHING, "new");
+
+        assertThat(coordinator.members).containsExactly("new");
+    }
+
+    @Test
+    void a_store_that_hangs_lets_no_instance_in() {
+        isDown = false;
+        hangs = true;
+        send(CACHING.join("new"));
+        assertThat(connection.send(CACHING.description("new"), 0)).isNotDone();
+
+        run(Duration.ofMinutes(1), CACHING, "new");
+
+        assertThat(coordinator.members).containsExactly("old");
+    }
+
+    @Test
+    void an_instance_does_not_wait_if_all_changes_are_allowed() {
+        allow(TopologyChanges.ALLOW);
+        join(CACHING, "new");
+
+        assertThat(beat("new").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
     }
 
     @ParameterizedTest
@@ -61,32 +141,21 @@ class StoreOutageTest extends DeploymentFixture {
         assertThat(coordinator.members).containsExactly("old");
 
         isDown = false;
-        run(Duration.ofSeconds(2), unsafe, "new");
 
-        assertThat(beat("new").errorMessage()).contains("cache");
+        assertThat(run(Duration.ofSeconds(4), unsafe, "new").errorMessage()).contains("cache");
         assertThat(coordinator.members).containsExactly("old");
     }
 
     @Test
     void a_version_with_other_topics_waits_until_it_has_been_reviewed() {
         join(CHANGED, "new");
+        beat("new");
         leave("old");
-        run(Duration.ofMinutes(1), CHANGED, "new");
+        assertThat(run(Duration.ofMinutes(1), CHANGED, "new").errorMessage()).isNull();
         assertThat(coordinator.members).isEmpty();
 
         isDown = false;
         run(Duration.ofMinutes(1), CHANGED, "new");
         assertThat(coordinator.members).containsExactly("new");
-    }
-
-    private void run(Duration time, AppVersion version, String member) {
-        long end = now + time.toNanos();
-        while (now < end) {
-            StreamsGroupHeartbeatResponseData response = beat(member);
-            assertThat(response.errorCode()).isZero();
-            if (response.topologyDescriptionRequired()) {
-                describe(version, member);
-            }
-        }
     }
 }
