@@ -12,11 +12,13 @@ import dev.topoxy.testkit.NumberedReader;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.RawClient;
 import dev.topoxy.testkit.SharedBrokers;
+import dev.topoxy.testkit.StreamsApp;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.awaitility.Awaitility;
@@ -67,6 +69,38 @@ class DrainIT {
             }
             assertThat(errors.seen()).isEmpty();
         }
+    }
+
+    @Test
+    void an_application_that_stops_after_its_sidecar_was_told_to_still_commits() throws Exception {
+        try (CheckedProxy sidecar = CheckedProxy.inFrontOf(cluster.bootstrap(), "drain-sidecar", "--mode", "sidecar");
+                Admin admin = cluster.admin()) {
+            var setup = StreamsApp.Setup.of(sidecar.bootstrap(), "drain-last-commit");
+            cluster.createTopics(1, setup.topics().all().toArray(String[]::new));
+            try (StreamsApp app = StreamsApp.start(setup.withSetting("commit.interval.ms", "3600000"))) {
+                app.produce(10);
+                Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> processedRecords(app) > 0);
+                sidecar.terminate();
+                Awaitility.await()
+                        .atMost(Duration.ofMinutes(1))
+                        .until(() -> sidecar.logLines().stream().anyMatch(line -> line.contains("draining")));
+            }
+
+            assertThat(sidecar.exitCode()).isZero();
+            assertThat(sidecar.logLines()).noneMatch(line -> line.contains("cut "));
+            assertThat(admin.listConsumerGroupOffsets(setup.applicationId())
+                            .partitionsToOffsetAndMetadata()
+                            .get()
+                            .values())
+                    .anyMatch(committed -> committed.offset() > 0);
+        }
+    }
+
+    private static double processedRecords(StreamsApp app) {
+        return app.streams().metrics().values().stream()
+                .filter(metric -> metric.metricName().name().equals("process-total"))
+                .mapToDouble(metric -> (Double) metric.metricValue())
+                .sum();
     }
 
     @Test

@@ -52,8 +52,8 @@ final class ProxySection {
             "shutdown.deadline.ms",
             Types.millis(0, Types.HOUR_MS),
             "20000",
-            "Time that pending requests have to finish during a shutdown. Remaining connections are then closed. "
-                    + "See [Stopping](operations.md#stopping).");
+            "Time that pending requests have to finish during a shutdown. A sidecar relays for this long, unless its"
+                    + " application disconnects sooner. Remaining connections are then closed. See [Stopping](operations.md#stopping).");
 
     private static final ConfigKey<Integer> MAX_CONNECTIONS = ConfigKey.of(
             "max.connections",
@@ -205,8 +205,8 @@ final class ProxySection {
                 root.getOrDefault(EVENT_LOOP_THREADS),
                 readTcp(root.section(TCP)),
                 readLimits(root.getOrDefault(MAX_REQUEST_BYTES), root.section(LIMITS)));
-        DrainSettings drain =
-                new DrainSettings(root.getOrDefault(SHUTDOWN_DELAY), root.getOrDefault(SHUTDOWN_DEADLINE));
+        DrainSettings drain = new DrainSettings(
+                root.getOrDefault(SHUTDOWN_DELAY), root.getOrDefault(SHUTDOWN_DEADLINE), mode != Mode.SIDECAR);
         SectionReader adminSection = root.section(AdminSection.SECTION);
         AdminConfig admin = AdminSection.read(adminSection, environment);
         ServedApplications served = adminSection.getOrDefault(AdminSection.APPLICATIONS);

@@ -26,8 +26,11 @@ import org.slf4j.LoggerFactory;
  * prevents their clients from all reconnecting elsewhere at the same moment. A session works normally until its wave
  * starts. It then accepts no further requests and closes after its last response.
  *
+ * <p>Clients that have no other proxy are not sent away. They are served, also on new connections, until they have gone.
+ *
  * <pre>
  * accepting --delay--> draining in waves, within half the deadline --deadline--> closing --grace--> aborted
+ *                 \--> accepting, if clients have no other proxy ----deadline--/
  * </pre>
  */
 final class Drain {
@@ -43,7 +46,7 @@ final class Drain {
     /** Time for clients to read the responses that the proxy received before the deadline. */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
-    private static final int GRACE_PAUSE_MILLIS = 10;
+    private static final int POLL_MILLIS = 10;
 
     private final DrainSettings settings;
     private final Supplier<? extends Collection<Session>> sessions;
@@ -64,7 +67,7 @@ final class Drain {
      * Drains all sessions. Blocks until no connection is left, or until about {@link #GRACE} after the deadline. Must
      * not run on an event loop.
      *
-     * @param stopAccepting callback that stops accepting connections; runs after the delay
+     * @param stopAccepting callback that stops accepting connections; runs before the first session is drained
      */
     void run(Runnable stopAccepting) throws InterruptedException {
         if (!settings.delay().isZero()) {
@@ -73,9 +76,12 @@ final class Drain {
                     settings.delay().toMillis());
             Thread.sleep(settings.delay().toMillis());
         }
-        stopAccepting.run();
         long begin = System.nanoTime();
         long deadline = begin + settings.deadline().toNanos();
+        if (!settings.clientsHaveOtherProxies()) {
+            awaitClients(deadline);
+        }
+        stopAccepting.run();
         long nextProgress = begin;
         int wave = waveSize(sessions.get().size());
         for (Collection<Session> left = sessions.get(); !left.isEmpty(); left = sessions.get()) {
@@ -96,6 +102,17 @@ final class Drain {
             TimeUnit.NANOSECONDS.sleep(Math.min(pauseNanos(), Math.max(1, deadline - now)));
         }
         log.info("drained in {} ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin));
+    }
+
+    private void awaitClients(long deadline) throws InterruptedException {
+        if (!sessions.get().isEmpty()) {
+            log.info(
+                    "draining: relaying until the application has disconnected, for at most {} ms (shutdown.deadline.ms)",
+                    settings.deadline().toMillis());
+        }
+        while (!sessions.get().isEmpty() && deadline - System.nanoTime() > 0) {
+            Thread.sleep(POLL_MILLIS);
+        }
     }
 
     /**
@@ -149,7 +166,7 @@ final class Drain {
                 counted(connections.get(), "connection"),
                 counted(requests.get(), "unanswered request"));
         while (!sessions.get().isEmpty() && end - System.nanoTime() > 0) {
-            Thread.sleep(GRACE_PAUSE_MILLIS);
+            Thread.sleep(POLL_MILLIS);
         }
         int unread = sum(sessions.get(), session -> session.unsentBytes() > 0 ? 1 : 0);
         if (unread > 0) {

@@ -38,9 +38,13 @@ class DrainTest {
     private static final Duration NEVER = Duration.ofHours(1);
 
     private static CompletableFuture<Void> drain(TestProxy proxy, Duration delay, Duration deadline) {
+        return drain(proxy, new DrainSettings(delay, deadline));
+    }
+
+    private static CompletableFuture<Void> drain(TestProxy proxy, DrainSettings settings) {
         return CompletableFuture.runAsync(() -> {
             try {
-                proxy.server().drain(new DrainSettings(delay, deadline));
+                proxy.server().drain(settings);
             } catch (InterruptedException e) {
                 throw new AssertionError(e);
             }
@@ -268,6 +272,55 @@ class DrainTest {
             }
         } finally {
             thread.shutdownNow();
+        }
+    }
+
+    private static CompletableFuture<Void> drainSidecar(TestProxy proxy, Duration deadline) {
+        return drain(proxy, new DrainSettings(Duration.ZERO, deadline, false));
+    }
+
+    @Test
+    void a_sidecar_serves_old_and_new_connections_until_its_clients_have_gone() throws Exception {
+        try (LogCapture log = LogCapture.of(Drain.class);
+                ScriptedBroker broker = ScriptedBroker.responding(BrokerResponses::echo);
+                TestProxy proxy = TestProxy.of(broker);
+                Wire first = proxy.connect()) {
+            assertServes(first, 1);
+            CompletableFuture<Void> drain = drainSidecar(proxy, NEVER);
+            await().until(() -> !log.lines().isEmpty());
+
+            try (Wire second = proxy.connect()) {
+                assertServes(second, 1);
+                assertServes(first, 2);
+                first.close();
+                assertServes(second, 2);
+                assertThat(drain).isNotDone();
+            }
+
+            assertEnds(drain);
+        }
+    }
+
+    @Test
+    void a_sidecar_without_clients_stops_at_once() throws Exception {
+        try (ScriptedBroker broker = ScriptedBroker.responding(BrokerResponses::echo);
+                TestProxy proxy = TestProxy.of(broker)) {
+            assertEnds(drainSidecar(proxy, NEVER));
+        }
+    }
+
+    @Test
+    void a_sidecar_closes_the_connections_that_are_left_at_its_deadline() throws Exception {
+        try (ScriptedBroker broker = ScriptedBroker.responding(BrokerResponses::echo);
+                TestProxy proxy = TestProxy.of(broker);
+                Wire client = proxy.connect()) {
+            assertServes(client, 1);
+
+            CompletableFuture<Void> drain = drainSidecar(proxy, Duration.ofMillis(100));
+
+            assertClosedGracefully(client);
+            client.close();
+            assertEnds(drain);
         }
     }
 
