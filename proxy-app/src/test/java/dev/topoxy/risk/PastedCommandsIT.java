@@ -98,6 +98,7 @@ class PastedCommandsIT {
                 .withFastHeartbeats()
                 .withSasl(BrokerSasl.withAdmin()
                         .withPlainUser("eu", "secret")
+                        .withPlainUser("stranger", "secret")
                         .withPlainUser("global", "secret")
                         .withPlainUser("classic", "secret")
                         .withPlainUser("streams", "secret")));
@@ -306,6 +307,22 @@ class PastedCommandsIT {
         }
     }
 
+    @Test
+    void a_stranger_who_claims_the_id_of_a_running_application_is_offered_none_of_its_rights() throws Exception {
+        try (EndangeredApp stranger = new EndangeredApp(neighbour.name, around)
+                .with(BrokerSasl.plainClient("stranger", "secret"))
+                .with(Map.of("state.dir", directory.resolve("stranger").toString()))) {
+            stranger.prepare(Losses.copy(stranger)).start();
+
+            await("the reason")
+                    .untilAsserted(() -> assertThat(stranger.get("applications").path("rejectedClients"))
+                            .filteredOn(client -> client.path("user").asText().equals("stranger"))
+                            .anyMatch(client ->
+                                    client.path("text").asText().contains("internal topics of application orders-eu"))
+                            .noneMatch(client -> client.has("command")));
+        }
+    }
+
     private static String commandAfterFailure(EndangeredApp app, Consumer<StreamsBuilder> topology) throws IOException {
         KafkaStreams denied = app.prepare(topology);
         try {
@@ -424,7 +441,7 @@ class PastedCommandsIT {
             try (Stream<Path> files = Files.walk(Workspace.module().resolveSibling(module + "/src/main/java"))) {
                 assertThat(files.filter(file -> Files.isRegularFile(file)
                                 && !file.endsWith("ShellCommand.java")
-                                && !file.endsWith("AclsCommand.java")))
+                                && !file.endsWith("AclScript.java")))
                         .allSatisfy(file -> assertThat(file)
                                 .content(StandardCharsets.UTF_8)
                                 .doesNotContainPattern("\".*kafka-[a-z-]+\\.sh"));

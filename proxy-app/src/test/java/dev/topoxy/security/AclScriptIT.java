@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.app.cli.Command;
+import dev.topoxy.monitor.judge.diagnosis.MissingAcls;
+import dev.topoxy.monitor.observe.traffic.ClientRole;
+import dev.topoxy.monitor.observe.traffic.Failure;
+import dev.topoxy.monitor.observe.traffic.Operation;
+import dev.topoxy.monitor.observe.traffic.RejectedClient;
 import dev.topoxy.testkit.BrokerSasl;
 import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.KafkaArtifacts;
@@ -11,9 +16,11 @@ import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.OperatorShell;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
@@ -23,6 +30,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -30,7 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The script of {@code topoxy acls} on a cluster that allows everyone where no ACL exists. */
+/** The ACLs that Topoxy prints, on a cluster that allows everyone where no ACL exists. */
 @Tag("long")
 class AclScriptIT {
 
@@ -45,7 +53,7 @@ class AclScriptIT {
     Path directory;
 
     @Test
-    void the_script_takes_no_right_from_a_neighbour_or_an_administrator() throws Exception {
+    void printed_acls_take_no_right_from_a_neighbour_or_an_administrator() throws Exception {
         try (KafkaCluster cluster = KafkaCluster.start(OPEN_CLUSTER);
                 Admin operator = login(cluster, "operator");
                 Admin neighbour = login(cluster, "neighbour");
@@ -61,7 +69,9 @@ class AclScriptIT {
             List<Set<AclOperation>> ofOperator = rights(operator);
             List<Set<AclOperation>> ofNeighbour = rights(neighbour);
 
-            String output = runScriptAsOperator(cluster);
+            OperatorShell shell = operatorShell(cluster);
+            String output = shell.paste("/bin/sh " + script(cluster) + " --command-config \"$COMMAND_CONFIG\"");
+            assertThat(shell.paste(commandForDeniedApplication())).contains("Skipped");
 
             await().ignoreExceptions()
                     .until(() -> rights(topoxy, "guarded-fleet").contains(AclOperation.WRITE));
@@ -75,7 +85,20 @@ class AclScriptIT {
         }
     }
 
-    private String runScriptAsOperator(KafkaCluster cluster) throws Exception {
+    /** Returns the advice for a denied transactional id. It names a prefix, which would close the ids of others. */
+    private static String commandForDeniedApplication() {
+        Failure denial = Failure.of(
+                Failure.Target.of(Operation.JOIN, "orders"),
+                Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.name(),
+                "",
+                new Failure.Source(ClientRole.PRODUCER, "orders", "orders-1", "127.0.0.1"),
+                Instant.now());
+        return MissingAcls.of(new RejectedClient("orders-1", denial, Optional.of("orders"), List.of(denial)))
+                .flatMap(MissingAcls::command)
+                .orElseThrow();
+    }
+
+    private Path script(KafkaCluster cluster) throws Exception {
         String config = """
                 clusters:
                   - bootstrap.servers: %s
@@ -83,15 +106,19 @@ class AclScriptIT {
                       group.streams.topology.description.class: kafka
                       plugin.config: {topic: shared, fleet.topic: guarded-fleet}
                 """.formatted(cluster.bootstrap());
-        Path script = Files.writeString(
+        return Files.writeString(
                 directory.resolve("acls.sh"),
                 Command.named("acls").orElseThrow().run(List.of(), Map.of("TOPOXY_CONFIG", config)));
+    }
+
+    private OperatorShell operatorShell(KafkaCluster cluster) throws Exception {
         Path login = Files.write(
                 directory.resolve("admin.properties"),
                 BrokerSasl.plainClient("operator", "secret").entrySet().stream()
                         .map(Object::toString)
                         .toList());
-        return new OperatorShell(directory, Map.of()).paste("/bin/sh " + script + " --command-config " + login);
+        return new OperatorShell(
+                directory, Map.of("BOOTSTRAP_SERVERS", cluster.bootstrap(), "COMMAND_CONFIG", login.toString()));
     }
 
     private static Admin login(KafkaCluster cluster, String user) {

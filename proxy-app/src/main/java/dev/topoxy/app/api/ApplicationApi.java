@@ -99,7 +99,7 @@ record ApplicationApi(Clusters clusters, Supplier<List<String>> shortages) {
                 page,
                 SharedProblem.in(all).stream().map(ApplicationList.Shared::of).toList(),
                 cluster.rejectedClients().stream()
-                        .map(ApplicationList.Rejected::of)
+                        .map(client -> ApplicationList.Rejected.of(client, all))
                         .toList(),
                 gaps);
     }

@@ -76,11 +76,19 @@ public record ApplicationList(
             Instant last,
             long count) {
 
-        static Rejected of(RejectedClient client) {
+        static Rejected of(RejectedClient client, List<Verdict> applications) {
             Failure failure = client.failure();
             ErrorText text = ErrorText.of(client);
             Optional<MissingAcls> acls = MissingAcls.of(client);
             List<String> sentences = new ArrayList<>(List.of(text.advice()));
+            Optional<String> owner =
+                    acls.flatMap(each -> each.ownerAmong(applications.stream().map(Verdict::application)));
+            if (owner.isPresent()) {
+                sentences.add(
+                        "No command is offered, because it would give this user the group or the internal topics of"
+                                + " application " + owner.get() + ". Check the client's application.id and its login.");
+                acls = Optional.empty();
+            }
             acls.map(MissingAcls::cautions).ifPresent(sentences::addAll);
             return new Rejected(
                     client.clientId(),

@@ -10,12 +10,15 @@ import dev.topoxy.monitor.observe.traffic.Operation;
 import dev.topoxy.monitor.observe.traffic.RejectedClient;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -149,49 +152,79 @@ public final class MissingAcls {
         if (user.usesIam()) {
             return Optional.empty();
         }
-        String principal = user.principal();
-        Stream.Builder<Optional<String>> commands = Stream.builder();
-        if (needsGroup) {
-            commands.add(ShellCommand.ALLOW_GROUP.with(principal, application));
-        }
-        if (needsPrefix) {
-            commands.add(ShellCommand.ALLOW_INTERNAL_TOPICS.with(principal, application + "-"));
-        }
-        if (needsTransactions) {
-            commands.add(ShellCommand.ALLOW_TRANSACTIONS.with(principal, application + "-"));
-        }
-        operationsByTopic.values().stream()
-                .distinct()
-                // An application runs without Delete, so that is the first to be left out of a long line.
-                .sorted(Comparator.comparing(operations -> operations.contains("Delete")))
-                .forEach(operations ->
-                        commands.add(ShellCommand.ALLOW_TOPIC.with(principal, operations, topicsWith(operations))));
-        return ShellCommand.sequence(commands.build());
+        Stream<Optional<String>> denied = Stream.concat(allowGroupIf(has(GROUP)), allowTopics(this::isDenied));
+        return ShellCommand.granting(denied, foreseen());
     }
 
-    private List<String> topicsWith(Set<String> operations) {
-        return operationsByTopic.keySet().stream()
-                .filter(topic -> operations.equals(operationsByTopic.get(topic)))
-                .limit(MAX_TOPICS)
-                .toList();
+    /** Returns the commands for what the brokers have not denied by name, and what may thus be open to everyone. */
+    private Stream<Optional<String>> foreseen() {
+        Stream.Builder<Optional<String>> commands = Stream.builder();
+        allowGroupIf(needsGroup && !has(GROUP)).forEach(commands);
+        if (needsPrefix) {
+            commands.add(ShellCommand.ALLOW_INTERNAL_TOPICS.with(user.principal(), application + "-"));
+        }
+        if (needsTransactions) {
+            commands.add(ShellCommand.ALLOW_TRANSACTIONS.with(user.principal(), application + "-"));
+        }
+        allowTopics(topic -> !isDenied(topic)).forEach(commands);
+        return commands.build();
+    }
+
+    private boolean isDenied(String topic) {
+        return failures.stream()
+                .anyMatch(each -> each.error().equals(TOPIC) && each.topic().equals(topic));
+    }
+
+    private Stream<Optional<String>> allowGroupIf(boolean condition) {
+        return condition ? Stream.of(ShellCommand.ALLOW_GROUP.with(user.principal(), application)) : Stream.empty();
+    }
+
+    /** Returns one command for all topics that need the same operations. */
+    private Stream<Optional<String>> allowTopics(Predicate<String> included) {
+        Map<Set<String>, List<String>> topicsByOperations = operationsByTopic.keySet().stream()
+                .filter(included)
+                .collect(Collectors.groupingBy(operationsByTopic::get, LinkedHashMap::new, Collectors.toList()));
+        return topicsByOperations.entrySet().stream()
+                // An application runs without Delete, so that is the first to be left out of a long line.
+                .sorted(Comparator.comparing(each -> each.getKey().contains("Delete")))
+                .map(each -> ShellCommand.ALLOW_TOPIC.with(
+                        user.principal(),
+                        each.getKey(),
+                        each.getValue().stream().limit(MAX_TOPICS).toList()));
     }
 
     /** Returns what to know before running the command. */
     public List<String> cautions() {
         List<String> sentences = new ArrayList<>();
         if (needsPrefix || needsTransactions) {
-            sentences.add(
-                    "Check first that nobody else has names that start with `" + application + "-`: the command opens"
-                            + " them to this user, and closes them to users who rely on `allow.everyone.if.no.acl.found`.");
+            sentences.add("Check first that nobody else has names that start with `" + application
+                    + "-`: the command opens them to this user.");
         }
         if (needsTransactions && !has(TRANSACTION)) {
             sentences.add("Only exactly-once processing needs the transactional ids.");
+        }
+        if (foreseen().anyMatch(Optional::isPresent)) {
+            sentences.add("If the brokers set `allow.everyone.if.no.acl.found`, the command skips ACLs that could lock"
+                    + " others out. If that setting is false, set `ALLOW_EVERYONE=false`.");
         }
         if (user.name().isEmpty()) {
             sentences.add(
                     "Set PRINCIPAL to the user as the brokers name it, such as `User:orders` or a service account.");
         }
         return command().isPresent() ? sentences : List.of();
+    }
+
+    /**
+     * Returns the name of an application whose group or internal topics the command would open. Any client can claim any
+     * application id, so one that has never joined must not be offered those.
+     */
+    public Optional<String> ownerAmong(Stream<Application> known) {
+        return known.filter(each -> !each.membership().members().isEmpty()
+                        || !each.offsets().partitions().isEmpty())
+                .map(Application::name)
+                .filter(name -> name.equals(application)
+                        || ((needsPrefix || needsTransactions) && name.startsWith(application + "-")))
+                .findFirst();
     }
 
     Problem offeredIn(Problem problem) {

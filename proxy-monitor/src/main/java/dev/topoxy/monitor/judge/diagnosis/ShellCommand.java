@@ -1,5 +1,6 @@
 package dev.topoxy.monitor.judge.diagnosis;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,6 +58,16 @@ public enum ShellCommand {
 
     private static final String SEPARATOR = ";";
 
+    /**
+     * With {@code allow.everyone.if.no.acl.found=true}, the first ACL on a resource locks all other users out of it. Brokers
+     * list that setting if they have it, but hide its value. So it counts as true unless the operator says otherwise.
+     */
+    private static final String IF_CLOSED = "case ${ALLOW_EVERYONE:-$(kafka-configs.sh --bootstrap-server " + SERVERS
+            + " --command-config " + CONFIG + " --describe --all --entity-type brokers || echo true)} in"
+            + " true|*allow.everyone*) echo 'Skipped ACLs that could lock others out.' ;; *) ";
+
+    private static final String END_IF = " ;; esac";
+
     /** The page shows this much of a command, and nobody should copy more than they see. */
     private static final int MAX_CHARS = 2_000;
 
@@ -94,10 +105,31 @@ public enum ShellCommand {
 
     /** Returns one line that runs commands in turn. It leaves out those that would make it too long. */
     static Optional<String> sequence(Stream<Optional<String>> commands) {
-        return commands.flatMap(Optional::stream).reduce((line, next) -> {
-            String longer = String.join(" ", line, SEPARATOR, next);
-            return longer.length() <= MAX_CHARS ? longer : line;
-        });
+        return sequence(commands, MAX_CHARS);
+    }
+
+    private static Optional<String> sequence(Stream<Optional<String>> commands, int maxChars) {
+        return commands.flatMap(Optional::stream)
+                .filter(command -> command.length() <= maxChars)
+                .reduce((line, next) -> {
+                    String longer = String.join(" ", line, SEPARATOR, next);
+                    return longer.length() <= maxChars ? longer : line;
+                });
+    }
+
+    /**
+     * Returns one line that grants rights, and takes none away.
+     *
+     * @param denied commands for resources that the brokers have denied to somebody, and that an ACL thus cannot close
+     * @param foreseen commands for other resources. They only run on a cluster that denies what has no ACL.
+     */
+    static Optional<String> granting(Stream<Optional<String>> denied, Stream<Optional<String>> foreseen) {
+        Optional<String> certain = sequence(denied);
+        String before = certain.map(line -> line + " " + SEPARATOR + " ").orElse("");
+        int room = MAX_CHARS - before.length() - IF_CLOSED.length() - END_IF.length();
+        return sequence(foreseen, room)
+                .map(line -> before + IF_CLOSED + line + END_IF)
+                .or(() -> certain);
     }
 
     /** Returns a line with an address and a file of client settings in the place of the shell's variables. */
@@ -118,7 +150,25 @@ public enum ShellCommand {
             return Optional.empty();
         }
         List<String> words = CommandForm.words(text);
-        return String.join(" ", words).equals(text) && areCommands(words) ? Optional.of(text) : Optional.empty();
+        return String.join(" ", words).equals(text) && areCommands(withoutCondition(words))
+                ? Optional.of(text)
+                : Optional.empty();
+    }
+
+    /** Removes the words that {@link #granting} puts around the last commands of a line. */
+    private static List<String> withoutCondition(List<String> words) {
+        List<String> start = CommandForm.words(IF_CLOSED);
+        List<String> end = CommandForm.words(END_IF);
+        int from = Collections.indexOfSubList(words, start);
+        int to = words.size() - end.size();
+        boolean startsCommand = from == 0 || (from > 0 && words.get(from - 1).equals(SEPARATOR));
+        if (!startsCommand
+                || to < from + start.size()
+                || !words.subList(to, words.size()).equals(end)) {
+            return words;
+        }
+        return Stream.concat(words.subList(0, from).stream(), words.subList(from + start.size(), to).stream())
+                .toList();
     }
 
     private static boolean areCommands(List<String> words) {

@@ -154,7 +154,8 @@ class ErrorDiagnosisTest {
 
         assertProblem("User alice may not describe changelog " + CHANGELOG);
         assertThat(problems().get(0).command())
-                .isEqualTo(ShellCommand.ALLOW_INTERNAL_TOPICS.with("User:alice", "shop-"));
+                .isEqualTo(ShellCommand.granting(
+                        Stream.empty(), Stream.of(ShellCommand.ALLOW_INTERNAL_TOPICS.with("User:alice", "shop-"))));
         assertThat(problems().get(0).text()).contains("nobody else has names that start with `shop-`");
     }
 
@@ -162,6 +163,7 @@ class ErrorDiagnosisTest {
     void internal_topics_whose_names_are_known_need_no_prefix() {
         shop.join().write(CHANGELOG, Errors.TOPIC_AUTHORIZATION_FAILED);
         List<String> changelogs = List.of("shop-counts-changelog", CHANGELOG);
+        List<String> operations = List.of("Create", "Read", "Write");
         var topology = new PartialTopology(List.of(), changelogs, true, List.of(), List.of(), true);
         Application application = Application.builder("shop", scene.instant())
                 .topology(new TopologyState(
@@ -170,7 +172,10 @@ class ErrorDiagnosisTest {
 
         assertThat(MissingAcls.of(application, scene.errors("shop").failures().get(0))
                         .command())
-                .isEqualTo(ShellCommand.ALLOW_TOPIC.with("User:alice", List.of("Create", "Read", "Write"), changelogs));
+                .as("only the topic that was denied is known to be closed")
+                .isEqualTo(ShellCommand.granting(
+                        Stream.of(ShellCommand.ALLOW_TOPIC.with("User:alice", operations, CHANGELOG)),
+                        Stream.of(ShellCommand.ALLOW_TOPIC.with("User:alice", operations, "shop-counts-changelog"))));
     }
 
     @Test

@@ -71,6 +71,24 @@ class ShellCommandTest {
     }
 
     @Test
+    void a_line_with_a_condition_is_only_rebuilt_as_a_whole() {
+        Optional<String> group = ShellCommand.ALLOW_GROUP.with("User:shop", "a ;; esac");
+        String line =
+                ShellCommand.granting(Stream.of(group), Stream.of(group, group)).orElseThrow();
+
+        assertThat(ShellCommand.rebuild(line)).contains(line);
+        assertThat(ShellCommand.granting(Stream.empty(), Stream.of(group)).flatMap(ShellCommand::rebuild))
+                .isPresent();
+        assertThat(List.of(
+                        line + " ; reboot",
+                        line.replace("echo true", "reboot"),
+                        line.replace(" ; case", " case"),
+                        line.replace(";; *) ", ";; *) reboot ; "),
+                        line.substring(0, line.lastIndexOf(" ;;"))))
+                .allSatisfy(forged -> assertThat(ShellCommand.rebuild(forged)).isEmpty());
+    }
+
+    @Test
     void a_stored_command_can_only_lift_the_limits_of_a_topic() {
         String command =
                 ShellCommand.KEEP_MORE.with("orders", "retention.ms=-1").orElseThrow();
