@@ -3,6 +3,7 @@ package dev.topoxy.app;
 import dev.topoxy.app.cli.Command;
 import dev.topoxy.app.cli.CommandException;
 import dev.topoxy.app.cli.Completion;
+import dev.topoxy.app.cli.Help;
 import dev.topoxy.app.cli.RunOptions;
 import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.config.ConfigLoader;
@@ -96,14 +97,17 @@ public final class Topoxy {
     int run(String... args) {
         try {
             if (args.length == 0 || args[0].startsWith("-")) {
-                return runProxy(false, args);
+                return runProxy(Optional.empty(), args);
             }
             String[] rest = Arrays.copyOfRange(args, 1, args.length);
             return switch (args[0]) {
-                case "run" -> runProxy(false, rest);
-                case "check" -> runProxy(true, rest);
-                case "help" -> print(RunOptions.help());
-                case "completion" -> print(completion(rest).script());
+                case "run", "check" -> runProxy(Optional.of(args[0]), rest);
+                case "help" -> print(Help.of(rest.length == 0 ? "help" : rest[0]));
+                case "completion" ->
+                    print(
+                            asksForHelp(rest)
+                                    ? Help.of("completion")
+                                    : completion(rest).script());
                 default -> print(command(args[0]).withProgressTo(err).run(List.of(rest), environment));
             };
         } catch (CommandException e) {
@@ -140,7 +144,11 @@ public final class Topoxy {
     }
 
     private static Command command(String name) throws CommandException {
-        return Command.named(name).orElseThrow(() -> CommandException.usage("unknown command '" + name + "'"));
+        return Command.named(name).orElseThrow(() -> Help.unknownCommand(name));
+    }
+
+    private static boolean asksForHelp(String... arguments) {
+        return Arrays.stream(arguments).anyMatch(List.of("--help", "-h")::contains);
     }
 
     private static Completion completion(String... arguments) throws CommandException {
@@ -151,13 +159,14 @@ public final class Topoxy {
                 .orElseThrow(() -> CommandException.usage("use 'topoxy completion bash' or 'topoxy completion zsh'"));
     }
 
-    private int runProxy(boolean check, String... args) throws CommandException {
+    private int runProxy(Optional<String> command, String... args) throws CommandException {
+        boolean check = command.equals(Optional.of("check"));
         if (!check) {
             ClassPreloader.start();
         }
         RunOptions options = RunOptions.parse(args);
         if (options.isHelp()) {
-            return print(RunOptions.help());
+            return print(Help.of(command.orElse("help")));
         }
         if (options.isVersion()) {
             return print("topoxy " + version() + " (commit " + commit() + ")\n");

@@ -10,12 +10,14 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TopoxyTest {
     private final StringWriter out = new StringWriter();
@@ -35,10 +37,11 @@ class TopoxyTest {
     }
 
     @Test
-    void help_fits_a_screen_and_has_an_example() {
+    void help_says_what_each_command_does_and_has_an_example() {
         assertThat(run("--help")).isZero();
         assertThat(out.toString().lines())
-                .hasSizeLessThanOrEqualTo(25)
+                .anyMatch(line -> line.matches("  groups +List the Streams groups.*"))
+                .anyMatch(line -> line.matches("  run +Run the proxy.*"))
                 .allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(100));
         assertThat(out.toString())
                 .contains("topoxy --bootstrap-servers broker1:9092 --discover")
@@ -74,12 +77,47 @@ class TopoxyTest {
         assertThat(err.toString()).contains("unknown command 'start'");
     }
 
+    @ParameterizedTest
+    @CsvSource({"grups, groups", "exlpain, explain", "chek, check", "checktopology, check-topology"})
+    void a_misspelled_command_gets_a_suggestion(String typed, String meant) {
+        assertThat(run(typed)).isEqualTo(2);
+        assertThat(run("help", typed)).isEqualTo(2);
+        assertThat(err.toString().lines()).hasSize(2).allMatch(line -> line.contains("did you mean " + meant + "?"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"run", "check", "groups", "describe", "diff", "check-topology", "health", "ping", "completion"})
+    void every_command_has_a_help_text(String command) {
+        assertThat(run(command, "--help")).isZero();
+        String help = out.toString();
+        assertThat(help.lines().findFirst().orElseThrow())
+                .startsWith("Usage: topoxy ")
+                .contains(command);
+        assertThat(help).contains("Example:", "Exit codes:");
+
+        assertThat(run("help", command)).isZero();
+        assertThat(out.toString()).isEqualTo(help + help);
+    }
+
     @Test
-    void every_command_has_a_help_text() {
-        for (String command : List.of("groups", "describe", "diff", "check-topology", "health", "ping")) {
-            assertThat(run(command, "--help")).isZero();
-            assertThat(out.toString()).contains("Usage: topoxy " + command, "Example:", "Exit codes:");
-        }
+    void both_spellings_of_the_bootstrap_servers_work_everywhere() {
+        assertThat(run("check", "--bootstrap-server", "b1:9092")).isZero();
+        assertThat(run("acls", "--bootstrap-server=b2:9092")).isZero();
+        assertThat(out.toString()).contains("in front of b1:9092", "--bootstrap-server b2:9092");
+        assertThat(run("ping", "--bootstrap-servers", "127.0.0.1:1,127.0.0.1:2"))
+                .isEqualTo(1);
+        assertThat(run("audit", "orders", "--bootstrap-server", "b")).isEqualTo(2);
+        assertThat(err.toString()).contains("no connection to 127.0.0.1:1", "'b' is not host:port");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"describe", "diff", "explain"})
+    void a_group_is_an_argument_or_an_option(String command) {
+        assertThat(run(command, "orders", "--admin", "http://127.0.0.1:1")).isEqualTo(1);
+        assertThat(run(command, "--admin", "http://127.0.0.1:1", "--group", "orders"))
+                .isEqualTo(1);
+        assertThat(err.toString().lines()).hasSize(2).allMatch(line -> line.contains("no connection"));
     }
 
     @Test
@@ -194,9 +232,12 @@ class TopoxyTest {
 
     @Test
     void unknown_options_are_reported_without_a_stack_trace() {
-        assertThat(run("--bootstrap-server", "b:1")).isEqualTo(2);
+        assertThat(run("--boostrap-servers=b:1")).isEqualTo(2);
+        assertThat(run("groups", "--color")).isEqualTo(2);
         assertThat(err.toString().lines())
-                .containsExactly("topoxy: unknown option --bootstrap-server. Try 'topoxy --help'.");
+                .containsExactly(
+                        "topoxy: unknown option --boostrap-servers=b:1 (did you mean --bootstrap-servers?). Try 'topoxy --help'.",
+                        "topoxy: unknown option --color. Try 'topoxy groups --help'.");
     }
 
     @Test

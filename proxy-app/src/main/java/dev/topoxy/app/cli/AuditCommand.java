@@ -49,7 +49,7 @@ final class AuditCommand extends Command {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     AuditCommand() {
-        super("audit", "Print the risks and the lag of all Streams applications of a cluster. Changes nothing in it.");
+        super("audit", "Print the risks and the lag of a cluster's applications. Changes nothing.");
     }
 
     @Override

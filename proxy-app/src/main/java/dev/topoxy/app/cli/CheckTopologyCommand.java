@@ -19,7 +19,6 @@ final class CheckTopologyCommand extends Command {
     /** Not 3, because Java uses that when it runs out of heap memory. */
     private static final int REJECTED = 4;
 
-    private static final String GROUP = "group";
     private static final String TOPOLOGY = "topology";
     private static final String AGAINST = "against";
     private static final String ALLOW_NEW = "allow-new";
@@ -34,7 +33,7 @@ final class CheckTopologyCommand extends Command {
     @Override
     Options options() {
         return new Options()
-                .addOption(CommandArguments.value(GROUP, "GROUP", "The group, which is the application.id."))
+                .addOption(CommandArguments.group())
                 .addOption(CommandArguments.value(
                         TOPOLOGY, "FILE", "The new topology: a file or log with the output of Topology#describe()."))
                 .addOption(CommandArguments.value(
@@ -59,21 +58,17 @@ final class CheckTopologyCommand extends Command {
     @Override
     String notes() {
         return AdminClient.TOKEN_NOTE + """
-                Example: topoxy check-topology --group orders --topology target/topology.txt
+                Example: topoxy check-topology orders --topology target/topology.txt
                 Exit codes: 0 passed, 1 not checked, 2 invalid options or file, 4 failed because of --fail-on.
                 """;
     }
 
     @Override
     String run(CommandLine options, Map<String, String> environment) throws CommandException {
-        for (String required : List.of(GROUP, TOPOLOGY)) {
-            if (!options.hasOption(required)) {
-                throw CommandException.usage("--" + required + " is missing");
-            }
-        }
+        String group = CommandArguments.required(options, CommandArguments.GROUP);
+        CommandArguments.required(options, TOPOLOGY);
         boolean json = choice(options, FORMAT).equals("json");
         String failOn = choice(options, FAIL_ON);
-        String group = options.getOptionValue(GROUP);
         TopologyFile after = read(options, TOPOLOGY);
         Optional<Baseline> baseline = options.hasOption(AGAINST)
                 ? Optional.of(Baseline.of(read(options, AGAINST)))

@@ -22,22 +22,37 @@ public abstract class Command {
         this.summary = summary;
     }
 
+    /** Commands for one kind of task, which the help lists together. */
+    record Category(String heading, List<Command> commands) {
+        Category(String heading, Command... commands) {
+            this(heading, List.of(commands));
+        }
+    }
+
+    static List<Category> categories() {
+        return List.of(
+                new Category("Look at applications", new TopCommand(), new ExplainCommand(), new AuditCommand()),
+                new Category(
+                        "Work with topologies",
+                        new GroupsCommand(),
+                        GroupDocumentCommand.describe(),
+                        GroupDocumentCommand.diff(),
+                        new CheckTopologyCommand(),
+                        new PublishTopologyCommand()),
+                new Category(
+                        "Set up and troubleshoot",
+                        new DoctorCommand(),
+                        new AclsCommand(),
+                        new TestWebhookCommand(),
+                        new HealthCommand(),
+                        new PingCommand()));
+    }
+
     /** Returns all commands in the order of the help. */
     static List<Command> all() {
-        return List.of(
-                new AuditCommand(),
-                new TopCommand(),
-                new ExplainCommand(),
-                new GroupsCommand(),
-                GroupDocumentCommand.describe(),
-                GroupDocumentCommand.diff(),
-                new CheckTopologyCommand(),
-                new PublishTopologyCommand(),
-                new DoctorCommand(),
-                new AclsCommand(),
-                new TestWebhookCommand(),
-                new HealthCommand(),
-                new PingCommand());
+        return categories().stream()
+                .flatMap(category -> category.commands().stream())
+                .toList();
     }
 
     /** Returns the command with the given name. */
@@ -61,20 +76,8 @@ public abstract class Command {
      * @param arguments the arguments after the command's name
      */
     public final String run(List<String> arguments, Map<String, String> environment) throws CommandException {
-        CommandLine options =
-                CommandArguments.parse(allOptions(), arguments, operand().isPresent() ? 1 : 0);
-        if (options.hasOption("help")) {
-            return help();
-        }
-        if (operand().isPresent() && options.getArgList().stream().allMatch(String::isEmpty)) {
-            throw CommandException.usage(operand().get() + " is missing");
-        }
-        return run(options, environment);
-    }
-
-    /** Returns the placeholder of the one argument that is not an option, if the command needs one. */
-    Optional<String> operand() {
-        return Optional.empty();
+        CommandLine options = CommandArguments.parse(allOptions(), arguments);
+        return options.hasOption("help") ? help() : run(options, environment);
     }
 
     /** Returns the options of the command, without {@code --help}. */
@@ -99,6 +102,11 @@ public abstract class Command {
         return value;
     }
 
+    /** Returns whether the command is about one group, which is an argument or the value of {@code --group}. */
+    final boolean takesGroup() {
+        return options().hasLongOption(CommandArguments.GROUP);
+    }
+
     final String name() {
         return name;
     }
@@ -111,8 +119,8 @@ public abstract class Command {
         return options().addOption(CommandArguments.flag("h", "help", "Print this help."));
     }
 
-    private String help() {
-        return "Usage: topoxy " + name + operand().map(" "::concat).orElse("") + " [OPTIONS]\n" + summary + "\n\n"
+    final String help() {
+        return "Usage: topoxy " + name + (takesGroup() ? " GROUP" : "") + " [OPTIONS]\n" + summary + "\n\n"
                 + CommandArguments.help(allOptions()) + "\n" + notes();
     }
 }

@@ -1,6 +1,10 @@
 package dev.topoxy.app.cli;
 
+import dev.topoxy.app.config.Suggestion;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.DefaultParser;
 import org.apache.commons.cli.MissingArgumentException;
@@ -12,6 +16,12 @@ import org.apache.commons.cli.UnrecognizedOptionException;
 /** Parses and explains the options of all commands. */
 final class CommandArguments {
     private static final int HELP_COLUMN = 36;
+
+    static final String GROUP = "group";
+
+    /** A command that lacks the first option takes it for the second, so that habits from other tools work. */
+    private static final Map<String, String> ALIASES = Map.of(
+            "bootstrap-server", "bootstrap-servers", "bootstrap-servers", "bootstrap-server", GROUP, "applications");
 
     private CommandArguments() {}
 
@@ -37,13 +47,60 @@ final class CommandArguments {
         return Option.builder(letter).longOpt(name).desc(help).get();
     }
 
-    /** Parses the arguments. All of them must be options, and none may be repeated. */
-    static CommandLine parse(Options options, List<String> arguments) throws CommandException {
-        return parse(options, arguments, 0);
+    /** Returns the option that names an application. A command that has it also takes the name as an argument. */
+    static Option group() {
+        return value(GROUP, "GROUP", "The application.id. You can also pass it as an argument.");
     }
 
-    /** Parses the arguments, of which at most the given number may be something else than options. */
-    static CommandLine parse(Options options, List<String> arguments, int maxOperands) throws CommandException {
+    /** Returns the value of an option that the command cannot do without. */
+    static String required(CommandLine parsed, String option) throws CommandException {
+        String value = parsed.getOptionValue(option, "");
+        if (value.isEmpty()) {
+            throw CommandException.usage("--" + option + " is missing");
+        }
+        return value;
+    }
+
+    /** Returns the other names that a command accepts for its options, with the option that each stands for. */
+    static Map<String, String> aliases(Options options) {
+        return ALIASES.entrySet().stream()
+                .filter(alias -> !options.hasLongOption(alias.getKey()) && options.hasLongOption(alias.getValue()))
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    /** Parses the arguments. All of them must be options, except for a group, and none may be repeated. */
+    static CommandLine parse(Options options, List<String> arguments) throws CommandException {
+        Map<String, String> aliases = aliases(options);
+        CommandLine parsed = parseOptions(options, withoutAliases(arguments, aliases));
+        List<String> operands = parsed.getArgList();
+        if (operands.isEmpty()) {
+            return parsed;
+        }
+        String group = aliases.getOrDefault(GROUP, GROUP);
+        int allowed = options.hasLongOption(group) && !parsed.hasOption(group) ? 1 : 0;
+        if (operands.size() > allowed) {
+            throw CommandException.usage("unexpected argument '" + operands.get(allowed) + "'");
+        }
+        List<String> withGroup = new ArrayList<>(List.of("--" + group + "=" + operands.get(0)));
+        withGroup.addAll(withoutAliases(arguments, aliases));
+        return parseOptions(options, withGroup);
+    }
+
+    private static List<String> withoutAliases(List<String> arguments, Map<String, String> aliases) {
+        return arguments.stream()
+                .map(argument -> {
+                    String name = optionName(argument);
+                    return aliases.containsKey(name) ? argument.replaceFirst(name, aliases.get(name)) : argument;
+                })
+                .toList();
+    }
+
+    /** Returns {@code name} for {@code --name} or {@code --name=value}, and an empty text for other arguments. */
+    private static String optionName(String argument) {
+        return argument.startsWith("--") ? argument.substring(2).split("=", -1)[0] : "";
+    }
+
+    private static CommandLine parseOptions(Options options, List<String> arguments) throws CommandException {
         CommandLine parsed;
         try {
             // Abbreviations are rejected, because they may become ambiguous with the next release.
@@ -54,13 +111,14 @@ final class CommandArguments {
         } catch (MissingArgumentException e) {
             throw CommandException.usage("--" + e.getOption().getLongOpt() + " needs a value");
         } catch (UnrecognizedOptionException e) {
-            throw CommandException.usage("unknown option " + e.getOption());
+            List<String> names =
+                    options.getOptions().stream().map(Option::getLongOpt).toList();
+            throw CommandException.usage("unknown option " + e.getOption()
+                    + Suggestion.closest(optionName(e.getOption()), names)
+                            .map(name -> " (did you mean --" + name + "?)")
+                            .orElse(""));
         } catch (ParseException e) {
             throw CommandException.usage(String.valueOf(e.getMessage()));
-        }
-        if (parsed.getArgList().size() > maxOperands) {
-            throw CommandException.usage(
-                    "unexpected argument '" + parsed.getArgList().get(maxOperands) + "'");
         }
         for (Option option : parsed.getOptions()) {
             if (option.hasArg() && parsed.getOptionValues(option).length > 1) {

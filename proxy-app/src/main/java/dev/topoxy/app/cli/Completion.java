@@ -1,7 +1,6 @@
 package dev.topoxy.app.cli;
 
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -51,9 +50,9 @@ public enum Completion {
                                                     command.name(),
                                                     names(command.allOptions().getOptions())))
                                     .collect(Collectors.joining()),
-                            names(RunOptions.all()),
-                            String.join(" ", words().keySet()),
-                            names(RunOptions.all()));
+                            names(RunOptions.all().getOptions()),
+                            String.join(" ", Help.summaries().keySet()),
+                            names(RunOptions.all().getOptions()));
         }
     },
 
@@ -86,7 +85,7 @@ public enum Completion {
                     compdef _topoxy topoxy
                 fi
                 """.formatted(
-                    words().entrySet().stream()
+                    Help.summaries().entrySet().stream()
                             .map(word -> quoted(word.getKey() + ":" + word.getValue()))
                             .collect(Collectors.joining(" ")),
                     Command.all().stream()
@@ -94,27 +93,14 @@ public enum Completion {
                                     .formatted(
                                             command.name(),
                                             arguments(command.allOptions().getOptions(), command.choices())
-                                                    + command.operand()
-                                                            .map(name -> " " + quoted(":" + name + ": "))
-                                                            .orElse("")))
+                                                    + (command.takesGroup() ? " '::GROUP:()'" : "")))
                             .collect(Collectors.joining()),
-                    arguments(RunOptions.all(), RunOptions.CHOICES));
+                    arguments(RunOptions.all().getOptions(), RunOptions.CHOICES));
         }
     };
 
     /** Returns the script that the shell must source. */
     public abstract String script();
-
-    private static Map<String, String> words() {
-        Map<String, String> words = new LinkedHashMap<>();
-        words.put("run", "Run the proxy.");
-        words.put("check", "Check the configuration, print a summary and exit.");
-        for (Command command : Command.all()) {
-            words.put(command.name(), command.summary());
-        }
-        words.put("completion", "Print a script for shell completion.");
-        return words;
-    }
 
     private static String names(Collection<Option> options) {
         return options.stream().map(option -> "--" + option.getLongOpt()).collect(Collectors.joining(" "));

@@ -25,14 +25,10 @@ final class ExplainCommand extends Command {
     }
 
     @Override
-    Optional<String> operand() {
-        return Optional.of("APPLICATION");
-    }
-
-    @Override
     Options options() {
         return AdminClient.options()
                 .addOption(AdminClient.clusterOption())
+                .addOption(CommandArguments.group())
                 .addOption(CommandArguments.value(MINUTES, "N", "Length of the timeline. Default: " + MAX_MINUTES))
                 .addOption(CommandArguments.choice("format", "FORMAT", FORMATS));
     }
@@ -54,7 +50,7 @@ final class ExplainCommand extends Command {
     String run(CommandLine options, Map<String, String> environment) throws CommandException {
         boolean json = choice(options, "format").equals("json");
         String minutes = minutes(options);
-        String name = options.getArgList().get(0);
+        String name = CommandArguments.required(options, CommandArguments.GROUP);
         AdminClient client = new AdminClient(options, environment);
         String cluster = client.cluster();
         String applications = "clusters/" + AdminClient.encode(cluster) + "/applications";

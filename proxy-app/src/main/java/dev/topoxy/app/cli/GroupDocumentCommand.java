@@ -10,8 +10,6 @@ import org.apache.commons.cli.Options;
 /** Prints a document of the API about one group: its topology, or the changes between two of its topologies. */
 final class GroupDocumentCommand extends Command {
 
-    private static final String GROUP = "group";
-
     private final String document;
     private final List<String> formats;
     private final List<Option> parameters;
@@ -52,7 +50,7 @@ final class GroupDocumentCommand extends Command {
         Options options = AdminClient.options()
                 .addOption(AdminClient.clusterOption())
                 .addOption(CommandArguments.choice("format", "FORMAT", formats))
-                .addOption(CommandArguments.value(GROUP, "GROUP", "The group, which is the application.id."));
+                .addOption(CommandArguments.group());
         parameters.forEach(options::addOption);
         return options;
     }
@@ -65,7 +63,7 @@ final class GroupDocumentCommand extends Command {
     @Override
     String notes() {
         return AdminClient.TOKEN_NOTE + """
-            Example: topoxy %s --group orders --format json
+            Example: topoxy %s orders --format json
             Exit codes: 0 success, 1 no such group or no connection, 2 invalid options.
             """.formatted(name());
     }
@@ -79,9 +77,7 @@ final class GroupDocumentCommand extends Command {
             case "svg" -> ".svg";
             default -> "";
         };
-        if (!options.hasOption(GROUP)) {
-            throw CommandException.usage("--group is missing");
-        }
+        String group = CommandArguments.required(options, CommandArguments.GROUP);
         AdminClient client = new AdminClient(options, environment);
         String query = parameters.stream()
                 .map(Option::getLongOpt)
@@ -89,6 +85,6 @@ final class GroupDocumentCommand extends Command {
                 .map(name -> name + "=" + AdminClient.encode(options.getOptionValue(name)))
                 .collect(Collectors.joining("&", "?", ""));
         return Terminal.printable(client.get("clusters/" + AdminClient.encode(client.cluster()) + "/groups/"
-                + AdminClient.encode(options.getOptionValue(GROUP)) + "/" + document + extension + query));
+                + AdminClient.encode(group) + "/" + document + extension + query));
     }
 }

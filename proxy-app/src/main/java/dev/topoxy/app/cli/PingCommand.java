@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
@@ -38,7 +39,9 @@ final class PingCommand extends Command {
     Options options() {
         return new Options()
                 .addOption(CommandArguments.value(
-                        "bootstrap-server", "HOST:PORT", "The proxy or broker. Default: 127.0.0.1:19092"))
+                        "bootstrap-server",
+                        "HOST:PORT",
+                        "Proxies or brokers, separated by commas. Default: 127.0.0.1:19092"))
                 .addOption(CommandArguments.flag("tls", "Use TLS."))
                 .addOptions(TlsOptions.all());
     }
@@ -58,7 +61,14 @@ final class PingCommand extends Command {
 
     @Override
     String run(CommandLine options, Map<String, String> environment) throws CommandException {
-        HostPort server = server(options);
+        StringBuilder lines = new StringBuilder();
+        for (HostPort server : servers(options)) {
+            lines.append(ping(server, options));
+        }
+        return lines.toString();
+    }
+
+    private static String ping(HostPort server, CommandLine options) throws CommandException {
         Optional<SSLSocketFactory> tls = tls(options);
         // Encoding and decoding are not timed, because loading their classes takes much longer than the request.
         byte[] request = BrokerSockets.apiVersionsRequest("topoxy-ping");
@@ -96,10 +106,13 @@ final class PingCommand extends Command {
         return options.hasOption("cert") ? "" : "set --cert if it requires a client certificate, and ";
     }
 
-    private static HostPort server(CommandLine options) throws CommandException {
-        String server = options.getOptionValue("bootstrap-server", "127.0.0.1:19092");
+    private static List<HostPort> servers(CommandLine options) throws CommandException {
+        String servers = options.getOptionValue("bootstrap-server", "127.0.0.1:19092");
         try {
-            return HostPort.parse(server);
+            return Stream.of(servers.split(",", -1))
+                    .map(String::strip)
+                    .map(HostPort::parse)
+                    .toList();
         } catch (IllegalArgumentException e) {
             throw CommandException.usage("--bootstrap-server: " + e.getMessage());
         }

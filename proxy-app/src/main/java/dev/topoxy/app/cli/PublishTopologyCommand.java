@@ -11,7 +11,6 @@ import org.apache.commons.cli.Options;
 /** Gives a proxy the description of an application whose clients cannot push it. */
 final class PublishTopologyCommand extends Command {
 
-    private static final String GROUP = "group";
     private static final String TOPOLOGY = "topology";
     private static final String RUNNING = "running";
     private static final String FORMAT = "format";
@@ -24,7 +23,7 @@ final class PublishTopologyCommand extends Command {
     @Override
     Options options() {
         return new Options()
-                .addOption(CommandArguments.value(GROUP, "GROUP", "The group, which is the application.id."))
+                .addOption(CommandArguments.group())
                 .addOption(
                         CommandArguments.value(TOPOLOGY, "SOURCE", "A file, an http(s) URL, or - for standard input."))
                 .addOption(CommandArguments.flag(RUNNING, "This version is running. A URL implies that."))
@@ -42,21 +41,16 @@ final class PublishTopologyCommand extends Command {
     String notes() {
         return AdminClient.TOKEN_NOTE + "If the URL needs an Authorization header, set its value in "
                 + TopologySource.AUTHORIZATION_VARIABLE + ".\n" + """
-                Example: topoxy publish-topology --group orders --topology target/topology.txt
+                Example: topoxy publish-topology orders --topology target/topology.txt
                 Exit codes: 0 stored, 1 not stored, 2 invalid options or file.
                 """;
     }
 
     @Override
     String run(CommandLine options, Map<String, String> environment) throws CommandException {
-        for (String required : List.of(GROUP, TOPOLOGY)) {
-            if (!options.hasOption(required)) {
-                throw CommandException.usage("--" + required + " is missing");
-            }
-        }
+        String group = CommandArguments.required(options, CommandArguments.GROUP);
         boolean json = choice(options, FORMAT).equals("json");
-        String group = options.getOptionValue(GROUP);
-        TopologySource source = new TopologySource(options.getOptionValue(TOPOLOGY));
+        TopologySource source = new TopologySource(CommandArguments.required(options, TOPOLOGY));
         String text = source.read(group, environment);
         AdminClient client = new AdminClient(options, environment);
         JsonNode response = AdminClient.json(client.post(

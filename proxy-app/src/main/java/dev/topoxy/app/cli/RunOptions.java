@@ -5,7 +5,6 @@ import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.InvalidConfigException;
 import dev.topoxy.app.config.ProxyConfig;
 import java.nio.file.Path;
-import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -53,8 +52,8 @@ public final class RunOptions {
         return new RunOptions(parsed);
     }
 
-    static Collection<Option> all() {
-        return ALL.getOptions();
+    static Options all() {
+        return ALL;
     }
 
     public boolean isHelp() {
@@ -127,13 +126,10 @@ public final class RunOptions {
         return Path.of(System.getProperty("topoxy.home", "")).toAbsolutePath();
     }
 
-    /** Returns the text that {@code topoxy --help} prints. */
-    public static String help() {
-        return """
-            Usage: topoxy [run|check] --bootstrap-servers HOST:PORT | --command-config FILE | --config FILE
-            A proxy for Kafka Streams. Commands, each with a --help: audit, top, explain, groups, describe,
-            diff, check-topology, publish-topology, doctor, acls, health, ping, test-webhook, completion.
-            """ + CommandArguments.help(ALL) + """
+    /** Returns the options of {@code run} and {@code check} with an example and their exit codes. */
+    static String help() {
+        return CommandArguments.help(ALL) + """
+
             Example: topoxy --bootstrap-servers broker1:9092 --discover, then open http://127.0.0.1:9190
             Exit codes: 0 stopped, 1 could not start, 2 invalid options or configuration, 3 out of heap memory.
             """;

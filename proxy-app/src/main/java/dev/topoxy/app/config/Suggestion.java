@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Suggests settings for an unknown name. */
-final class Suggestion {
+/** Suggests a known name for a misspelled one. */
+public final class Suggestion {
 
     private Suggestion() {}
 
@@ -33,7 +33,7 @@ final class Suggestion {
     }
 
     /** Returns the name that is most similar to the unknown one. */
-    static Optional<String> closest(String unknown, List<String> names) {
+    public static Optional<String> closest(String unknown, List<String> names) {
         return closest(unknown, names, Math.max(1, unknown.length() / 3));
     }
 
@@ -42,7 +42,7 @@ final class Suggestion {
      *
      * @param most the largest edit distance
      */
-    static Optional<String> closest(String unknown, List<String> names, int most) {
+    public static Optional<String> closest(String unknown, List<String> names, int most) {
         String plain = plain(unknown);
         if (plain.length() > 100) {
             return Optional.empty();

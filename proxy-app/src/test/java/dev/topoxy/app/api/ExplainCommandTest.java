@@ -147,8 +147,10 @@ class ExplainCommandTest extends AbstractApiTest {
     @Test
     void mistakes_are_explained_with_their_exit_codes() {
         assertFails(1, "does not know application 'ordres'", "ordres");
+        assertFails(1, "does not know application 'ordres'", "--group", "ordres");
+        assertFails(2, "unexpected argument 'b'", "--group", "a", "b");
         assertFails(1, "no such cluster", "orders", "--cluster", "other");
-        assertFails(2, "APPLICATION is missing");
+        assertFails(2, "--group is missing");
         assertFails(2, "unexpected argument 'b'", "a", "b");
         assertFails(2, "use a number from 1 to 1440", "orders", "--minutes", "1441");
     }

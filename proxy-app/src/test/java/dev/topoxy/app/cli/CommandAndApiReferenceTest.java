@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class CommandAndApiReferenceTest {
     @Test
     void the_command_line_reference_contains_the_help_of_all_commands() throws Exception {
-        StringBuilder sections = new StringBuilder(section("run and check", RunOptions.help()));
+        StringBuilder sections = new StringBuilder(section("run and check", Help.overview()));
         for (Command command : Command.all()) {
             sections.append(section(command.name(), command.run(List.of("--help"), Map.of())));
         }

@@ -4,12 +4,12 @@ import dev.topoxy.surface.Surface;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.commons.cli.Option;
+import org.apache.commons.cli.Options;
 import org.junit.jupiter.api.Test;
 
 class CommandSurfaceTest {
@@ -20,12 +20,10 @@ class CommandSurfaceTest {
 
     @Test
     void commands_options_exit_codes_and_variables_are_kept() throws IOException {
-        matches("(?:Usage: topoxy \\[|with a --help: )([a-z|,\\s-]+)", RunOptions.help())
-                .flatMap(names -> Stream.of(names.split("[|,]\\s*", -1)))
-                .forEach(name -> surface.add("commands", name));
+        Help.summaries().keySet().forEach(name -> surface.add("commands", name));
         add("run", RunOptions.all(), RunOptions.help());
         for (Command command : Command.all()) {
-            add(command.name(), command.allOptions().getOptions(), command.notes());
+            add(command.name(), command.allOptions(), command.notes());
             command.choices().forEach((option, values) -> {
                 surface.add("topoxy " + command.name(), "--" + option + " default " + values.get(0));
                 values.forEach(value -> surface.add("topoxy " + command.name(), "--" + option + " = " + value));
@@ -38,12 +36,13 @@ class CommandSurfaceTest {
         surface.assertMatches("commands.txt");
     }
 
-    private void add(String command, Collection<Option> options, String help) {
+    private void add(String command, Options options, String help) {
         String heading = "topoxy " + command;
-        for (Option option : options) {
+        for (Option option : options.getOptions()) {
             surface.add(heading, "--" + option.getLongOpt() + (option.hasArg() ? " VALUE" : ""));
             Stream.ofNullable(option.getOpt()).forEach(letter -> surface.add(heading, "-" + letter));
         }
+        CommandArguments.aliases(options).keySet().forEach(alias -> surface.add(heading, "--" + alias + " VALUE"));
         matches("[:,] (\\d+) ", help.substring(help.indexOf("Exit codes:")))
                 .forEach(code -> surface.add(heading, "exit " + code));
     }

@@ -52,6 +52,7 @@ class CompletionTest {
         assertThat(inZsh(
                         "topoxy de",
                         "topoxy describe --gr",
+                        "topoxy explain orders --min",
                         "topoxy describe --format=mer",
                         "topoxy groups --format=j",
                         "topoxy health --probe=st",
@@ -62,6 +63,7 @@ class CompletionTest {
                 .containsExactly(
                         "topoxy describe ",
                         "topoxy describe --group=",
+                        "topoxy explain orders --minutes=",
                         "topoxy describe --format=mermaid ",
                         "topoxy groups --format=json ",
                         "topoxy health --probe=startup ",
