@@ -5,6 +5,8 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Modifier;
+import java.net.URL;
+import java.net.URLConnection;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -52,10 +54,14 @@ record ClassFile(Map<Member, Integer> declared, Set<String> usedClasses, List<Re
 
     /** Reads the file of a loaded class. The JVM has therefore checked its format. */
     static ClassFile of(Class<?> type) throws IOException {
-        try (InputStream file = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
-            if (file == null) {
-                throw new IOException(type.getName() + " has no class file");
-            }
+        URL url = type.getResource("/" + type.getName().replace('.', '/') + ".class");
+        if (url == null) {
+            throw new IOException(type.getName() + " has no class file");
+        }
+        // The JDK caches open jars by their path, and would not notice that a jar was replaced.
+        URLConnection connection = url.openConnection();
+        connection.setUseCaches(false);
+        try (InputStream file = connection.getInputStream()) {
             return new Parser(new DataInputStream(new BufferedInputStream(file))).parse();
         }
     }
@@ -115,9 +121,9 @@ record ClassFile(Map<Member, Integer> declared, Set<String> usedClasses, List<Re
                 if (!(pool[index] instanceof Constant constant)) {
                     continue;
                 }
-                if (constant.tag == CLASS) {
+                if (constant.tag == CLASS && !isArray(index)) {
                     result.usedClasses.add(className(index));
-                } else if (constant.tag != NAME_AND_TYPE) {
+                } else if (constant.tag != CLASS && constant.tag != NAME_AND_TYPE && !isArray(constant.first)) {
                     Constant signature = (Constant) pool[constant.second];
                     var member = new Member(text(signature.first), text(signature.second));
                     result.usedMembers.add(new Reference(className(constant.first), member));
@@ -158,6 +164,11 @@ record ClassFile(Map<Member, Integer> declared, Set<String> usedClasses, List<Re
                 }
                 in.skipNBytes(4); // simple name and modifiers
             }
+        }
+
+        /** An array has no class file. The class of its elements has a constant of its own wherever code calls it. */
+        private boolean isArray(int index) {
+            return className(index).startsWith("[");
         }
 
         private String className(int index) {

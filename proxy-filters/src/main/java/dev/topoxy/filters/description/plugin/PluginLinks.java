@@ -67,7 +67,7 @@ final class PluginLinks {
     private void reach(Class<?> type) {
         for (Class<?> each : withSupertypes(type)) {
             boolean belongsToPlugin = each.getClassLoader() instanceof URLClassLoader || isOwn(each);
-            if (belongsToPlugin && !each.isArray() && reached.add(each)) {
+            if (belongsToPlugin && reached.add(each)) {
                 toVisit.add(each);
             }
         }
@@ -101,8 +101,8 @@ final class PluginLinks {
     }
 
     private boolean has(Class<?> owner, Member member) throws IOException {
-        // Arrays have no class file. MethodHandle.invoke and the methods of VarHandle accept any descriptor.
-        if (owner.isArray() || owner.getPackageName().equals("java.lang.invoke")) {
+        // MethodHandle.invoke and the methods of VarHandle accept any descriptor.
+        if (owner.getPackageName().equals("java.lang.invoke")) {
             return true;
         }
         for (Class<?> type : member.isConstructor() ? Set.of(owner) : withSupertypes(owner)) {

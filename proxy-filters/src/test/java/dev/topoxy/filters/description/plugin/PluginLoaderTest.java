@@ -18,6 +18,7 @@ import dev.topoxy.filters.topology.TopologyVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -289,6 +290,19 @@ class PluginLoaderTest {
 
         try (var service = create("acme.ReleasedPlugin")) {
             assertThat(service.outage()).isEmpty();
+        }
+    }
+
+    @Test
+    void a_jar_that_has_replaced_that_of_the_running_plugin_is_read_anew() throws Exception {
+        Path jar = jar("acme.ReleasedPlugin", RELEASED, "plugin.jar");
+        try (var running = create("acme.ReleasedPlugin")) {
+            Path next = PluginJar.in(temporary).withStore("acme.Shelf", "").writeTo(temporary.resolve("next.jar"));
+            Files.move(next, jar, StandardCopyOption.REPLACE_EXISTING);
+
+            try (var successor = create("acme.Shelf")) {
+                assertThat(successor.outage()).isEmpty();
+            }
         }
     }
 
