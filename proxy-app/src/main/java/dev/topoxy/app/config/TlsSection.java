@@ -31,7 +31,7 @@ final class TlsSection {
             Types.FILE,
             "none",
             "Keystore with the private key and its certificates, in PKCS12, JKS or PEM format. The format is "
-                    + "detected. If it has several keys, the one that matches the requested host name is used.");
+                    + "detected. If it has several keys, the one that fits the peer is used.");
     private static final ConfigKey<String> KEYSTORE_PASSWORD = ConfigKey.optional(
             "ssl.keystore.password", Types.SECRET, "none", "Password of the keystore. Best set as `${VARIABLE}`.");
     private static final ConfigKey<Path> KEYSTORE_PASSWORD_FILE = ConfigKey.optional(

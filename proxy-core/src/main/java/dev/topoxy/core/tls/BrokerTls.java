@@ -6,15 +6,20 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.KeyManagerFactory;
 
 /** TLS for connections to brokers. Reloads its files when they change. Thread-safe. */
 public final class BrokerTls implements AutoCloseable {
 
-    /** A client context and the client certificate that it presents, if any. */
+    /** A client context and its first client certificate, if any. */
     record ClientContext(Optional<KeyAndCertificates> credentials, SslContext context) {}
 
     private final Reloadable<ClientContext> client;
@@ -48,13 +53,37 @@ public final class BrokerTls implements AutoCloseable {
     static ClientContext load(BrokerTlsSettings settings, SslProvider provider) throws IOException {
         SslContextBuilder builder = SslContextBuilder.forClient()
                 .endpointIdentificationAlgorithm(settings.verifyHostname() ? "HTTPS" : null);
-        Optional<KeyAndCertificates> credentials = Optional.empty();
+        List<KeyAndCertificates> keys = new ArrayList<>();
         for (KeySource source : settings.tls().keys()) {
-            credentials = Optional.of(source.load().get(0));
-            builder.keyManager(
-                    credentials.get().key(), credentials.get().chain().toArray(X509Certificate[]::new));
+            keys.addAll(source.load());
         }
-        return new ClientContext(credentials, SslContexts.build(builder, settings.tls(), provider));
+        if (!keys.isEmpty()) {
+            builder.keyManager(keyManagers(keys));
+        }
+        return new ClientContext(keys.stream().findFirst(), SslContexts.build(builder, settings.tls(), provider));
+    }
+
+    /** Like Kafka's Java client, lets the JDK choose the key whose type and CA the broker accepts. */
+    private static KeyManagerFactory keyManagers(List<KeyAndCertificates> keys) throws TlsFileException {
+        char[] noPassword = {};
+        try {
+            // This store stays in memory. PKCS12 would spend time on encrypting each key.
+            KeyStore store = KeyStore.getInstance("JKS");
+            store.load(null, null);
+            for (int i = 0; i < keys.size(); i++) {
+                KeyAndCertificates each = keys.get(i);
+                store.setKeyEntry(
+                        Integer.toString(i),
+                        each.key(),
+                        noPassword,
+                        each.chain().toArray(X509Certificate[]::new));
+            }
+            KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            factory.init(store, noPassword);
+            return factory;
+        } catch (GeneralSecurityException | IOException e) {
+            throw new TlsFileException("the client certificates " + keys + " cannot be used: " + e.getMessage(), e);
+        }
     }
 
     /**
@@ -82,9 +111,17 @@ public final class BrokerTls implements AutoCloseable {
         return SslContexts.bytesPerConnection(client.current().context);
     }
 
+    /**
+     * Returns a host as SNI and certificates name it: without the dot that ends an absolute DNS name (RFC 6066). With the
+     * dot, Netty would send no SNI.
+     */
+    public static String peerName(String host) {
+        return host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
+    }
+
     /** Creates the handler for a new connection. */
     public SslHandler newHandler(ByteBufAllocator allocator, String host, int port, Duration handshakeTimeout) {
-        SslHandler handler = client.current().context.newHandler(allocator, host, port);
+        SslHandler handler = client.current().context.newHandler(allocator, peerName(host), port);
         handler.setHandshakeTimeout(handshakeTimeout.toMillis(), TimeUnit.MILLISECONDS);
         return handler;
     }

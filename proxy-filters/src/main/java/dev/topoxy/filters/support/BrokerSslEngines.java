@@ -42,7 +42,7 @@ public final class BrokerSslEngines implements SslEngineFactory {
     @Override
     public SSLEngine createClientSslEngine(String host, int port, String endpointIdentification) {
         return Objects.requireNonNull(context, "not configured")
-                .newEngine(UnpooledByteBufAllocator.DEFAULT, host, port);
+                .newEngine(UnpooledByteBufAllocator.DEFAULT, BrokerTls.peerName(host), port);
     }
 
     @Override
