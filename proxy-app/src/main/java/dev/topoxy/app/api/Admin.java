@@ -12,6 +12,7 @@ import dev.topoxy.app.http.Route;
 import dev.topoxy.app.metrics.EventLoopMetrics;
 import dev.topoxy.app.metrics.Metrics;
 import dev.topoxy.app.metrics.PrometheusExport;
+import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.core.server.StallDetector;
 import dev.topoxy.filters.coordinator.version.NotAvailableException;
@@ -32,6 +33,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +58,7 @@ public final class Admin implements AutoCloseable {
     private final Drawings drawings;
     private final AtomicBoolean drawingsPrepared = new AtomicBoolean();
     private volatile List<Applications> applications = List.of();
+    private volatile Function<String, List<HostPort>> knownBrokers = cluster -> List.of();
     private volatile Optional<PageLinks> page = Optional.empty();
 
     private Admin(AdminServer server, Heap heap, Health health, Metrics metrics) {
@@ -110,6 +113,11 @@ public final class Admin implements AutoCloseable {
         server.everySecond(eventLoops::countSecond);
         health.watchEventLoops(eventLoops::stuckFor);
         metrics.add(new EventLoopMetrics(eventLoops));
+    }
+
+    /** Sets what returns the brokers that the relay knows, by the name of their cluster. They count for readiness. */
+    public void alsoCheck(Function<String, List<HostPort>> brokers) {
+        knownBrokers = brokers;
     }
 
     /** Sets the links that the metrics of problems carry. */
@@ -181,8 +189,10 @@ public final class Admin implements AutoCloseable {
         });
         for (ClusterConfig cluster : clusters) {
             if (brokerChecks.keySet().stream().noneMatch(check -> check.isFor(cluster))) {
-                BrokerCheck check =
-                        new BrokerCheck(cluster.name(), cluster.upstream().bootstrapServers());
+                BrokerCheck check = new BrokerCheck(
+                        cluster.name(),
+                        cluster.upstream().bootstrapServers(),
+                        () -> knownBrokers.apply(cluster.name()));
                 health.addBrokers(check.condition(), check::failure);
                 ScheduledExecutorService thread = newThread("broker-check");
                 thread.scheduleWithFixedDelay(check, 0, BROKER_CHECK_SECONDS, TimeUnit.SECONDS);

@@ -10,20 +10,26 @@ import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Checks whether at least one bootstrap server of a cluster accepts connections. Runs periodically. */
+/**
+ * Checks whether at least one bootstrap server or known broker of a cluster accepts connections. Running clients need no
+ * bootstrap server, so its failure must not take the proxy away from them. Runs periodically.
+ */
 final class BrokerCheck implements Runnable {
 
     private static final int TIMEOUT_MS = 3_000;
 
     private final String cluster;
     private final List<HostPort> servers;
+    private final Supplier<List<HostPort>> knownBrokers;
     private volatile Optional<String> failure;
 
-    BrokerCheck(String cluster, List<HostPort> servers) {
+    BrokerCheck(String cluster, List<HostPort> servers, Supplier<List<HostPort>> knownBrokers) {
         this.cluster = cluster;
         this.servers = servers;
+        this.knownBrokers = knownBrokers;
         this.failure = Optional.of("The brokers of cluster " + cluster + " have not been checked yet.");
     }
 
@@ -40,6 +46,7 @@ final class BrokerCheck implements Runnable {
     @Override
     public void run() {
         failure = servers.stream().anyMatch(BrokerCheck::isReachable)
+                        || knownBrokers.get().stream().anyMatch(BrokerCheck::isReachable)
                 ? Optional.empty()
                 : Optional.of("No broker of cluster " + cluster + " accepts connections at "
                         + servers.stream().map(HostPort::toString).collect(Collectors.joining(",")) + ".");

@@ -57,6 +57,13 @@ public enum Metric {
             Kind.COUNTER,
             "Failed attempts to connect to an address of a broker. The next address may have succeeded.",
             "cluster"),
+    BROKER_PROBLEMS(
+            "topoxy_broker_problems",
+            Kind.GAUGE,
+            "Brokers and bootstrap servers that clients cannot use: `unreachable`, `loop`, `no_port` or `other_cluster`."
+                    + " `/readyz` and the log have the fix.",
+            "cluster",
+            "reason"),
     RECEIVED_BYTES(
             "topoxy_received_bytes",
             Kind.COUNTER,

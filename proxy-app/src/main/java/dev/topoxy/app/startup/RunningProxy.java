@@ -13,6 +13,7 @@ import dev.topoxy.app.metrics.Metric;
 import dev.topoxy.app.metrics.Metrics;
 import dev.topoxy.app.metrics.TlsMetrics;
 import dev.topoxy.app.startup.ProcessSignals.Request;
+import dev.topoxy.core.address.AddressBook;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.filter.ObserverGuard;
 import dev.topoxy.core.limit.DecodeBudget;
@@ -58,6 +59,8 @@ public final class RunningProxy implements AutoCloseable {
     private final Health health = new Health();
     private final Metrics metrics = new Metrics();
     private volatile List<ClusterFeatures> features = List.of();
+
+    private volatile List<BrokerStatus> brokers = List.of();
 
     private Optional<Admin> admin = Optional.empty();
 
@@ -113,6 +116,8 @@ public final class RunningProxy implements AutoCloseable {
         if (started.mode() != Mode.VIEWER) {
             server = Optional.of(ProxyServer.start(started.relay(), relayHeap, relaySettings(clusters), tlsReloader));
             admin.ifPresent(running -> running.watch(server.orElseThrow().stalls()));
+            admin.ifPresent(running -> running.alsoCheck(
+                    cluster -> addressesOf(cluster).map(AddressBook::brokers).orElse(List.of())));
         }
         health.listening();
 
@@ -172,6 +177,7 @@ public final class RunningProxy implements AutoCloseable {
         metrics.add(new TlsMetrics(tlsReloader, InstantSource.system()));
         metrics.add(reloader);
         metrics.add(out -> features.forEach(each -> each.collect(out)));
+        metrics.add(out -> brokers.forEach(each -> each.collect(out)));
         health.addOptional("configuration", reloader::problem);
     }
 
@@ -260,11 +266,27 @@ public final class RunningProxy implements AutoCloseable {
         removed.forEach(ClusterFeatures::close);
         clusters.forEach((each, config) -> each.configure(config, alerts));
         features.forEach(each -> each.addTo(health));
+        if (started.mode() != Mode.VIEWER) {
+            watchBrokers(List.copyOf(clusters.values()));
+        }
 
         List<Applications> served =
                 features.stream().flatMap(each -> each.applications().stream()).toList();
         admin.ifPresent(running -> running.linkTo(alerts.page()));
         admin.ifPresent(running -> running.serve(List.copyOf(clusters.values()), served));
+    }
+
+    private void watchBrokers(List<ClusterConfig> clusters) {
+        brokers.forEach(each -> health.remove(each.condition()));
+        brokers = clusters.stream()
+                .map(cluster -> new BrokerStatus(cluster.name(), this::addressesOf))
+                .toList();
+        brokers.forEach(each -> health.addOptional(each.condition(), each::failure));
+    }
+
+    /** Can be called from any thread. */
+    private Optional<AddressBook> addressesOf(String cluster) {
+        return server.flatMap(relay -> relay.addresses(cluster));
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.topoxy.app.metrics;
 
 import dev.topoxy.app.config.Heap;
+import dev.topoxy.core.address.BrokerProblem;
 import dev.topoxy.core.event.CloseReason;
 import dev.topoxy.core.event.PauseReason;
 import dev.topoxy.core.event.Side;
@@ -32,6 +33,7 @@ class MetricSurfaceTest {
             add(metric.exposedName(), successor.kind(), metric.owner().isPresent() ? List.of() : successor.labels());
         }
         addValues(Metric.CONNECTIONS_CLOSED, "reason", CloseReason.Kind.values());
+        addValues(Metric.BROKER_PROBLEMS, "reason", BrokerProblem.Kind.values());
         addValues(Metric.READING_PAUSED, "side", Side.values());
         addValues(Metric.READING_PAUSED, "reason", PauseReason.values());
         addValues(Metric.TELEMETRY_DROPPED, "reason", DropReason.values());

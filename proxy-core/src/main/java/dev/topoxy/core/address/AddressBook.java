@@ -13,16 +13,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import org.apache.kafka.common.message.MetadataResponseData;
-import org.jspecify.annotations.Nullable;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The addresses of one cluster's brokers, learned from responses, and the proxy addresses that clients use instead.
- * Thread-safe. Looking up a known address takes one map access and no lock.
+ * Responses reach it through the {@link ConnectionAddresses} of their connection. Thread-safe. Looking up a known address takes one map access and no lock.
  */
-public final class AddressBook implements AddressMap {
+public final class AddressBook {
 
     private static final Logger log = LoggerFactory.getLogger(AddressBook.class);
 
@@ -30,6 +31,8 @@ public final class AddressBook implements AddressMap {
     private final List<HostPort> bootstrapServers;
     private final BrokerAddressing access;
     private final Set<Integer> nodePorts;
+    private final ConnectFailures failures;
+    private final KnownCluster cluster;
 
     private final Map<Integer, Node> nodes = new ConcurrentHashMap<>();
     private final List<Consumer<NodeMoved>> listeners = new CopyOnWriteArrayList<>();
@@ -40,9 +43,11 @@ public final class AddressBook implements AddressMap {
 
     private volatile Set<Integer> unboundPorts = Set.of();
 
-    private volatile @Nullable String clusterId;
+    /** The node ids of the last response that listed the running brokers. Empty until there was one. */
+    private volatile int[] running = {};
+
     private volatile Consumer<String> clusterIdListener = id -> {};
-    private boolean clusterIdChangeReported;
+    private volatile Runnable replacedListener = () -> {};
 
     /**
      * Event for a broker whose address has become known or has changed.
@@ -54,8 +59,8 @@ public final class AddressBook implements AddressMap {
      */
     public record NodeMoved(int nodeId, Optional<HostPort> before, HostPort now) {}
 
-    /** A node's broker address and its address for clients. The latter is empty if the node has no port. */
-    private record Node(HostPort broker, Optional<HostPort> client) {}
+    /** A node's broker address, and either its address for clients or the reason why it has none. */
+    private record Node(HostPort broker, Optional<HostPort> client, Optional<BrokerProblem> problem) {}
 
     /**
      * @param clusterName the cluster's name in the configuration, for log messages
@@ -64,6 +69,10 @@ public final class AddressBook implements AddressMap {
      * @throws IllegalArgumentException if there is no bootstrap server
      */
     public AddressBook(String clusterName, List<HostPort> bootstrapServers, BrokerAddressing access) {
+        this(clusterName, bootstrapServers, access, System::nanoTime);
+    }
+
+    AddressBook(String clusterName, List<HostPort> bootstrapServers, BrokerAddressing access, LongSupplier nanoClock) {
         if (bootstrapServers.isEmpty()) {
             throw new IllegalArgumentException("cluster " + clusterName + " has no bootstrap server");
         }
@@ -71,10 +80,21 @@ public final class AddressBook implements AddressMap {
         this.bootstrapServers = List.copyOf(bootstrapServers);
         this.access = access;
         nodePorts = Set.copyOf(access.ports());
+        failures = new ConnectFailures(nanoClock);
+        cluster = new KnownCluster(clusterName, failures, nanoClock);
     }
 
-    @Override
-    public Optional<HostPort> clientAddress(int nodeId, HostPort broker) {
+    /** Keeps the cluster and the brokers that an earlier configuration has known. Call it before any client connects. */
+    public void inherit(AddressBook earlier) {
+        if (earlier.knownClusterId().isPresent()) {
+            cluster.inherit(earlier.cluster);
+            running = earlier.running;
+            earlier.runningNodes().forEach(node -> clientAddress(node.getKey(), node.getValue().broker));
+        }
+    }
+
+    /** See {@link AddressMap#clientAddress(int, HostPort)}. */
+    Optional<HostPort> clientAddress(int nodeId, HostPort broker) {
         Node known = nodes.get(nodeId);
         if (known != null && known.broker.sameAs(broker)) {
             return known.client;
@@ -85,7 +105,7 @@ public final class AddressBook implements AddressMap {
     private Node learn(int nodeId, HostPort broker) {
         synchronized (nodeByPort) {
             Node before = nodes.get(nodeId);
-            Node now = new Node(broker, before == null ? assignAddress(nodeId) : before.client);
+            Node now = before == null ? newNode(nodeId, broker) : new Node(broker, before.client, before.problem);
             nodes.put(nodeId, now);
             if (now.client.isPresent() && (before == null || !before.broker.sameAs(broker))) {
                 // Listeners are called with the lock held. Otherwise, they could get two changes in reverse order.
@@ -96,9 +116,11 @@ public final class AddressBook implements AddressMap {
         }
     }
 
-    /** Passes the port of a node that is not running on to a running node with the same port. */
-    @Override
-    public void learnRunningNodes(int[] nodeIds) {
+    /** Notes the running nodes, and passes the port of any other node on to a running one with the same port. */
+    void learnRunningNodes(int[] nodeIds) {
+        if (nodeIds.length > 0) {
+            running = nodeIds;
+        }
         if (!(access instanceof BrokerAddressing.AtPorts atPorts)) {
             return;
         }
@@ -110,10 +132,10 @@ public final class AddressBook implements AddressMap {
         }
     }
 
-    private void reassignPort(int port, int nodeId, int[] running) {
+    private void reassignPort(int port, int nodeId, int[] runningIds) {
         synchronized (nodeByPort) {
             Integer owner = nodeByPort.get(port);
-            if (owner != null && Arrays.stream(running).noneMatch(each -> each == owner)) {
+            if (owner != null && Arrays.stream(runningIds).noneMatch(each -> each == owner)) {
                 log.info(
                         "Cluster {}: node {} takes over port {} from node {}, which is not running",
                         clusterName,
@@ -132,41 +154,32 @@ public final class AddressBook implements AddressMap {
         unboundPorts = Set.copyOf(ports);
     }
 
-    /** Returns the address for clients. Called once per node id, so each problem is logged only once. */
-    private Optional<HostPort> assignAddress(int nodeId) {
-        if (access instanceof BrokerAddressing.AtPorts atPorts && !assignPort(nodeId, atPorts.nodePorts())) {
-            return Optional.empty();
+    /** Gives a node its address for clients. Called once per node id, so each problem is logged only once. */
+    private Node newNode(int nodeId, HostPort broker) {
+        Optional<String> obstacle = access instanceof BrokerAddressing.AtPorts atPorts
+                ? assignPort(nodeId, atPorts.nodePorts())
+                : Optional.empty();
+        if (obstacle.isEmpty()) {
+            return new Node(broker, access.clientAddress(nodeId), Optional.empty());
         }
-        return access.clientAddress(nodeId);
+        log.warn("Cluster {}: node {} is not advertised{}", clusterName, nodeId, obstacle.get());
+        String message = "Node " + nodeId + " is not advertised" + obstacle.get() + ".";
+        return new Node(broker, Optional.empty(), Optional.of(new BrokerProblem(BrokerProblem.Kind.NO_PORT, message)));
     }
 
-    private boolean assignPort(int nodeId, NodePorts ports) {
+    /** Assigns a node its port. If that is not possible, returns the end of a sentence with the reason and the fix. */
+    private Optional<String> assignPort(int nodeId, NodePorts ports) {
         OptionalInt port = ports.portOf(nodeId);
+        String hint = ": " + ports.missingPortHint(nodeId);
         if (port.isEmpty()) {
-            log.warn("Cluster {}: node {} is not advertised: {}", clusterName, nodeId, ports.missingPortHint(nodeId));
-            return false;
+            return Optional.of(hint);
         }
         if (unboundPorts.contains(port.getAsInt())) {
-            log.warn(
-                    "Cluster {}: node {} is not advertised, because the proxy cannot listen on its port {}: {}",
-                    clusterName,
-                    nodeId,
-                    port.getAsInt(),
-                    ports.missingPortHint(nodeId));
-            return false;
+            return Optional.of(", because the proxy cannot listen on its port " + port.getAsInt() + hint);
         }
-        Integer assignedTo = nodeByPort.putIfAbsent(port.getAsInt(), nodeId);
-        if (assignedTo != null && assignedTo != nodeId) {
-            log.warn(
-                    "Cluster {}: node {} is not advertised, because its port {} is already assigned to node {}: {}",
-                    clusterName,
-                    nodeId,
-                    port.getAsInt(),
-                    assignedTo,
-                    ports.missingPortHint(nodeId));
-            return false;
-        }
-        return true;
+        return Optional.ofNullable(nodeByPort.putIfAbsent(port.getAsInt(), nodeId))
+                .filter(owner -> owner != nodeId)
+                .map(owner -> ", because its port " + port.getAsInt() + " is already assigned to node " + owner + hint);
     }
 
     private void announce(NodeMoved moved, HostPort client) {
@@ -182,38 +195,77 @@ public final class AddressBook implements AddressMap {
         }
     }
 
-    @Override
-    public void learnClusterId(String id) {
-        clusterIdListener.accept(id);
-        String known = clusterId;
-        if (id.equals(known)) {
-            return;
-        }
+    /**
+     * Returns whether a connection that has reported this cluster id may be used. If so, call {@link
+     * #admittedConnectionClosed} at its end.
+     */
+    boolean admit(String clusterId, HostPort server) {
         synchronized (nodeByPort) {
-            known = clusterId;
-            clusterId = id;
-            if (known == null || known.equals(id) || clusterIdChangeReported) {
-                return;
+            cluster.retainOthersAt(addressesOf(nodes.entrySet().stream()));
+            KnownCluster.Decision decision = cluster.admit(clusterId, server, brokers());
+            if (decision == KnownCluster.Decision.TAKES_OVER) {
+                nodes.clear();
+                nodeByPort.clear();
+                running = new int[0];
+                replacedListener.run();
             }
-            clusterIdChangeReported = true;
+            return decision != KnownCluster.Decision.REJECTED;
         }
-        log.warn(
-                "Cluster {}: the cluster ID was {} and is now {}. Check that bootstrap servers {} all belong to"
-                        + " the intended cluster",
-                clusterName,
-                known,
-                id,
-                bootstrapServers);
     }
 
-    /** Sets the listener that gets the cluster id of each response that contains one. It must not block. */
+    void admittedConnectionClosed() {
+        cluster.connectionClosed();
+    }
+
+    void clusterIdReported(String clusterId) {
+        clusterIdListener.accept(clusterId);
+    }
+
+    /** Sets the listener that gets the cluster id of each response of the known cluster. It must not block. */
     public void onClusterId(Consumer<String> listener) {
         clusterIdListener = listener;
     }
 
-    /** Returns the cluster id from the latest response that contained one. */
+    /** Sets the listener that is called when another cluster has replaced the known one. It must not block. */
+    public void onReplaced(Runnable listener) {
+        replacedListener = listener;
+    }
+
+    /** Returns the id of the cluster that clients are connected to, once a response has contained it. */
     public Optional<String> knownClusterId() {
-        return Optional.ofNullable(clusterId);
+        return cluster.id();
+    }
+
+    /** Returns the memory of failed connections, which orders the {@link #candidates}. */
+    public ConnectFailures failures() {
+        return failures;
+    }
+
+    /** Returns the addresses of the brokers that were running when the cluster last listed them. */
+    public List<HostPort> brokers() {
+        return runningNodes().map(node -> node.getValue().broker).toList();
+    }
+
+    /** Returns the bootstrap servers and the addresses of these nodes. */
+    private Set<HostPort> addressesOf(Stream<Map.Entry<Integer, Node>> some) {
+        return Stream.concat(bootstrapServers.stream(), some.map(node -> node.getValue().broker))
+                .collect(Collectors.toSet());
+    }
+
+    private Stream<Map.Entry<Integer, Node>> runningNodes() {
+        Set<Integer> ids = Set.copyOf(Arrays.stream(running).boxed().toList());
+        return nodes.entrySet().stream().filter(node -> ids.isEmpty() || ids.contains(node.getKey()));
+    }
+
+    /** Returns what keeps clients from brokers, as far as their connections have shown. */
+    public List<BrokerProblem> problems() {
+        Stream<BrokerProblem> withoutPort = runningNodes().flatMap(node -> node.getValue().problem.stream());
+        return Stream.of(
+                        cluster.problemsAt(addressesOf(runningNodes())).stream(),
+                        withoutPort,
+                        failures.problems().stream())
+                .flatMap(problems -> problems)
+                .toList();
     }
 
     /**
@@ -225,9 +277,14 @@ public final class AddressBook implements AddressMap {
         return named.isPresent() ? Optional.of(named.getAsInt()) : Optional.ofNullable(nodeByPort.get(endpoint.port()));
     }
 
-    /** Returns the broker that a listener endpoint belongs to, if its address is known. */
+    /**
+     * Returns the broker that a listener endpoint belongs to, if its address is known. An address that leads to another
+     * cluster counts as unknown.
+     */
     public Optional<Broker> brokerAt(ListenerEndpoint endpoint) {
-        return nodeAt(endpoint).flatMap(node -> brokerOf(node).map(address -> new Broker(node, address)));
+        return nodeAt(endpoint)
+                .flatMap(node -> brokerOf(node).map(address -> new Broker(node, address)))
+                .filter(broker -> !cluster.leadsElsewhere(broker.address()));
     }
 
     /** Returns a node's broker address if it is known, even if clients cannot reach the node. */
@@ -237,8 +294,8 @@ public final class AddressBook implements AddressMap {
 
     /**
      * Returns the broker addresses to try, in this order, for a client that connected to an endpoint. If the node's
-     * address is known, it is the only one. Otherwise these are all bootstrap servers, starting with a different one on
-     * each call.
+     * address is known, it is the only one. Otherwise any broker will do: first the bootstrap servers, starting with a
+     * different one on each call, and then the known brokers. {@link KnownCluster#order} has the exceptions.
      */
     public List<HostPort> candidates(ListenerEndpoint endpoint) {
         Optional<Broker> known = brokerAt(endpoint);
@@ -247,7 +304,10 @@ public final class AddressBook implements AddressMap {
         }
         List<HostPort> servers = new ArrayList<>(bootstrapServers);
         Collections.rotate(servers, -Math.floorMod(nextServer.getAndIncrement(), servers.size()));
-        return servers;
+        List<HostPort> preferred = new ArrayList<>(failures.failedLast(servers, server -> server));
+        // Only a connection to the node's address can show that it leads to the known cluster again.
+        nodeAt(endpoint).flatMap(this::brokerOf).ifPresent(address -> preferred.add(0, address));
+        return cluster.order(preferred, failures.failedLast(brokers(), broker -> broker));
     }
 
     /**
@@ -260,19 +320,6 @@ public final class AddressBook implements AddressMap {
                 || brokerAt(endpoint)
                         .filter(known -> known.address().sameAs(broker))
                         .isPresent();
-    }
-
-    /** Learns the brokers' addresses from a response that is not forwarded to a client. */
-    public void learn(MetadataResponseData metadata) {
-        learnRunningNodes(metadata.brokers().stream()
-                .mapToInt(MetadataResponseData.MetadataResponseBroker::nodeId)
-                .toArray());
-        for (MetadataResponseData.MetadataResponseBroker broker : metadata.brokers()) {
-            clientAddress(broker.nodeId(), broker.host(), broker.port());
-        }
-        if (metadata.clusterId() != null) {
-            learnClusterId(metadata.clusterId());
-        }
     }
 
     /**

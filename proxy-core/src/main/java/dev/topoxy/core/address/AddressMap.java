@@ -4,8 +4,7 @@ import java.util.Optional;
 
 /**
  * Maps broker addresses to the addresses that clients get. Rewriters call it for every address in a response, so an
- * implementation can also learn the brokers' addresses from the calls. Implementations must be thread-safe, because the
- * event loops of many connections call them concurrently.
+ * implementation can also learn the brokers' addresses from the calls. It serves one broker connection.
  */
 public interface AddressMap {
 
@@ -30,6 +29,10 @@ public interface AddressMap {
     /** Reports the ids of all brokers that are running, before their addresses are mapped. */
     default void learnRunningNodes(int[] nodeIds) {}
 
-    /** Reports the cluster id found in a response. */
+    /**
+     * Reports the cluster id of a response, before its nodes and addresses.
+     *
+     * @throws OtherClusterException if the response must not be used
+     */
     void learnClusterId(String clusterId);
 }

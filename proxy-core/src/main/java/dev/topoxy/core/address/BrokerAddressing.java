@@ -39,6 +39,11 @@ public sealed interface BrokerAddressing {
         }
 
         @Override
+        public boolean isOfNode(HostPort address) {
+            return address.sameAs(new HostPort(host, address.port())) && ports().contains(address.port() - offset);
+        }
+
+        @Override
         public HostPort bootstrapAddress(int port) {
             return new HostPort(host, port + offset);
         }
@@ -63,6 +68,12 @@ public sealed interface BrokerAddressing {
         }
 
         @Override
+        public boolean isOfNode(HostPort address) {
+            return address.port() == bootstrap.port()
+                    && names.nodeOf(address.host()).isPresent();
+        }
+
+        @Override
         public HostPort bootstrapAddress(int port) {
             return bootstrap;
         }
@@ -73,6 +84,9 @@ public sealed interface BrokerAddressing {
 
     /** Returns the address that clients use to reach a node. Empty if the node has no port. */
     Optional<HostPort> clientAddress(int nodeId);
+
+    /** Returns whether this is the {@link #clientAddress} of any node. */
+    boolean isOfNode(HostPort address);
 
     /** Returns the address that clients use to reach the bootstrap listener, which is bound to a port. */
     HostPort bootstrapAddress(int port);

@@ -152,12 +152,15 @@ final class MetadataRewriter extends FrameRewriter {
             }
             out.writeBytes(front, start, front.readerIndex() - start);
             BrokerListFormat format = brokerFormat();
-            map.learnRunningNodes(format.readNodeIds(front.duplicate()));
+            ByteBuf ahead = front.duplicate();
+            int[] nodeIds = format.readNodeIds(ahead);
+            // The cluster id follows the brokers, but decides whether their addresses may be learned.
+            if (version >= 2) {
+                format.readString(ahead).filter(id -> !id.isEmpty()).ifPresent(map::learnClusterId);
+            }
+            map.learnRunningNodes(nodeIds);
             format.rewrite(front, out, map);
             out.writeBytes(front, front.readerIndex(), front.readableBytes());
-            if (version >= 2) {
-                format.readString(front).filter(id -> !id.isEmpty()).ifPresent(map::learnClusterId);
-            }
             out.setInt(0, size + out.readableBytes() - oldBytes);
             return out;
         } catch (RuntimeException | Error e) {

@@ -5,6 +5,8 @@
  *
  * <p>The port of a node only leads to that node. Until the node's address is known, a bootstrap server handles logins
  * and requests for metadata. Any other request makes the proxy look up the address and close the connection.
+ *
+ * <p>All ports lead to one cluster. {@code KnownCluster} decides which, if addresses lead to several.
  */
 @NullMarked
 package dev.topoxy.core.address;

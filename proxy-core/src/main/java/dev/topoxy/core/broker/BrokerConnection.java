@@ -48,6 +48,7 @@ public final class BrokerConnection implements FrameSink {
 
     private final Channel channel;
     private final HostPort address;
+    private final HostPort ipAddress;
     private final FrameDecoder responses = FrameDecoder.forResponses(this::route);
     private final ArrayDeque<ExpectedResponse> expected = new ArrayDeque<>(4);
     private final ArrayDeque<Deferred> deferred = new ArrayDeque<>(0);
@@ -61,12 +62,14 @@ public final class BrokerConnection implements FrameSink {
 
     /**
      * @param address the address that was used to connect to the broker
+     * @param ipAddress the one of its IP addresses that the channel is connected to
      * @param firstCorrelationId correlation ID of the proxy's first request; it is incremented for each further request
      *     and wraps around
      */
-    BrokerConnection(Channel channel, HostPort address, int firstCorrelationId) {
+    BrokerConnection(Channel channel, HostPort address, HostPort ipAddress, int firstCorrelationId) {
         this.channel = channel;
         this.address = address;
+        this.ipAddress = ipAddress;
         nextCorrelationId = firstCorrelationId;
     }
 
@@ -82,6 +85,10 @@ public final class BrokerConnection implements FrameSink {
     /** Returns the address that was used to connect to the broker. */
     public HostPort address() {
         return address;
+    }
+
+    HostPort ipAddress() {
+        return ipAddress;
     }
 
     /** Expects a response from the broker after all responses that are already pending. */

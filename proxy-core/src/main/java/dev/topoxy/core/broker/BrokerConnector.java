@@ -1,15 +1,22 @@
 package dev.topoxy.core.broker;
 
+import dev.topoxy.core.address.BrokerProblem;
+import dev.topoxy.core.address.ConnectFailures;
 import dev.topoxy.core.address.HostPort;
+import dev.topoxy.core.broker.UnreachableException.Attempt;
 import dev.topoxy.core.event.RelayListener;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoop;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,12 +24,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Opens connections to the brokers of one cluster. Tries every address of every candidate in turn. */
+/**
+ * Opens connections to the brokers of one cluster. Tries every address of every candidate in turn, those that have
+ * failed lately last. It has no backoff, because it only connects when a client does, and so follows the client's.
+ */
 public final class BrokerConnector {
+
+    /** If a client gives up after this time, the address counts as failed. Its timeout may be shorter than ours. */
+    public static final Duration TOO_SLOW = Duration.ofSeconds(1);
+
+    private static final String CHECK_NETWORK = "check that the broker runs, and that this machine can reach it";
+    private static final String CHECK_NAME = "check this machine's DNS, and the broker's advertised.listeners";
+    private static final String CHANGE_ADDRESS =
+            "correct bootstrap.servers or the broker's advertised.listeners, or set listen to other ports";
 
     private final Bootstrap template;
     private final HostResolver resolver;
     private final BrokerHandshake.Steps handshake;
+    private final ConnectFailures failures;
+    private final LoopGuard loops;
     private final RelayListener listener;
     private final PendingConnects pending = PendingConnects.ofThisProcess();
 
@@ -32,10 +52,17 @@ public final class BrokerConnector {
      * @param listener listener that is notified of each address or host name that failed
      */
     public BrokerConnector(
-            Bootstrap template, HostResolver resolver, BrokerHandshake.Steps handshake, RelayListener listener) {
+            Bootstrap template,
+            HostResolver resolver,
+            BrokerHandshake.Steps handshake,
+            ConnectFailures failures,
+            LoopGuard loops,
+            RelayListener listener) {
         this.template = template;
         this.resolver = resolver;
         this.handshake = handshake;
+        this.failures = failures;
+        this.loops = loops;
         this.listener = listener;
     }
 
@@ -56,8 +83,18 @@ public final class BrokerConnector {
     public CompletableFuture<BrokerConnection> connect(
             EventLoop eventLoop, List<HostPort> candidates, InetSocketAddress client, InetSocketAddress proxyAddress) {
         Attempts attempts = new Attempts(eventLoop, new ArrayDeque<>(candidates), client, proxyAddress);
+        attempts.onCancel(attempts::clientGaveUp);
         attempts.nextCandidate();
         return attempts.result;
+    }
+
+    /** Makes later connections prefer the other addresses of the broker's name. */
+    public void avoidAddressOf(BrokerConnection broker) {
+        failures.failed(broker.ipAddress());
+    }
+
+    private static HostPort literal(InetAddress address, HostPort broker) {
+        return new HostPort(NetUtil.toAddressString(address), broker.port());
     }
 
     /**
@@ -71,15 +108,34 @@ public final class BrokerConnector {
                 .thenRun(broker::endReservation);
     }
 
+    /** Clears the failures of an address when it responds. The handler then leaves, so other responses cost nothing. */
+    private void watchFirstResponse(BrokerConnection broker) {
+        ChannelPipeline pipeline = broker.channel().pipeline();
+        pipeline.addBefore(pipeline.context(broker.decoder()).name(), null, new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext ctx, Object bytes) {
+                pipeline.remove(this);
+                failures.responded(broker.address());
+                failures.responded(broker.ipAddress());
+                loops.responded(broker.address());
+                ctx.fireChannelRead(bytes);
+            }
+        });
+    }
+
     private final class Attempts {
         private final EventLoop eventLoop;
         private final ArrayDeque<HostPort> candidates;
         private final InetSocketAddress client;
         private final InetSocketAddress proxyAddress;
         private final ArrayDeque<InetAddress> addresses = new ArrayDeque<>();
-        private final List<String> failures = new ArrayList<>();
+        private final List<Attempt> failed = new ArrayList<>();
         private final CompletableFuture<BrokerConnection> result = new CompletableFuture<>();
-        private String lastReason = "";
+
+        /** What is being tried: the candidate and, once that is resolved, one of its IP addresses. */
+        private List<HostPort> current = List.of();
+
+        private long currentSince;
 
         Attempts(
                 EventLoop eventLoop,
@@ -98,9 +154,10 @@ public final class BrokerConnector {
             }
             HostPort candidate = candidates.pollFirst();
             if (candidate == null) {
-                result.completeExceptionally(new UnreachableException(failures, lastReason));
+                result.completeExceptionally(new UnreachableException(failed));
                 return;
             }
+            begin(candidate);
             byte[] literal = NetUtil.createByteArrayFromIpAddressString(candidate.host());
             if (literal != null) {
                 addresses.add(addressOf(literal));
@@ -112,22 +169,40 @@ public final class BrokerConnector {
             var unused = lookup.whenCompleteAsync(
                     (found, failure) -> {
                         if (failure == null) {
-                            addresses.addAll(found);
+                            addresses.addAll(failures.failedLast(found, address -> literal(address, candidate)));
                         } else if (failure instanceof TimeoutException) {
-                            failed(candidate, "the host name was not resolved within connect.timeout.ms");
+                            failed(candidate, "the host name was not resolved within connect.timeout.ms", CHECK_NAME);
                         } else {
-                            failed(candidate, UpstreamException.reasonOf(failure));
+                            failed(candidate, UpstreamException.reasonOf(failure), CHECK_NAME);
                         }
                         nextAddress(candidate);
                     },
                     eventLoop);
         }
 
-        private void failed(HostPort candidate, @Nullable String reason) {
+        private void begin(HostPort... target) {
+            current = List.of(target);
+            currentSince = System.nanoTime();
+        }
+
+        private void failed(HostPort candidate, @Nullable String reason, String fix) {
+            failed(new Attempt(candidate, BrokerProblem.Kind.UNREACHABLE, String.valueOf(reason), fix));
+        }
+
+        private void failed(Attempt attempt) {
             if (!result.isDone()) {
-                lastReason = String.valueOf(reason);
-                failures.add(candidate + ": " + reason);
+                failed.add(attempt);
+                // The name has only failed when all of its addresses have.
+                current.stream()
+                        .filter(address -> addresses.isEmpty() || !address.equals(attempt.broker()))
+                        .forEach(failures::failed);
                 listener.brokerConnectFailed();
+            }
+        }
+
+        void clientGaveUp() {
+            if (System.nanoTime() - currentSince >= TOO_SLOW.toNanos()) {
+                current.forEach(failures::failed);
             }
         }
 
@@ -146,12 +221,19 @@ public final class BrokerConnector {
                 return;
             }
             InetSocketAddress socket = new InetSocketAddress(address, candidate.port());
-            if (!pending.tryAdd(socket)) {
-                failed(candidate, "too many pending connection attempts; raise ulimit -n to allow more");
+            HostPort ipAddress = literal(address, candidate);
+            begin(candidate, ipAddress);
+            if (loops.leadsBack(candidate, socket)) {
+                failed(new Attempt(candidate, BrokerProblem.Kind.LOOP, "this is Topoxy's own address", CHANGE_ADDRESS));
                 nextAddress(candidate);
                 return;
             }
-            BrokerHandshake next = new BrokerHandshake(handshake, candidate);
+            if (!pending.tryAdd(socket)) {
+                failed(candidate, "too many pending connection attempts; raise ulimit -n to allow more", "");
+                nextAddress(candidate);
+                return;
+            }
+            BrokerHandshake next = new BrokerHandshake(handshake, candidate, ipAddress);
             ChannelFuture connecting = template.clone(eventLoop).handler(next).connect(socket);
             if (!connecting.isDone()) {
                 onCancel(connecting.channel()::close);
@@ -167,7 +249,7 @@ public final class BrokerConnector {
             });
         }
 
-        private void onCancel(Runnable action) {
+        void onCancel(Runnable action) {
             var unused = result.whenComplete((connected, failure) -> {
                 if (result.isCancelled()) {
                     action.run();
@@ -177,16 +259,18 @@ public final class BrokerConnector {
 
         private void ended(HostPort candidate, ChannelFuture connecting, BrokerHandshake next) {
             if (!connecting.isSuccess()) {
-                failed(candidate, innermost(connecting.cause()).getMessage());
+                failed(candidate, innermost(connecting.cause()).getMessage(), CHECK_NETWORK);
                 nextAddress(candidate);
             } else if (!result.isDone()) {
+                loops.connected(candidate, connecting.channel());
                 var unused = next.start(connecting.channel(), client, proxyAddress)
                         .whenComplete((broker, failure) -> {
                             if (failure == null) {
+                                watchFirstResponse(broker);
                                 result.complete(broker);
                             } else {
                                 connecting.channel().close();
-                                failed(candidate, UpstreamException.reasonOf(failure));
+                                failed(candidate, UpstreamException.reasonOf(failure), "");
                                 nextAddress(candidate);
                             }
                         });

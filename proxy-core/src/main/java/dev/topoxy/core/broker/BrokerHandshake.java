@@ -19,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,7 @@ public final class BrokerHandshake extends ChannelInboundHandlerAdapter {
 
     private final Steps steps;
     private final HostPort broker;
+    private final HostPort ipAddress;
     private final CompletableFuture<BrokerConnection> result = new CompletableFuture<>();
 
     /** The problem to report if the broker closes the connection now. */
@@ -50,10 +52,12 @@ public final class BrokerHandshake extends ChannelInboundHandlerAdapter {
 
     /**
      * @param broker address that is used to connect to the broker
+     * @param ipAddress the one of its IP addresses that the channel is connected to
      */
-    BrokerHandshake(Steps steps, HostPort broker) {
+    BrokerHandshake(Steps steps, HostPort broker, HostPort ipAddress) {
         this.steps = steps;
         this.broker = broker;
+        this.ipAddress = ipAddress;
     }
 
     /**
@@ -66,7 +70,8 @@ public final class BrokerHandshake extends ChannelInboundHandlerAdapter {
      */
     CompletableFuture<BrokerConnection> start(
             Channel channel, InetSocketAddress client, InetSocketAddress proxyAddress) {
-        BrokerConnection connection = new BrokerConnection(channel, broker, BrokerConnection.FIRST_CORRELATION_ID);
+        BrokerConnection connection =
+                new BrokerConnection(channel, broker, ipAddress, BrokerConnection.FIRST_CORRELATION_ID);
         channel.pipeline().addFirst(connection.decoder());
         if (steps.sendsProxyHeader()) {
             sendProxyHeader(channel, client, proxyAddress);
@@ -150,6 +155,9 @@ public final class BrokerHandshake extends ChannelInboundHandlerAdapter {
                 hint = ": its certificate is not signed by a CA in ssl.truststore.location";
             } else if (text.contains("No subject alternative") || text.contains("No name matching")) {
                 hint = ": its certificate is not valid for this host";
+            } else if (text.toLowerCase(Locale.ROOT).contains("handshake_failure")) {
+                hint =
+                        ": check that ssl.cipher.suites, ssl.enabled.protocols and the client certificate fit the broker";
             } else if (text.contains("not an SSL/TLS record")) {
                 // The original message also contains the received bytes.
                 message = "the broker's response is not TLS";

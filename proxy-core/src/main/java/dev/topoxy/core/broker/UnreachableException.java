@@ -1,22 +1,44 @@
 package dev.topoxy.core.broker;
 
+import dev.topoxy.core.address.BrokerProblem;
+import dev.topoxy.core.address.HostPort;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Signals that all attempts to connect a client to a broker have failed. The message lists them, for the log. */
 public final class UnreachableException extends IOException {
 
     private static final long serialVersionUID = 1L;
 
-    private final String lastReason;
+    /**
+     * A failed attempt to use one address of a broker.
+     *
+     * @param reason the error, such as "Connection refused"
+     * @param fix what the user can do; empty if the reason says it
+     */
+    public record Attempt(HostPort broker, BrokerProblem.Kind kind, String reason, String fix) {
 
-    UnreachableException(List<String> failures, String lastReason) {
-        super("cannot connect to any broker: " + String.join("; ", failures));
-        this.lastReason = lastReason;
+        public BrokerProblem problem() {
+            return new BrokerProblem(kind, "Cannot use the broker at " + this + ".");
+        }
+
+        @Override
+        public String toString() {
+            return broker + ": " + reason + (fix.isEmpty() ? "" : ": " + fix);
+        }
     }
 
-    /** Returns the error of the last attempt, such as "Connection refused". */
-    public String lastReason() {
-        return lastReason;
+    private final transient List<Attempt> attempts;
+
+    UnreachableException(List<Attempt> attempts) {
+        super("cannot connect to any broker: "
+                + attempts.stream().map(Attempt::toString).distinct().collect(Collectors.joining("; ")));
+        this.attempts = List.copyOf(attempts);
+    }
+
+    /** Returns the attempts in their order. There is at least one. */
+    public List<Attempt> attempts() {
+        return attempts;
     }
 }

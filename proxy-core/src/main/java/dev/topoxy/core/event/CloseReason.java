@@ -16,6 +16,8 @@ public record CloseReason(Kind kind, String detail) {
         CLIENT_VANISHED(Cause.NORMAL),
         BROKER_VANISHED(Cause.BROKER),
         BROKER_MOVED(Cause.NORMAL),
+        /** The broker belongs to another cluster. The address book logs a warning. */
+        OTHER_CLUSTER(Cause.NORMAL),
         SHUTDOWN(Cause.NORMAL),
         IDLE(Cause.NORMAL),
         STALLED(Cause.CLIENT),

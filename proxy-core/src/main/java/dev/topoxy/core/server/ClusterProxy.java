@@ -37,6 +37,9 @@ final class ClusterProxy {
     private static final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofSeconds(10));
     private static final AtomicLong nextSession = new AtomicLong();
 
+    private static final CloseReason REPLACED =
+            new CloseReason(CloseReason.Kind.BROKER_MOVED, "another cluster has replaced the broker's");
+
     private final ClusterSettings cluster;
     private final ClientHandshaker handshaker;
     private final ConnectionQuota.ClusterQuota clusterQuota;
@@ -66,6 +69,7 @@ final class ClusterProxy {
         listeners = new Listeners(cluster.name(), cluster.listen().address().host(), this::accept);
         AddressBook addresses = sessionSettings.addresses();
         addresses.onMoved(this::closeOutdated);
+        addresses.onReplaced(() -> sessions.forEach(session -> session.closeWhenIdle(REPLACED)));
     }
 
     /**
@@ -125,6 +129,20 @@ final class ClusterProxy {
 
     ClusterSettings settings() {
         return cluster;
+    }
+
+    AddressBook addresses() {
+        return sessionSettings.addresses();
+    }
+
+    /** Keeps the clients with their cluster across a change of the configuration, unless it has other bootstrap servers. */
+    void inheritCluster(List<ClusterProxy> replaced) {
+        Set<HostPort> servers = Set.copyOf(cluster.upstream().bootstrapServers());
+        replaced.stream()
+                .filter(other -> other.cluster.name().equals(cluster.name()))
+                .filter(other ->
+                        servers.equals(Set.copyOf(other.cluster.upstream().bootstrapServers())))
+                .forEach(other -> addresses().inherit(other.addresses()));
     }
 
     /** Changes the limits for new connections. */

@@ -32,4 +32,9 @@ public record ListenSettings(
     public HostPort advertised() {
         return access.bootstrapAddress(address.port());
     }
+
+    /** Returns whether clients use this address to reach the bootstrap listener or any node. */
+    boolean advertises(HostPort other) {
+        return advertised().sameAs(other) || access.isOfNode(other);
+    }
 }

@@ -3,6 +3,8 @@ package dev.topoxy.core.server;
 import dev.topoxy.core.address.AddressBook;
 import dev.topoxy.core.broker.BrokerConnector;
 import dev.topoxy.core.broker.BrokerHandshake;
+import dev.topoxy.core.broker.LoopGuard;
+import dev.topoxy.core.broker.OwnListeners;
 import dev.topoxy.core.broker.UpstreamException;
 import dev.topoxy.core.event.CloseReason;
 import dev.topoxy.core.filter.Feature;
@@ -44,6 +46,7 @@ public final class ProxyServer implements AutoCloseable {
     private final EventLoopGroup eventLoops;
     private final StallDetector stalls;
     private final ServerBootstrap listeners;
+    private final OwnListeners ownListeners = new OwnListeners();
     private final Bootstrap brokerConnections;
     private final ConnectionQuota quota;
     private final RelayHeap heap;
@@ -53,7 +56,7 @@ public final class ProxyServer implements AutoCloseable {
             new DirectMemory(SpareBuffers::heldDirectMemory, PlatformDependent.maxDirectMemory());
 
     /** The clusters that accept connections. */
-    private List<ClusterProxy> clusters = List.of();
+    private volatile List<ClusterProxy> clusters = List.of();
 
     /** All clusters with connections, including those that the configuration no longer contains. */
     private final Set<ClusterProxy> open = ConcurrentHashMap.newKeySet();
@@ -71,7 +74,7 @@ public final class ProxyServer implements AutoCloseable {
                 ? relay.eventLoopThreads()
                 : Runtime.getRuntime().availableProcessors();
         eventLoops = transport.eventLoops(threads);
-        listeners = transport.listeners(eventLoops, relay.tcp());
+        listeners = transport.listeners(eventLoops, relay.tcp()).handler(ownListeners);
         brokerConnections = transport.brokerConnections(relay.tcp(), relay.connectTimeout());
         quota = new ConnectionQuota(relay.limits());
         aggregationBudget = new AggregationBudget(relay.limits().queuedMaxRequestBytes());
@@ -173,6 +176,7 @@ public final class ProxyServer implements AutoCloseable {
             }
             quota.setLimits(limits);
             aggregationBudget.setTotal(limits.queuedMaxRequestBytes());
+            added.forEach(each -> each.inheritCluster(removed));
             added.forEach(ClusterProxy::takeOver);
             if (!removed.isEmpty()) {
                 removed.forEach(each -> each.stopAccepting(RECONFIGURED));
@@ -246,7 +250,12 @@ public final class ProxyServer implements AutoCloseable {
                         heap.requests(),
                         heap.observers(),
                         new BrokerConnector(
-                                brokerConnections, resources.resolver(), brokerHandshake, cluster.listener()),
+                                brokerConnections,
+                                resources.resolver(),
+                                brokerHandshake,
+                                addresses.failures(),
+                                new LoopGuard(ownListeners, listen::advertises),
+                                cluster.listener()),
                         cluster.listener()),
                 resources);
         open.add(created);
@@ -269,6 +278,14 @@ public final class ProxyServer implements AutoCloseable {
     /** Returns the number of open client connections that have completed their handshake. */
     public int sessionCount() {
         return open.stream().mapToInt(ClusterProxy::sessionCount).sum();
+    }
+
+    /** Returns what is known about the brokers of the cluster with this name. Can be called from any thread. */
+    public Optional<AddressBook> addresses(String cluster) {
+        return clusters.stream()
+                .filter(each -> each.settings().name().equals(cluster))
+                .findFirst()
+                .map(ClusterProxy::addresses);
     }
 
     /** Returns what watches the event loops. */

@@ -1,5 +1,6 @@
 package dev.topoxy.core.session;
 
+import dev.topoxy.core.address.OtherClusterException;
 import dev.topoxy.core.event.CloseReason;
 import dev.topoxy.core.event.Side;
 import dev.topoxy.core.wire.MalformedFrameException;
@@ -38,6 +39,9 @@ final class ChannelEvents {
         if (cause instanceof MalformedFrameException) {
             return new CloseReason(
                     causedByClient ? CloseReason.Kind.MALFORMED_REQUEST : CloseReason.Kind.MALFORMED_RESPONSE, message);
+        }
+        if (cause instanceof OtherClusterException) {
+            return new CloseReason(CloseReason.Kind.OTHER_CLUSTER, message);
         }
         if (cause instanceof UnsupportedVersionException) {
             return new CloseReason(CloseReason.Kind.UNSUPPORTED_REQUEST, message);

@@ -29,10 +29,6 @@ record ConnectionSummary(
     /** The connected broker and the traffic with both sides. */
     record Relayed(HostPort broker, long requests, long bytesFromClient, long bytesFromBroker) {}
 
-    boolean wasEndedByBroker() {
-        return reason.kind() == CloseReason.Kind.BROKER_CLOSED || reason.kind() == CloseReason.Kind.BROKER_IO_ERROR;
-    }
-
     /** Logs the reason as a warning. The log limits repeated warnings for the same reason. */
     void warn(RateLimitedLog log) {
         log.warn(

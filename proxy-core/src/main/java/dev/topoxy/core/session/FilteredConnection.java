@@ -1,6 +1,8 @@
 package dev.topoxy.core.session;
 
 import dev.topoxy.core.address.Broker;
+import dev.topoxy.core.address.OtherClusterException;
+import dev.topoxy.core.event.Side;
 import dev.topoxy.core.filter.BrokerApis;
 import dev.topoxy.core.filter.Client;
 import dev.topoxy.core.filter.ClientConnection;
@@ -49,6 +51,9 @@ final class FilteredConnection implements ClientConnection {
 
     /** The first version of Metadata in which brokers find a topic by its id. */
     private static final short METADATA_BY_ID = 12;
+
+    /** A version of Metadata with the cluster id that all brokers since Kafka 1.0 support. */
+    private static final short METADATA_OF_ALL_BROKERS = 4;
 
     /** Enough for a topic with thousands of partitions. */
     private static final int MAX_TOPIC_BYTES = 256 * 1024;
@@ -322,18 +327,43 @@ final class FilteredConnection implements ClientConnection {
      * The future fails if the broker closes the connection instead.
      */
     CompletableFuture<MetadataResponseData> learnAddresses() {
-        return brokerApis().thenCompose(apis -> {
-            short version = apis.range(ApiKeys.METADATA)
-                    .flatMap(ApiVersionRange.supported(ApiKeys.METADATA)::intersect)
-                    .orElseThrow(() -> new UnsupportedVersionException("No common Metadata version with the broker."))
-                    .max();
-            MetadataRequestData noTopics =
-                    new MetadataRequestData().setTopics(List.of()).setAllowAutoTopicCreation(false);
-            return send(noTopics, version).thenApply(response -> {
-                MetadataResponseData metadata = (MetadataResponseData) response;
-                settings.addresses().learn(metadata);
-                return metadata;
-            });
+        return brokerApis()
+                .thenCompose(apis -> learnAddresses(newestMetadata(apis)
+                        .orElseThrow(
+                                () -> new UnsupportedVersionException("No common Metadata version with the broker."))));
+    }
+
+    /**
+     * Asks the broker for its cluster id, ahead of the request that has just arrived. If it belongs to another cluster,
+     * the session ends before the response to that request is read.
+     */
+    void checkCluster() {
+        Optional<Short> version = brokerApis == null
+                ? settings.addresses().knownClusterId().map(known -> METADATA_OF_ALL_BROKERS)
+                : newestMetadata(brokerApis).filter(newest -> newest >= METADATA_OF_ALL_BROKERS);
+        version.ifPresent(chosen -> {
+            var unused = learnAddresses(chosen);
+        });
+    }
+
+    private static Optional<Short> newestMetadata(BrokerApis apis) {
+        return apis.range(ApiKeys.METADATA)
+                .flatMap(ApiVersionRange.supported(ApiKeys.METADATA)::intersect)
+                .map(ApiVersionRange::max);
+    }
+
+    private CompletableFuture<MetadataResponseData> learnAddresses(short version) {
+        MetadataRequestData noTopics =
+                new MetadataRequestData().setTopics(List.of()).setAllowAutoTopicCreation(false);
+        return send(noTopics, version).thenApply(response -> {
+            MetadataResponseData metadata = (MetadataResponseData) response;
+            try {
+                relay.addresses().learn(metadata);
+            } catch (OtherClusterException e) {
+                session.failed(e, Side.BROKER);
+                throw e;
+            }
+            return metadata;
         });
     }
 

@@ -1,6 +1,7 @@
 package dev.topoxy.core.session;
 
 import dev.topoxy.core.address.AddressRewriters;
+import dev.topoxy.core.address.ConnectionAddresses;
 import dev.topoxy.core.address.FrameRewriter;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.broker.BrokerConnection;
@@ -61,6 +62,7 @@ final class Relay {
     private final SessionSettings settings;
     private final Channel client;
     private final BrokerConnection broker;
+    private final ConnectionAddresses addresses;
     private final RequestReader requests;
     private final ResponseQueue responses;
     private final FlowControl brokerFlow;
@@ -84,6 +86,7 @@ final class Relay {
         this.client = client;
         this.broker = broker;
         settings = session.settings();
+        addresses = new ConnectionAddresses(settings.addresses(), broker.address());
         requests = new RequestReader(session, client, new RequestRouter());
         responses = new ResponseQueue(client, settings.listener());
         brokerFlow = new FlowControl(broker.channel(), Side.BROKER, settings.listener());
@@ -119,7 +122,7 @@ final class Relay {
                 filters = connection;
             }
             connection.requestArrived(apiKey, bytes, index);
-            if (!nodeGuard.allows(apiKey, connection)) {
+            if (!nodeGuard.allows(apiKey, version, connection)) {
                 return (rest, last) -> rest.release();
             }
             Filter<?, ?> filter = connection.filterFor(apiKey);
@@ -161,6 +164,20 @@ final class Relay {
         return broker.address();
     }
 
+    ConnectionAddresses addresses() {
+        return addresses;
+    }
+
+    /** Makes later connections prefer the other addresses of the broker's name. */
+    void avoidBrokerAddress() {
+        settings.connector().avoidAddressOf(broker);
+    }
+
+    /** Returns whether the broker owes a response. */
+    boolean awaitsBroker() {
+        return !broker.isIdle();
+    }
+
     /** Returns whether the broker has responded to a request that needs a login. */
     boolean hasAcceptedClient() {
         return broker.hasAcceptedClient();
@@ -198,7 +215,7 @@ final class Relay {
     /** Returns the rewriter for a response, or null if it contains no addresses. */
     @Nullable
     FrameRewriter rewriter(short apiKey, short version) {
-        return AddressRewriters.forResponse(apiKey, version, settings.addresses(), client.alloc())
+        return AddressRewriters.forResponse(apiKey, version, addresses, client.alloc())
                 .orElse(null);
     }
 
@@ -366,6 +383,7 @@ final class Relay {
             filters.release();
         }
         reauthentication.cancel();
+        addresses.close();
         requests.release();
         brokerFlow.release();
         countTraffic();

@@ -1,10 +1,13 @@
 package dev.topoxy.core.session;
 
 import dev.topoxy.core.address.Broker;
+import dev.topoxy.core.address.BrokerProblem;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.address.ListenerEndpoint;
 import dev.topoxy.core.broker.BrokerConnection;
+import dev.topoxy.core.broker.BrokerConnector;
 import dev.topoxy.core.broker.UnreachableException;
+import dev.topoxy.core.broker.UnreachableException.Attempt;
 import dev.topoxy.core.event.CloseReason;
 import dev.topoxy.core.event.Side;
 import dev.topoxy.core.identity.ClientInfo;
@@ -16,8 +19,11 @@ import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -88,6 +94,9 @@ public final class Session {
     /** The reason to end the session after its last response. Reported unless an unexpected event ends it first. */
     private @Nullable CloseReason requestedReason;
 
+    /** Whether the session ends because of a problem with a broker that has already been logged. */
+    private boolean knownProblem;
+
     /** Whether the server limits the time until the session ends. Otherwise, {@link #closeTimeout} does. */
     private boolean draining;
 
@@ -155,11 +164,43 @@ public final class Session {
                 connected(broker, System.nanoTime() - start);
             } else {
                 if (failure instanceof UnreachableException unreachable) {
-                    connectFailed(candidates.get(0), unreachable.lastReason());
+                    allFailed(unreachable.attempts());
                 }
                 close(new CloseReason(CloseReason.Kind.BROKER_UNREACHABLE, String.valueOf(failure.getMessage())));
             }
         });
+    }
+
+    private void allFailed(List<Attempt> attempts) {
+        // A name has one problem, whatever the order in which its addresses were tried.
+        Map<HostPort, Attempt> byBroker = new LinkedHashMap<>();
+        attempts.stream()
+                .sorted(Comparator.comparing(Attempt::kind).thenComparing(Attempt::reason))
+                .forEach(attempt -> byBroker.put(attempt.broker(), attempt));
+        knownProblem = true;
+        for (Attempt attempt : byBroker.values()) {
+            knownProblem &= !settings.addresses().failures().report(attempt.broker(), attempt.problem());
+        }
+        connectFailed(
+                attempts.get(0).broker(), attempts.get(attempts.size() - 1).reason());
+    }
+
+    /** Reports a broker that has accepted the connection, but has not responded to ApiVersions. */
+    private void noResponse(Relay relay, String reason) {
+        Attempt attempt = new Attempt(
+                relay.brokerAddress(),
+                BrokerProblem.Kind.UNREACHABLE,
+                reason,
+                "check that a broker runs behind this address, and that security.protocol fits its port");
+        relay.avoidBrokerAddress();
+        if (settings.addresses().failures().report(attempt.broker(), attempt.problem())) {
+            warnings.warn(
+                    settings.clusterName() + attempt,
+                    "Cluster {}: cannot use the broker at {}",
+                    settings.clusterName(),
+                    attempt);
+        }
+        connectFailed(attempt.broker(), reason);
     }
 
     private void connectFailed(HostPort address, String reason) {
@@ -187,7 +228,7 @@ public final class Session {
     private void expectFirstResponse(Relay relay) {
         Runnable check = () -> {
             if (relay.awaitsApiVersions()) {
-                connectFailed(relay.brokerAddress(), "there was no response");
+                noResponse(relay, "there was no response");
                 expectFirstResponse(relay);
             }
         };
@@ -280,15 +321,46 @@ public final class Session {
                 System.nanoTime() - openedNanos,
                 Optional.ofNullable(relay).map(Relay::summary),
                 reason);
-        if (reason.kind().isUnexpected()) {
+        if (relay != null) {
+            reportBrokerFault(relay, reason);
+        }
+        if (reason.kind().isUnexpected() && !knownProblem) {
             summary.warn(reason.kind().causedByClient() ? clientErrors : warnings);
         }
         summary.log(log);
-        // A load balancer or a port mapping accepts connections even if there is no broker behind it.
-        if (relay != null && relay.awaitsApiVersions() && summary.wasEndedByBroker()) {
-            connectFailed(relay.brokerAddress(), "the connection was closed without a response");
-        }
         settings.listener().connectionClosed(reason.kind());
+    }
+
+    /** Lets the client's retry go to another address, if this one has failed it. */
+    private void reportBrokerFault(Relay relay, CloseReason reason) {
+        switch (reason.kind()) {
+            case BROKER_CLOSED, BROKER_IO_ERROR -> {
+                // A load balancer or a port mapping accepts connections even if there is no broker behind it.
+                if (relay.awaitsApiVersions()) {
+                    noResponse(relay, "the connection was closed without a response");
+                } else if (relay.awaitsBroker()) {
+                    relay.avoidBrokerAddress();
+                }
+            }
+            case CLIENT_CLOSED, CLIENT_IO_ERROR -> {
+                if (relay.awaitsApiVersions()
+                        && System.nanoTime() - openedNanos >= BrokerConnector.TOO_SLOW.toNanos()) {
+                    relay.avoidBrokerAddress();
+                }
+            }
+            case BROKER_LOGIN_FAILED, MALFORMED_RESPONSE -> {
+                if (relay.hasAcceptedClient() && reason.kind() == CloseReason.Kind.MALFORMED_RESPONSE) {
+                    // The address works. A client can cause this with its request.
+                    return;
+                }
+                Attempt attempt =
+                        new Attempt(relay.brokerAddress(), BrokerProblem.Kind.UNREACHABLE, reason.detail(), "");
+                relay.avoidBrokerAddress();
+                knownProblem = !settings.addresses().failures().report(attempt.broker(), attempt.problem());
+            }
+            case BROKER_VANISHED, OTHER_CLUSTER -> relay.avoidBrokerAddress();
+            default -> {}
+        }
     }
 
     /**

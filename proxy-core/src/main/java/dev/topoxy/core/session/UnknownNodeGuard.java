@@ -8,7 +8,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Prevents a bootstrap server from serving requests that are meant for a specific node. While a node's address is
- * unknown, its clients are connected to a bootstrap server. Runs on the connection's event loop.
+ * unknown, its clients are connected to a bootstrap server. It also checks the cluster of a bootstrap server, before
+ * the proxy learns addresses from a response that has no cluster id. Runs on the connection's event loop.
  */
 final class UnknownNodeGuard {
 
@@ -26,10 +27,16 @@ final class UnknownNodeGuard {
             .map(api -> api.id)
             .collect(Collectors.toUnmodifiableSet());
 
+    private static final short FIRST_METADATA_WITH_CLUSTER_ID = 2;
+
     private final Session session;
     private final Relay relay;
-    private boolean passed;
+    private boolean clusterChecked;
+    private boolean atNode;
     private boolean failed;
+
+    /** Whether nothing is left to check, so that a request costs only this field. */
+    private boolean passed;
 
     UnknownNodeGuard(Session session, Relay relay) {
         this.session = session;
@@ -41,20 +48,40 @@ final class UnknownNodeGuard {
      * this method also looks up the node's address and ends the session. The client then reconnects and retries the
      * request, which no broker has received. Only records with {@code acks=0} are lost, as with any closed connection.
      */
-    boolean allows(short apiKey, FilteredConnection connection) {
-        if (passed || FOR_ANY_NODE.contains(apiKey)) {
+    boolean allows(short apiKey, short version, FilteredConnection connection) {
+        if (passed) {
+            return true;
+        }
+        if (!clusterChecked && hasAddressesWithoutClusterId(apiKey, version)) {
+            clusterChecked = true;
+            if (!isOfKnownCluster(connection)) {
+                connection.checkCluster();
+            }
+        }
+        if (atNode || FOR_ANY_NODE.contains(apiKey)) {
             return true;
         }
         // A failure is final, because no later request may overtake the one that was dropped.
         if (!failed) {
-            passed = relay.isAtRequestedNode();
-            if (!passed) {
+            atNode = relay.isAtRequestedNode();
+            passed = atNode && (clusterChecked || isOfKnownCluster(connection));
+            if (!atNode) {
                 failed = true;
                 var unused = connection.learnAddresses();
                 session.closeWhenIdle(new CloseReason(
                         CloseReason.Kind.BROKER_MOVED, "the broker's address was unknown when the client connected"));
             }
         }
-        return passed;
+        return atNode;
+    }
+
+    private static boolean hasAddressesWithoutClusterId(short apiKey, short version) {
+        return apiKey == ApiKeys.FIND_COORDINATOR.id
+                || (apiKey == ApiKeys.METADATA.id && version < FIRST_METADATA_WITH_CLUSTER_ID);
+    }
+
+    /** Like a client, the proxy trusts the address that the cluster has named for a node. */
+    private boolean isOfKnownCluster(FilteredConnection connection) {
+        return relay.addresses().hasReportedClusterId() || connection.broker().isPresent();
     }
 }

@@ -72,7 +72,10 @@ class AddressBookTest {
         assertThat(book.nodeAt(ListenerEndpoint.atPort(PORT_OF_7))).contains(7);
         assertThat(book.brokerOf(7)).contains(BROKER);
         assertThat(book.candidates(ListenerEndpoint.atPort(PORT_OF_7))).containsExactly(BROKER);
-        assertThat(book.candidates(ListenerEndpoint.atPort(19092))).containsExactlyInAnyOrderElementsOf(BOOTSTRAP);
+        assertThat(book.candidates(ListenerEndpoint.atPort(19092)))
+                .as("the brokers follow the bootstrap servers")
+                .hasSize(BOOTSTRAP.size() + 1)
+                .endsWith(BROKER);
     }
 
     @Test
@@ -116,6 +119,12 @@ class AddressBookTest {
         assertThat(book.nodeAt(ListenerEndpoint.atPort(PORT_OF_7))).contains(7);
         assertThat(book.candidates(ListenerEndpoint.atPort(PORT_OF_7))).containsExactly(BROKER);
         assertThat(warnings()).singleElement().asString().contains("prod", "68", "node 7", "19100", "brokers.ports");
+        assertThat(book.problems()).singleElement().satisfies(problem -> {
+            assertThat(problem.kind()).isEqualTo(BrokerProblem.Kind.NO_PORT);
+            assertThat(problem.message()).contains("68", "node 7", "brokers.ports");
+        });
+        advertised(Map.of(7, BROKER));
+        assertThat(book.problems()).as("after node 68 has stopped").isEmpty();
     }
 
     @Test
@@ -143,18 +152,6 @@ class AddressBookTest {
                 .singleElement()
                 .satisfies(line -> assertThat(line.getFormattedMessage())
                         .contains("node 7", "cannot listen on its port " + PORT_OF_7, "brokers.ports"));
-    }
-
-    @Test
-    void a_changed_cluster_id_is_logged_once() {
-        assertThat(book.knownClusterId()).isEmpty();
-        book.learnClusterId("a");
-        book.learnClusterId("a");
-        assertThat(book.knownClusterId()).contains("a");
-        assertThat(warnings()).isEmpty();
-        book.learnClusterId("b");
-        book.learnClusterId("a");
-        assertThat(warnings()).singleElement().asString().contains("prod", "was a", "now b", "boot1:9092");
     }
 
     @Test
@@ -251,7 +248,7 @@ class AddressBookTest {
     private Map<Integer, HostPort> advertised(Map<Integer, HostPort> brokers) {
         Request request = new Request(Frames.request(12, 1, new MetadataRequestData()));
         ByteArrayOutputStream rewritten = new ByteArrayOutputStream();
-        new MetadataRewriter((short) 12, book, UnpooledByteBufAllocator.DEFAULT)
+        new MetadataRewriter((short) 12, new ConnectionAddresses(book, BROKER), UnpooledByteBufAllocator.DEFAULT)
                 .rewrite(Unpooled.wrappedBuffer(BrokerResponses.to(request, brokers)), part -> {
                     rewritten.writeBytes(ByteBufUtil.getBytes(part));
                     part.release();

@@ -20,7 +20,8 @@ class BrokerConnectionTest {
     @Test
     void the_correlation_ids_of_the_proxy_wrap_around() {
         EmbeddedChannel channel = new EmbeddedChannel();
-        BrokerConnection broker = new BrokerConnection(channel, new HostPort("broker", 9092), Integer.MAX_VALUE - 1);
+        BrokerConnection broker = new BrokerConnection(
+                channel, new HostPort("broker", 9092), new HostPort("127.0.0.1", 9092), Integer.MAX_VALUE - 1);
         channel.pipeline().addLast(broker.decoder());
         for (int id : new int[] {Integer.MAX_VALUE - 1, Integer.MAX_VALUE, Integer.MIN_VALUE, Integer.MIN_VALUE + 1}) {
             CompletableFuture<ApiMessage> filterResponse =
@@ -38,7 +39,8 @@ class BrokerConnectionTest {
     @Test
     void the_request_of_a_filter_is_pending_while_the_next_login_waits_for_its_response() {
         EmbeddedChannel channel = new EmbeddedChannel();
-        BrokerConnection broker = new BrokerConnection(channel, new HostPort("broker", 9092), 1);
+        BrokerConnection broker =
+                new BrokerConnection(channel, new HostPort("broker", 9092), new HostPort("127.0.0.1", 9092), 1);
         channel.pipeline().addLast(broker.decoder());
         CompletableFuture<ApiMessage> response =
                 broker.send(new ListGroupsRequestData(), (short) 4, "client", frameBytes -> true);

@@ -3,6 +3,7 @@ package dev.topoxy.core.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.topoxy.core.address.ConnectFailures;
 import dev.topoxy.core.event.RelayListener;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.server.ClusterSettings;
@@ -136,6 +137,8 @@ class SlowLoginTest {
                     new Bootstrap().channelFactory(factory),
                     resolver,
                     new BrokerHandshake.Steps(Optional.empty(), Optional.of(login), false, Duration.ofSeconds(1)),
+                    new ConnectFailures(System::nanoTime),
+                    new LoopGuard(new OwnListeners(), address -> false),
                     RelayListener.NONE);
             EventLoop eventLoop = group.next();
             InetSocketAddress client = new InetSocketAddress(0);

@@ -1,0 +1,42 @@
+package dev.topoxy.app.startup;
+
+import dev.topoxy.app.metrics.Metric;
+import dev.topoxy.app.metrics.MetricSource;
+import dev.topoxy.app.metrics.Samples;
+import dev.topoxy.core.address.AddressBook;
+import dev.topoxy.core.address.BrokerProblem;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Shows what keeps the clients of one cluster from its brokers. Such a problem degrades the proxy, but leaves it ready:
+ * it still serves the other brokers, and all other proxies would have the same problem.
+ *
+ * @param relay returns the relay's addresses of a cluster by name, or empty until the relay has started
+ */
+record BrokerStatus(String cluster, Function<String, Optional<AddressBook>> relay) implements MetricSource {
+
+    /** Returns the name of the condition in health checks. */
+    String condition() {
+        return "broker addresses of " + cluster;
+    }
+
+    /** Returns all problems with their fixes, or empty if there are none. */
+    Optional<String> failure() {
+        return problems().stream().map(BrokerProblem::message).reduce((one, other) -> one + " " + other);
+    }
+
+    @Override
+    public void collect(Samples out) {
+        List<BrokerProblem> problems = problems();
+        for (BrokerProblem.Kind kind : BrokerProblem.Kind.values()) {
+            long count = problems.stream().filter(each -> each.kind() == kind).count();
+            out.add(Metric.BROKER_PROBLEMS, count, cluster, kind);
+        }
+    }
+
+    private List<BrokerProblem> problems() {
+        return relay.apply(cluster).map(AddressBook::problems).orElse(List.of());
+    }
+}

@@ -1,0 +1,77 @@
+package dev.topoxy.core.address;
+
+import java.util.Optional;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes the addresses in the responses of one broker connection to the {@link AddressBook}, unless they are those of
+ * another cluster. Runs on the connection's event loop.
+ */
+public final class ConnectionAddresses implements AddressMap {
+
+    private final AddressBook book;
+    private final HostPort server;
+
+    /** The cluster id of this connection, once the book has admitted it. */
+    private @Nullable String clusterId;
+
+    /**
+     * @param server the address that was used to connect to the broker
+     */
+    public ConnectionAddresses(AddressBook book, HostPort server) {
+        this.book = book;
+        this.server = server;
+    }
+
+    @Override
+    public void learnClusterId(String reported) {
+        if (clusterId == null && book.admit(reported, server)) {
+            clusterId = reported;
+        }
+        if (!reported.equals(clusterId)) {
+            throw new OtherClusterException(server, reported);
+        }
+        book.clusterIdReported(reported);
+    }
+
+    @Override
+    public void learnRunningNodes(int[] nodeIds) {
+        book.learnRunningNodes(nodeIds);
+    }
+
+    @Override
+    public Optional<HostPort> clientAddress(int nodeId, HostPort broker) {
+        return book.clientAddress(nodeId, broker);
+    }
+
+    /**
+     * Learns from a response that is not forwarded to a client.
+     *
+     * @throws OtherClusterException if it comes from another cluster
+     */
+    public void learn(MetadataResponseData metadata) {
+        if (metadata.clusterId() != null && !metadata.clusterId().isEmpty()) {
+            learnClusterId(metadata.clusterId());
+        }
+        learnRunningNodes(metadata.brokers().stream()
+                .mapToInt(MetadataResponseData.MetadataResponseBroker::nodeId)
+                .toArray());
+        for (MetadataResponseData.MetadataResponseBroker broker : metadata.brokers()) {
+            clientAddress(broker.nodeId(), broker.host(), broker.port());
+        }
+    }
+
+    /** Returns whether the broker has shown that it belongs to the known cluster. */
+    public boolean hasReportedClusterId() {
+        return clusterId != null;
+    }
+
+    /** Reports the end of the connection. */
+    public void close() {
+        if (clusterId != null) {
+            clusterId = null;
+            book.admittedConnectionClosed();
+        }
+    }
+}

@@ -1,0 +1,201 @@
+package dev.topoxy.core.address;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps all clients with one cluster: the first that reports its id. The port of a node can lead to only one broker, so
+ * a new client that found another cluster would otherwise take the running clients with it. Thread-safe.
+ *
+ * <p>Another cluster only takes over when the known one is gone, which is also when Kafka's Java client starts again from
+ * its bootstrap servers (KIP-899). Gone means both:
+ *
+ * <ul>
+ *   <li>No connection on which it has reported its id is still open.
+ *   <li>Since the other cluster appeared, each of its brokers has failed, or has reported another id.
+ * </ul>
+ *
+ * <p>The proxy cannot check that by itself, because only its clients may be able to log in. It uses their retries. For
+ * example, the name of the bootstrap server is switched from cluster A to B:
+ *
+ * <ol>
+ *   <li>A new client reaches B. Its connection is closed, and the search for A begins.
+ *   <li>The client connects again, and {@link #order} leads it to a broker of A. If that responds, the search ends.
+ *   <li>If all brokers of A fail, the client reaches B again, which now takes over.
+ * </ol>
+ */
+final class KnownCluster {
+
+    private static final Logger log = LoggerFactory.getLogger(AddressBook.class);
+
+    /** How long an address that has led to another cluster is avoided. Then one client finds out whether it still does. */
+    private static final Duration AVOID = Duration.ofSeconds(10);
+
+    /** What happens to a connection that has reported a cluster id. */
+    enum Decision {
+        SAME_CLUSTER,
+        TAKES_OVER,
+        REJECTED
+    }
+
+    private record Sighting(String clusterId, long nanos) {}
+
+    private final String name;
+    private final ConnectFailures failures;
+    private final LongSupplier nanoClock;
+
+    /** The addresses whose last report had another cluster id. Modified only with the lock held. */
+    private final Map<HostPort, Sighting> others = new ConcurrentHashMap<>();
+
+    private volatile @Nullable String id;
+
+    /** The number of open connections that have reported {@link #id}. */
+    private int connections;
+
+    /** When the search for the known cluster began. Empty if it has been heard from since another one last was. */
+    private OptionalLong searchingSince = OptionalLong.empty();
+
+    /**
+     * @param name the cluster's name in the configuration
+     * @param nanoClock the clock of {@code failures}
+     */
+    KnownCluster(String name, ConnectFailures failures, LongSupplier nanoClock) {
+        this.name = name;
+        this.failures = failures;
+        this.nanoClock = nanoClock;
+    }
+
+    Optional<String> id() {
+        return Optional.ofNullable(id);
+    }
+
+    /** Starts with the cluster that an earlier configuration has known. */
+    synchronized void inherit(KnownCluster earlier) {
+        id = earlier.id;
+        others.putAll(earlier.others);
+    }
+
+    /**
+     * Decides about a connection that reports a cluster id for the first time. Unless it is rejected, call {@link
+     * #connectionClosed} at its end.
+     *
+     * @param brokers the addresses of the known cluster's brokers
+     */
+    synchronized Decision admit(String reported, HostPort server, List<HostPort> brokers) {
+        if (id == null || id.equals(reported)) {
+            others.remove(server);
+            accept(reported);
+            return Decision.SAME_CLUSTER;
+        }
+        long now = nanoClock.getAsLong();
+        searchingSince = OptionalLong.of(searchingSince.orElse(now));
+        Sighting before = others.put(server, new Sighting(reported, now));
+        if (isGone(brokers)) {
+            log.warn(
+                    "Cluster {}: the cluster ID was {} and is now {}. No broker of the old cluster responds, so all"
+                            + " clients move to the one at {}. If that is the wrong cluster, correct bootstrap.servers.",
+                    name,
+                    id,
+                    reported,
+                    server);
+            others.clear();
+            accept(reported);
+            return Decision.TAKES_OVER;
+        }
+        if (before == null || !before.clusterId.equals(reported)) {
+            log.warn("Cluster {}: {}", name, describe(server, reported));
+        }
+        return Decision.REJECTED;
+    }
+
+    private void accept(String reported) {
+        id = reported;
+        connections++;
+        searchingSince = OptionalLong.empty();
+    }
+
+    /** Ends a search as well, because the known cluster may have used the connection until now. */
+    synchronized void connectionClosed() {
+        connections--;
+        searchingSince = OptionalLong.empty();
+    }
+
+    private boolean isGone(List<HostPort> brokers) {
+        return connections == 0
+                && searchingSince.isPresent()
+                && unsearched(brokers).isEmpty();
+    }
+
+    /** Returns the brokers that the running search has yet to try. */
+    private List<HostPort> unsearched(List<HostPort> brokers) {
+        if (searchingSince.isEmpty()) {
+            return List.of();
+        }
+        long since = searchingSince.getAsLong();
+        return brokers.stream()
+                .filter(broker -> !failures.hasFailedSince(broker, since) && !isSightedSince(broker, since))
+                .toList();
+    }
+
+    private boolean isSightedSince(HostPort address, long nanos) {
+        Sighting last = others.get(address);
+        return last != null && last.nanos - nanos >= 0;
+    }
+
+    /**
+     * Returns the addresses to try for a connection that any broker may serve. The brokers that a search has yet to try
+     * come first, and addresses that have just led to another cluster come last, unless the known one is gone.
+     */
+    synchronized List<HostPort> order(List<HostPort> servers, List<HostPort> brokers) {
+        Set<HostPort> all = new LinkedHashSet<>(unsearched(brokers));
+        all.addAll(servers);
+        all.addAll(brokers);
+        if (isGone(brokers)) {
+            return List.copyOf(all);
+        }
+        long recently = nanoClock.getAsLong() - AVOID.toNanos();
+        List<HostPort> avoided =
+                all.stream().filter(each -> isSightedSince(each, recently)).toList();
+        avoided.forEach(all::remove);
+        List<HostPort> ordered = new ArrayList<>(all);
+        ordered.addAll(failures.failedLast(avoided, each -> each));
+        return ordered;
+    }
+
+    /** Returns whether the last cluster id from this address was that of another cluster. Takes no lock. */
+    boolean leadsElsewhere(HostPort address) {
+        return others.containsKey(address);
+    }
+
+    /** Forgets the other clusters at all but these addresses. */
+    synchronized void retainOthersAt(Collection<HostPort> addresses) {
+        others.keySet().retainAll(addresses);
+    }
+
+    /** Returns a problem for each of these addresses that leads to another cluster. */
+    synchronized List<BrokerProblem> problemsAt(Collection<HostPort> addresses) {
+        return others.entrySet().stream()
+                .filter(other -> addresses.contains(other.getKey()))
+                .map(other -> new BrokerProblem(
+                        BrokerProblem.Kind.OTHER_CLUSTER, describe(other.getKey(), other.getValue().clusterId)))
+                .toList();
+    }
+
+    private String describe(HostPort server, String otherId) {
+        return server + " leads to another cluster, with ID " + otherId + ". Clients stay with cluster ID " + id
+                + " while any of its brokers responds. Correct bootstrap.servers or its DNS names, or restart Topoxy to"
+                + " move all clients.";
+    }
+}

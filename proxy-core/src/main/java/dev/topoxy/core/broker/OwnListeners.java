@@ -1,0 +1,50 @@
+package dev.topoxy.core.broker;
+
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The sockets on which the proxy accepts clients, of all clusters. It must be a handler of each. Thread-safe. */
+@ChannelHandler.Sharable
+public final class OwnListeners extends ChannelInboundHandlerAdapter {
+
+    private final Set<InetSocketAddress> bound = ConcurrentHashMap.newKeySet();
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+        InetSocketAddress address = (InetSocketAddress) ctx.channel().localAddress();
+        bound.add(address);
+        ctx.channel().closeFuture().addListener(closed -> bound.remove(address));
+        ctx.fireChannelActive();
+    }
+
+    /** Returns whether one of the sockets would accept a connection to this address. */
+    boolean accept(InetSocketAddress target) {
+        return bound.stream()
+                .filter(own -> own.getPort() == target.getPort())
+                .anyMatch(own -> reaches(target.getAddress(), own.getAddress()));
+    }
+
+    private static boolean reaches(InetAddress target, InetAddress own) {
+        if (target.isAnyLocalAddress()) {
+            // The system connects to the loopback address instead.
+            return own.isAnyLocalAddress() || own.isLoopbackAddress();
+        }
+        return own.isAnyLocalAddress() ? isOfThisMachine(target) : own.equals(target);
+    }
+
+    private static boolean isOfThisMachine(InetAddress address) {
+        try {
+            return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+        } catch (SocketException e) {
+            // No descriptor is left to list the interfaces, so the connection fails too.
+            return false;
+        }
+    }
+}
