@@ -8,9 +8,11 @@ import dev.topoxy.filters.testkit.ManualClock;
 import dev.topoxy.filters.testkit.Race;
 import dev.topoxy.filters.testkit.TestClient;
 import dev.topoxy.plugin.internal.DescriptionSize;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -310,6 +312,40 @@ class TopologyDescriptionStoreTest {
         store.expireUnseenGroups();
         assertThat(store.stored).isEmpty();
         assertThat(store.removed).containsExactly("adopted", "g");
+    }
+
+    @Test
+    void a_group_only_expires_if_it_is_known_to_be_idle() {
+        var store = store();
+        for (String group : List.of("elsewhere", "idle")) {
+            store.stored.put(group, FIRST);
+            store.adopt(group, FIRST, Duration.ofDays(8));
+        }
+        store.setIdleCheck(groups -> CompletableFuture.completedFuture(Set.of("idle")));
+        store.expireUnseenGroups();
+        assertThat(store.stored).containsOnlyKeys("elsewhere");
+
+        clock.advance(Duration.ofDays(8).toMillis());
+        store.setIdleCheck(groups -> CompletableFuture.failedFuture(new IllegalStateException("no brokers")));
+        store.expireUnseenGroups();
+        assertThat(store.stored).containsOnlyKeys("elsewhere");
+    }
+
+    @Test
+    void a_description_that_others_have_removed_is_requested_after_the_next_sweep() {
+        var store = store();
+        store.adopt("g", FIRST);
+        assertThat(pushRequested(store, FIRST)).isFalse();
+        store.expireUnseenGroups();
+        assertThat(pushRequested(store, FIRST)).isTrue();
+    }
+
+    @Test
+    void a_different_description_with_the_same_id_is_stored_too() {
+        var store = store();
+        startPush(store, FIRST);
+        var unused = store.setTopology(TestClient.ALICE, "g", FIRST, Descriptions.withProcessor("changed"));
+        assertThat(store.stores).hasSize(2);
     }
 
     @Test

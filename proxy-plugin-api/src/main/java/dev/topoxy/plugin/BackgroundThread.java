@@ -10,10 +10,14 @@ final class BackgroundThread implements Executor, AutoCloseable {
 
     private static final int QUEUE = 1_024;
 
+    /** That of the plugin, whose constructor creates this object. A thread would inherit that of an event loop. */
+    private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
+
     private final ThreadPoolExecutor pool =
             new ThreadPoolExecutor(1, 1, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(QUEUE), task -> {
                 var thread = new Thread(task, "topology-store");
                 thread.setDaemon(true);
+                thread.setContextClassLoader(loader);
                 return thread;
             });
 

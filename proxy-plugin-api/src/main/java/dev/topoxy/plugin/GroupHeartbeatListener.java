@@ -4,8 +4,9 @@ package dev.topoxy.plugin;
  * Receives the heartbeats of all group members. Implement this interface if your plugin expires the descriptions of
  * groups that no longer send heartbeats.
  *
- * <p>{@code requiresTopologyPush} is not sufficient for this: it is called only for members that can push a
- * description. {@link #onHeartbeat} is called for every member, including clients older than Kafka 4.4.
+ * <p>{@code requiresTopologyPush} is not called for members with a stale topology, or while the proxy does not know the
+ * topology. {@link #onHeartbeat} is. Each proxy only sees its own clients, so keep the time of the last heartbeat where
+ * all proxies can read it.
  */
 public interface GroupHeartbeatListener {
 

@@ -17,8 +17,8 @@ public interface PushContext extends AuthorizableRequestContext {
 
     /**
      * Returns the ID that every proxy derives from the topology as the broker knows it. It is usually equal to the
-     * {@code topologyDescriptionId} of the push. The two differ if the group restarted and then described the same
-     * topology differently.
+     * {@code topologyDescriptionId} of the push. The two only differ with {@code refresh: on-restart}, see
+     * {@link RefreshableTopologyPlugin}.
      */
     Uuid baseId();
 }

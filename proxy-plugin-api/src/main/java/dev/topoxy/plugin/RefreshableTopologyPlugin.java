@@ -3,12 +3,11 @@ package dev.topoxy.plugin;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Remembers which description of a topology is the newest. A group that restarts may describe the same topology
- * differently. The proxy then stores the new description under a new ID, and uses that ID for later heartbeats and
- * reads.
+ * Remembers which description of a topology is the newest, for a plugin that implements the KIP's interface directly.
+ * With {@code refresh: on-restart}, the proxy passes a changed description of the same topology under a new ID. Without
+ * this interface, only that process knows the ID. With it, proxies agree if their plugins return the same ID.
  *
- * <p>Implement this interface if your plugin can return the newest ID after a restart of the proxy. For other plugins,
- * the proxy keeps the newest ID in memory and loses it when the process ends.
+ * <p>A {@link TopologyDescriptionStore} does not need this interface, and the proxy does not call it there.
  */
 public interface RefreshableTopologyPlugin {
 

@@ -20,21 +20,22 @@ import org.jspecify.annotations.Nullable;
  * any other exception, a sidecar closes the instance, relays traffic, and tries again with a new instance.
  *
  * <p>A topology description ID identifies one version of a group's topology. It is opaque. All proxies of a fleet use
- * the same ID for the same version. The ID changes whenever the topology changes.
+ * the same ID for the same version. The ID changes with the topics or the topology epoch. If an application changes
+ * without them, the plugin keeps the first description, as with a broker. A {@link TopologyDescriptionStore} gets the new one.
  *
  * <p>If storing fails with {@code InvalidRequestException}, the client gets {@code INVALID_REQUEST}. After any other
  * exception, a timeout or a null result, it gets {@code STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED}. A {@link
  * TopologyDescriptionStore} then asks again after a backoff. If the description was invalid or too large, it only asks
  * after a restart of the application or a change of topics.
  *
- * <p>Calls for the admin port have the principal {@code Topoxy:admin}. The proxy forgets the latest ID when it
- * restarts, unless the plugin implements {@link RefreshableTopologyPlugin}.
+ * <p>Calls for the admin port have the principal {@code Topoxy:admin}.
  */
 public interface StreamsGroupTopologyDescriptionPlugin extends Configurable, AutoCloseable {
 
     /**
-     * Returns whether a member should push its topology description. The proxy calls this method on each heartbeat of a
-     * member that can push.
+     * Returns whether a member should push its topology description. The proxy calls this method on each accepted heartbeat,
+     * unless the member's topology is stale. If that member is too old to push, the next one that can is asked. A description
+     * that exceeded the size limit of the proxy is not requested again until a new instance joins.
      *
      * <p>This method runs on an event loop that serves many clients. It must not block, and it must return within a few
      * microseconds. If you need a lookup to decide, start it in the background and return false until it completes. An
@@ -48,7 +49,8 @@ public interface StreamsGroupTopologyDescriptionPlugin extends Configurable, Aut
 
     /**
      * Stores a description that a member pushed. Several members may push the same description at the same time. The
-     * content is equal if the group and the ID are equal.
+     * content is equal if the group and the ID are equal: the proxy first calls {@link #getTopology}, and drops a push that
+     * differs from the result. Only if two versions push through different proxies at the same moment can both get here.
      *
      * <p>This method may block for up to the configured timeout. It runs on a small pool of threads.
      *
@@ -75,8 +77,8 @@ public interface StreamsGroupTopologyDescriptionPlugin extends Configurable, Aut
 
     /**
      * Deletes the descriptions of a group that no longer exists. This method must also succeed if nothing is stored for
-     * the group. The proxy calls it for new groups too, in case an earlier group with the same ID was deleted directly
-     * on the broker.
+     * the group. The proxy also calls it before it creates a group, because an earlier group with the same name and
+     * topics had the same description ID.
      *
      * <p>After a failure, the proxy calls this method again while members of a group with this ID send heartbeats.
      *

@@ -1,12 +1,13 @@
 package dev.topoxy.plugin;
 
-import dev.topoxy.plugin.DescriptionTracker.Decision;
-import dev.topoxy.plugin.DescriptionTracker.Status;
 import dev.topoxy.plugin.internal.DescriptionSize;
+import dev.topoxy.plugin.internal.PushState;
+import dev.topoxy.plugin.internal.PushState.Phase;
 import dev.topoxy.plugin.internal.StoreSettings;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -14,7 +15,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -33,8 +36,11 @@ import org.slf4j.LoggerFactory;
  *   <li>It backs off exponentially after failures.
  *   <li>It does not ask again for a description that was permanently rejected, until the group's topology ID changes
  *       or the application restarts.
- *   <li>It removes the descriptions of groups that no longer send heartbeats.
+ *   <li>It removes the descriptions of groups that no longer run, behind this proxy or any other.
  * </ul>
+ *
+ * <p>Keep one description for each group, in a place that all proxies share, and do not cache it. If an application
+ * changes but keeps its topics, {@link #store} gets the new description under the same ID. All proxies then return it.
  *
  * <p>{@link #store}, {@link #load} and {@link #remove} may block. They run on threads of the proxy or of this class,
  * and may be called for several groups at the same time.
@@ -70,7 +76,12 @@ public abstract class TopologyDescriptionStore
     private static final int MAX_WAITING_CHARS = 500_000;
 
     /** A description that is being stored, and whether its group was deleted after the push had started. */
-    private record PendingPush(Uuid id, long startedMs, CompletableFuture<Void> result, AtomicBoolean groupDeleted) {}
+    private record PendingPush(
+            Uuid id,
+            StreamsGroupTopologyDescription description,
+            long startedMs,
+            CompletableFuture<Void> result,
+            AtomicBoolean groupDeleted) {}
 
     private final LongSupplier clock;
     private final Executor background;
@@ -78,8 +89,11 @@ public abstract class TopologyDescriptionStore
     private final AtomicInteger waitingLookUps = new AtomicInteger();
     private final ConcurrentHashMap<String, PendingPush> pendingPushes = new ConcurrentHashMap<>();
 
-    private volatile StoreSettings settings = StoreSettings.of(Map.of());
-    private volatile DescriptionTracker tracker;
+    private final TrackedGroups groups;
+
+    private volatile StoreSettings settings = StoreSettings.DEFAULTS;
+    private volatile Function<Set<String>, CompletableFuture<Set<String>>> idleCheck =
+            CompletableFuture::completedFuture;
     private volatile boolean closed;
 
     protected TopologyDescriptionStore() {
@@ -96,7 +110,7 @@ public abstract class TopologyDescriptionStore
     protected TopologyDescriptionStore(LongSupplier clock, Executor background) {
         this.clock = clock;
         this.background = background;
-        this.tracker = new DescriptionTracker(settings, clock);
+        this.groups = new TrackedGroups(clock);
     }
 
     /** Returns the settings that {@link #configure} supports, as a new copy to which a subclass can add settings. */
@@ -125,8 +139,8 @@ public abstract class TopologyDescriptionStore
             String groupId, Uuid topologyDescriptionId);
 
     /**
-     * Checks whether a description is stored for a group under the given ID. Called when a group is first seen, and
-     * when its ID changes. The default implementation calls {@link #load}. Override it if your store has a cheaper
+     * Checks whether a description is stored for a group under the given ID. Called when a group is first seen, when
+     * its ID changes, and about once an hour. The default implementation calls {@link #load}. Override it if your store has a cheaper
      * check.
      */
     protected CompletableFuture<Boolean> has(String groupId, Uuid topologyDescriptionId) {
@@ -137,7 +151,7 @@ public abstract class TopologyDescriptionStore
     protected abstract CompletableFuture<Void> remove(String groupId);
 
     /**
-     * Removes the description of a group that sent no heartbeat within {@link #EXPIRY_MS}. The default implementation
+     * Removes the description of a group that has not run within {@link #EXPIRY_MS}. The default implementation
      * calls {@link #remove}.
      */
     protected CompletableFuture<Void> expire(String groupId) {
@@ -162,7 +176,7 @@ public abstract class TopologyDescriptionStore
 
     /**
      * Registers a description that is already in the store. The description then expires even if the group never sends
-     * a heartbeat, and the group needs no lookup. If your store finds existing descriptions when it starts, call this
+     * a heartbeat, and the group needs no lookup at first. If your store finds existing descriptions when it starts, call this
      * method for each of them at the end of {@code configure}.
      */
     protected final void adopt(String groupId, Uuid topologyDescriptionId) {
@@ -176,12 +190,15 @@ public abstract class TopologyDescriptionStore
      * @param unseenFor time since the group's last heartbeat, as far as the store knows
      */
     protected final void adopt(String groupId, Uuid topologyDescriptionId, Duration unseenFor) {
-        tracker.adopt(groupId, topologyDescriptionId, unseenFor.toMillis());
+        groups.track(groupId, topologyDescriptionId, unseenFor.toMillis(), push -> {
+            push.enter(Phase.STORED);
+            return push;
+        });
     }
 
     /** Reports that the store may have lost a group's description. The next heartbeat then triggers a lookup. */
     protected final void doubt(String groupId) {
-        tracker.invalidate(groupId);
+        groups.update(groupId, push -> push.enter(Phase.UNKNOWN));
     }
 
     /** Returns the time from a group's last heartbeat until its description is removed. */
@@ -189,31 +206,40 @@ public abstract class TopologyDescriptionStore
         return Duration.ofMillis(settings.expiryMs());
     }
 
+    /**
+     * Sets how this class finds out whether groups run behind other proxies. The proxy calls this method before
+     * {@link #configure}, with a function that asks the brokers. Without it, only the heartbeats of this process count.
+     *
+     * @param check gets groups that have sent no heartbeat lately, and completes with those that are known to be idle.
+     *     The others count as seen. It must not block
+     */
+    public final void setIdleCheck(Function<Set<String>, CompletableFuture<Set<String>>> check) {
+        idleCheck = check;
+    }
+
     @Override
     public void configure(Map<String, ?> configs) {
         settings = StoreSettings.of(configs);
-        tracker = new DescriptionTracker(settings, clock);
         sweepLater();
     }
 
     @Override
     public final boolean requiresTopologyPush(
             AuthorizableRequestContext requestContext, String groupId, Uuid topologyDescriptionId) {
-        Decision decision = tracker.ask(groupId, topologyDescriptionId);
-        if (decision == Decision.LOOK_UP) {
+        long now = clock.getAsLong();
+        if (groups.track(groupId, topologyDescriptionId, 0, push -> push.tryLookUp(settings, now))) {
             try {
                 lookUpLater(groupId, topologyDescriptionId);
-                decision = tracker.ask(groupId, topologyDescriptionId);
             } catch (RejectedExecutionException e) {
                 log.debug("Postponed the lookup of group {}: {}", groupId, e.getMessage());
             }
         }
-        return decision == Decision.ASK;
+        return groups.track(groupId, topologyDescriptionId, 0, push -> push.tryRequest(settings, now));
     }
 
     @Override
     public final void onHeartbeat(String groupId) {
-        if (!tracker.seen(groupId)) {
+        if (!groups.seen(groupId)) {
             seenUntracked(groupId);
         }
     }
@@ -246,7 +272,7 @@ public abstract class TopologyDescriptionStore
             if (failure != null) {
                 warn("cannot check whether a description is stored and will retry later", failure);
             } else {
-                tracker.lookedUp(groupId, id, stored);
+                groups.update(groupId, id, push -> push.lookedUp(stored));
             }
         });
     }
@@ -258,16 +284,22 @@ public abstract class TopologyDescriptionStore
             Uuid topologyDescriptionId,
             StreamsGroupTopologyDescription description) {
         long now = clock.getAsLong();
-        var push = new PendingPush(topologyDescriptionId, now, new CompletableFuture<>(), new AtomicBoolean());
+        var push = new PendingPush(
+                topologyDescriptionId, description, now, new CompletableFuture<>(), new AtomicBoolean());
         PendingPush current = pendingPushes.compute(
                 groupId,
                 (group, other) -> other != null
                                 && other.id().equals(topologyDescriptionId)
+                                && other.description().equals(description)
                                 && now - other.startedMs() < settings.pushTimeoutMs()
                         ? other
                         : push);
         if (current.equals(push)) {
-            Status before = tracker.pushStarted(groupId, topologyDescriptionId, settings.pushTimeoutMs());
+            Phase before = groups.track(groupId, topologyDescriptionId, 0, state -> {
+                Phase phase = state.phase();
+                state.pushStarted(settings, now);
+                return phase;
+            });
             StoreCalls.of(
                     () -> storeIfSmall(requestContext, groupId, topologyDescriptionId, description),
                     (stored, failure) -> ended(groupId, push, before, failure));
@@ -286,10 +318,13 @@ public abstract class TopologyDescriptionStore
         return store(requestContext, groupId, id, description);
     }
 
-    private void ended(String groupId, PendingPush push, Status before, @Nullable Throwable failure) {
+    private void ended(String groupId, PendingPush push, Phase before, @Nullable Throwable failure) {
         boolean current = pendingPushes.remove(groupId, push);
         if (failure == null) {
-            boolean tracked = current ? tracker.stored(groupId, push.id()) : tracker.invalidate(groupId);
+            // A write that another one has overtaken may have replaced it, so only a lookup can tell what is stored.
+            boolean tracked = groups.update(
+                    groupId,
+                    state -> state.enter(current && state.id().equals(push.id()) ? Phase.STORED : Phase.UNKNOWN));
             if (!tracked && push.groupDeleted().get()) {
                 removeAfterDelete(groupId);
             }
@@ -298,19 +333,11 @@ public abstract class TopologyDescriptionStore
         }
         Throwable cause = StoreCalls.cause(failure);
         if (cause instanceof TopologyDescriptionTooLargeException || cause instanceof InvalidRequestException) {
-            rejected(groupId, push.id(), before);
+            groups.update(groupId, push.id(), state -> state.enter(before == Phase.STORED ? before : Phase.REJECTED));
         } else {
-            tracker.failed(groupId, push.id());
+            groups.update(groupId, push.id(), state -> state.pushFailed(settings, clock.getAsLong()));
         }
         push.result().completeExceptionally(cause);
-    }
-
-    private void rejected(String groupId, Uuid id, Status before) {
-        if (before == Status.STORED) {
-            tracker.stored(groupId, id);
-        } else {
-            tracker.rejected(groupId, id);
-        }
     }
 
     private void removeAfterDelete(String groupId) {
@@ -323,7 +350,7 @@ public abstract class TopologyDescriptionStore
 
     @Override
     public final CompletableFuture<Void> deleteTopology(AuthorizableRequestContext requestContext, String groupId) {
-        tracker.forget(groupId);
+        groups.forget(groupId);
         abandonPush(groupId);
         return StoreCalls.of(() -> remove(groupId));
     }
@@ -351,18 +378,46 @@ public abstract class TopologyDescriptionStore
                 });
     }
 
-    /** Removes the descriptions of groups that were not seen within {@link #EXPIRY_MS}. Runs periodically. */
+    /**
+     * Removes the descriptions of groups that have not run within {@link #EXPIRY_MS}. Runs periodically. It may return
+     * before that is done, because the proxy asks the brokers about groups that it does not see.
+     */
     protected final void expireUnseenGroups() {
-        for (String groupId : tracker.expire(settings.expiryMs())) {
-            abandonPush(groupId);
-            StoreCalls.of(() -> expire(groupId), (removed, failure) -> {
-                if (failure != null) {
-                    warn("cannot remove the description of an expired group", failure);
-                }
-            });
+        Set<String> silent = groups.unseenMs().entrySet().stream()
+                .filter(group -> group.getValue() >= settings.sweepIntervalMs())
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+        CompletableFuture<Set<String>> check =
+                StoreCalls.of(() -> idleCheck.apply(silent)).exceptionally(failure -> Set.of());
+        CompletableFuture<Void> unused =
+                check.thenAcceptAsync(idle -> sweep(silent, idle), check.isDone() ? Runnable::run : background);
+    }
+
+    private void sweep(Set<String> silent, Set<String> idle) {
+        for (String groupId : silent) {
+            if (!idle.contains(groupId)) {
+                groups.seen(groupId);
+            } else if (!closed && groups.expire(groupId, settings.expiryMs())) {
+                abandonPush(groupId);
+                StoreCalls.of(() -> expire(groupId), (removed, failure) -> {
+                    if (failure != null) {
+                        warn("cannot remove the description of an expired group", failure);
+                    }
+                });
+            }
         }
-        tracker.unseenMs().forEach((groupId, unseenMs) -> keepAlive(groupId, Duration.ofMillis(unseenMs)));
+        groups.unseenMs().forEach((groupId, unseenMs) -> {
+            groups.update(groupId, TopologyDescriptionStore::doubtIfStored);
+            keepAlive(groupId, Duration.ofMillis(unseenMs));
+        });
         swept();
+    }
+
+    /** Others can change a shared store, so this class only trusts its memory until the next sweep. */
+    private static void doubtIfStored(PushState push) {
+        if (push.phase() == Phase.STORED) {
+            push.enter(Phase.UNKNOWN);
+        }
     }
 
     private void warn(String problem, Throwable failure) {
@@ -382,12 +437,12 @@ public abstract class TopologyDescriptionStore
      * tracked.
      */
     protected final boolean isTracked(String groupId) {
-        return tracker.tracks(groupId);
+        return groups.contains(groupId);
     }
 
     /** Returns the number of tracked groups. */
     final int groups() {
-        return tracker.size();
+        return groups.size();
     }
 
     @Override

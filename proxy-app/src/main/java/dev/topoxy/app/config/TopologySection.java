@@ -60,9 +60,10 @@ final class TopologySection {
     private static final ConfigKey<RefreshMode> REFRESH = ConfigKey.of(
             "refresh",
             Types.oneOf(RefreshMode.class),
-            "on-restart",
+            "auto",
             "When an application is asked again for a description that was stored or rejected. `on-restart`: once for"
-                    + " each instance that starts. See [stores.md](stores.md).");
+                    + " each instance that starts. `auto`: the same, unless a plugin has only the KIP's interface. See"
+                    + " [stores.md](stores.md#versions).");
     private static final ConfigKey<Path> PLUGINS_DIRECTORY = ConfigKey.of(
             "plugins.directory",
             new Single<>("a directory", Path::of),

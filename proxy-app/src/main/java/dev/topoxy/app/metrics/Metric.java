@@ -198,6 +198,12 @@ public enum Metric {
             "Pushed descriptions that were rejected, by the error that the client received.",
             "cluster",
             "reason"),
+    PUSH_FAILURES(
+            "topoxy_push_failures",
+            Kind.COUNTER,
+            "Descriptions that were not stored, by `reason`: `too_large`, `invalid`, `too_slow` or `broken`.",
+            "cluster",
+            "reason"),
     PLUGIN(
             "topoxy_plugin_seconds",
             Kind.HISTOGRAM,

@@ -3,6 +3,7 @@ package dev.topoxy.app.metrics;
 import dev.topoxy.filters.description.TopologyListener;
 import dev.topoxy.filters.description.plugin.PluginListener;
 import dev.topoxy.filters.description.plugin.PluginOperation;
+import dev.topoxy.filters.description.plugin.PushFailedException;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
@@ -19,6 +20,8 @@ public final class TopologyMetrics extends ClusterMeters implements TopologyList
                     Errors.INVALID_REQUEST,
                     Errors.GROUP_AUTHORIZATION_FAILED),
             error -> counter(Metric.PUSHES_REFUSED, error));
+    private final Function<PushFailedException.Reason, LongAdder> failed =
+            byKey(List.of(PushFailedException.Reason.values()), reason -> counter(Metric.PUSH_FAILURES, reason));
     private final Function<PluginOperation, Calls> calls = byKey(
             List.of(PluginOperation.values()),
             operation -> new Calls(histogram(Metric.PLUGIN, operation), counter(Metric.PLUGIN_FAILURES, operation)));
@@ -45,6 +48,11 @@ public final class TopologyMetrics extends ClusterMeters implements TopologyList
     @Override
     public void pushRejected(Errors error) {
         rejected.apply(error).increment();
+    }
+
+    @Override
+    public void pushFailed(PushFailedException.Reason reason) {
+        failed.apply(reason).increment();
     }
 
     @Override

@@ -1,10 +1,12 @@
 package dev.topoxy.core.filter;
 
 import dev.topoxy.core.wire.ApiVersionRange;
+import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The context of a request that a {@link Filter} handles. All methods except {@link #context} and {@link #tryReserve}
@@ -26,7 +28,7 @@ public interface Call {
      * version, or in its own newest if that is older. A filter may proceed once, several times, or not at all.
      *
      * @param <R> the response class of the API
-     * @return the response; fails like that of {@link #sendToBroker}
+     * @return the response, completed on the event loop; fails like that of {@link #sendToBroker}
      */
     default <R extends ApiMessage> CompletableFuture<R> proceed(ApiMessage request) {
         short newest = connection()
@@ -35,6 +37,24 @@ public interface Call {
                 .map(ApiVersionRange::max)
                 .orElse(version());
         return sendToBroker(request, (short) Math.min(version(), newest));
+    }
+
+    /**
+     * Returns a future with the same result that completes on the connection's event loop. This is how a filter continues
+     * after work on another thread, such as a call to a plugin.
+     */
+    default <T extends @Nullable Object> CompletableFuture<T> onEventLoop(CompletableFuture<T> work) {
+        if (work.isDone()) {
+            return work;
+        }
+        EventExecutor eventLoop = connection().eventLoop();
+        return work.whenCompleteAsync((result, failure) -> {}, task -> {
+            if (eventLoop.inEventLoop()) {
+                task.run();
+            } else {
+                eventLoop.execute(task);
+            }
+        });
     }
 
     /** Returns a response of the filter itself, and shows it to message observers as if it were the broker's. */

@@ -85,7 +85,7 @@ public final class FilterChain implements Filter<ApiMessage, ApiMessage> {
 
     @Override
     public CompletableFuture<ApiMessage> handle(ApiMessage request, Call call) {
-        return new Link(call, 0).proceed(request);
+        return filters.get(0).handle(request, new Link(call, 1));
     }
 
     @Override
@@ -107,7 +107,7 @@ public final class FilterChain implements Filter<ApiMessage, ApiMessage> {
         @SuppressWarnings("unchecked")
         public <R extends ApiMessage> CompletableFuture<R> proceed(ApiMessage request) {
             if (next < filters.size()) {
-                return (CompletableFuture<R>) filters.get(next).handle(request, new Link(call, next + 1));
+                return (CompletableFuture<R>) onEventLoop(filters.get(next).handle(request, new Link(call, next + 1)));
             }
             if (onlyChangesResponses()) {
                 return TappedCall.proceed(call, request, observers);

@@ -11,6 +11,7 @@ import dev.topoxy.filters.coordinator.version.TopologyVersions;
 import dev.topoxy.filters.deploy.DeploymentFilters;
 import dev.topoxy.filters.deploy.RollingDeployments;
 import dev.topoxy.filters.deploy.TopologyChangeSettings;
+import dev.topoxy.filters.description.NoDescriptions;
 import dev.topoxy.filters.description.TopologyDescriptionFilters;
 import dev.topoxy.filters.description.TopologyListener;
 import dev.topoxy.filters.description.store.TopologyHistory;
@@ -87,7 +88,7 @@ public final class Coordinator {
 
     /** Returns the filters of KIP-1331. They come last, because they convert requests to the versions of the broker. */
     public Feature descriptions() {
-        return descriptions.map(Feature.class::cast).orElse(Feature.NONE);
+        return descriptions.map(Feature.class::cast).orElseGet(NoDescriptions::new);
     }
 
     /** Returns a catalog of the stored descriptions, and of the streams groups that use this proxy. */

@@ -5,6 +5,7 @@ import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.deploy.VersionComparison.Running;
+import dev.topoxy.filters.description.TopologyDescriptionFilters;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.GroupSummary;
@@ -16,6 +17,7 @@ import dev.topoxy.filters.topology.TopologyNames;
 import dev.topoxy.filters.topology.TopologyVersion;
 import dev.topoxy.filters.topology.diff.LeftoverTopics;
 import dev.topoxy.filters.topology.diff.RequiredTopics;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -23,6 +25,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
@@ -43,14 +49,31 @@ final class ChangeReviewer {
     /** The heap that a comparison needs, as a multiple of the size of both descriptions. */
     private static final int COPIES = 2;
 
+    /** Reviews read from the store and compare large graphs. Each waiting one has reserved its heap. */
+    private static final Executor REVIEWS = newThreads(2);
+
+    private final TopologyDescriptionFilters descriptions;
     private final TopologyDescriptionService service;
     private final StreamsGroups groups;
     private final SwitchReviewer switches;
 
-    ChangeReviewer(TopologyDescriptionService service, StreamsGroups groups) {
-        this.service = service;
-        this.groups = groups;
-        this.switches = new SwitchReviewer(service);
+    ChangeReviewer(TopologyDescriptionFilters descriptions) {
+        this.descriptions = descriptions;
+        this.service = descriptions.service();
+        this.groups = descriptions.groups();
+        this.switches = new SwitchReviewer(service, REVIEWS);
+    }
+
+    private static Executor newThreads(int count) {
+        var pool = new ThreadPoolExecutor(
+                count,
+                count,
+                10,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                new DefaultThreadFactory("review", true));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     /** Returns whether the store has not been read yet, or the plugin has not started. */
@@ -66,9 +89,13 @@ final class ChangeReviewer {
     /** Returns whether a description may be stored with which that of a joining instance can be compared. */
     CompletableFuture<Boolean> mayHaveDescription(
             String groupId, StreamsGroupHeartbeatRequestData.Topology joining, Call call) {
-        if (service.history().isPresent()) {
-            return CompletableFuture.completedFuture(
-                    !service.history().get().isLoaded() || newest(groupId).isPresent());
+        if (!descriptions.allowsReviewOfDescriptions() || !service.remembers(groupId)) {
+            return CompletableFuture.completedFuture(false);
+        }
+        // That a history has no description proves nothing, because it may be a copy that lags behind the plugin.
+        if (service.history().filter(history -> !history.isLoaded()).isPresent()
+                || newest(groupId).isPresent()) {
+            return CompletableFuture.completedFuture(true);
         }
         return GroupQueries.describe(call, groupId).thenCompose(group -> switch (Errors.forCode(group.errorCode())) {
             case NONE, TOPIC_AUTHORIZATION_FAILED ->
@@ -85,18 +112,16 @@ final class ChangeReviewer {
      */
     CompletableFuture<Optional<String>> storedDigest(
             String groupId, StreamsGroupHeartbeatRequestData.Topology joining, Call call) {
+        if (!descriptions.allowsReviewOfDescriptions()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
         return call.connection()
                 .clusterId()
-                .thenCompose(clusterId ->
-                        service.storedDigest(call.context(), TopologyDescriptionIds.of(clusterId, groupId, joining)))
-                .handleAsync(
-                        (digest, failure) -> {
-                            if (failure != null) {
-                                throw new ReviewUnavailableException();
-                            }
-                            return digest;
-                        },
-                        call.connection().eventLoop());
+                .thenCompose(clusterId -> call.onEventLoop(
+                        service.storedDigest(call.context(), TopologyDescriptionIds.of(clusterId, groupId, joining))))
+                .exceptionally(failure -> {
+                    throw new ReviewUnavailableException();
+                });
     }
 
     /**
@@ -144,11 +169,9 @@ final class ChangeReviewer {
                 .thenCompose(running -> running.isEmpty()
                         ? CompletableFuture.completedFuture(Optional.empty())
                         : compare(allowed, groupId, joining, running.get(), call)
-                                .thenCompose(comparison -> review(comparison, description, call))
-                                .thenComposeAsync(
-                                        compared -> rule(compared, allowed, running.get(), storedDigest, call)
-                                                .thenApply(Optional::of),
-                                        call.connection().eventLoop()));
+                                .thenCompose(comparison -> call.onEventLoop(review(comparison, description, call)))
+                                .thenCompose(compared -> rule(compared, allowed, running.get(), storedDigest, call)
+                                        .thenApply(Optional::of)));
     }
 
     /**
@@ -246,7 +269,7 @@ final class ChangeReviewer {
     private CompletableFuture<Compared> review(
             VersionComparison comparison, Optional<StreamsGroupTopologyDescription> after, Call call) {
         Optional<TopologyVersion> running = comparison.running().version();
-        if (running.isEmpty()) {
+        if (running.isEmpty() || !descriptions.allowsReviewOfDescriptions()) {
             return CompletableFuture.completedFuture(Compared.topicsOf(comparison));
         }
         // Also without a new description, which may only be missing because its review has waited for the store.
@@ -265,7 +288,7 @@ final class ChangeReviewer {
                                         + " its -Xmx.");
                     }
                     return CompletableFuture.supplyAsync(
-                            () -> compareDescriptions(comparison, before.get(), after.get(), call));
+                            () -> compareDescriptions(comparison, before.get(), after.get(), call), REVIEWS);
                 });
     }
 

@@ -31,7 +31,7 @@ public final class DeploymentFilters implements Feature {
         this.rejectedJoins = new RejectedJoins(inputsOfGroup);
         this.deployments = deployments;
         this.descriptions = descriptions;
-        this.reviewer = new ChangeReviewer(descriptions.service(), descriptions.groups());
+        this.reviewer = new ChangeReviewer(descriptions);
         this.admission = new Admission(deployments, reviewer, new Rejections(deployments, descriptions.service()));
     }
 

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
@@ -45,9 +46,11 @@ final class SwitchReviewer {
     private static final int COPIES = 4;
 
     private final TopologyDescriptionService service;
+    private final Executor blocking;
 
-    SwitchReviewer(TopologyDescriptionService service) {
+    SwitchReviewer(TopologyDescriptionService service, Executor blocking) {
         this.service = service;
+        this.blocking = blocking;
     }
 
     /**
@@ -82,19 +85,16 @@ final class SwitchReviewer {
         }
         Optional<StreamsGroupTopologyDescription> after =
                 description.filter(pushed -> call.tryReserve(COPIES * HeapSize.of(pushed)));
-        return CompletableFuture.supplyAsync(() -> running(groupId, assigned, after.isPresent()))
-                .thenComposeAsync(
-                        running -> compare(groupId, running, joining, after, call)
-                                .thenApply(consequences -> Review.ofSwitch(allowed, groupId, consequences))
-                                .thenApply(review -> after.filter(
-                                                any -> running.description().isPresent())
-                                        .map(pushed -> review.with(DescriptionVersion.pushed(
-                                                call.context(), Uuid.ZERO_UUID, pushed, Instant.now())))
-                                        .orElse(review))
-                                .thenComposeAsync(
-                                        review -> rule(review, allowed, running.topicNames(), call),
-                                        call.connection().eventLoop()),
-                        call.connection().eventLoop());
+        return call.onEventLoop(
+                        CompletableFuture.supplyAsync(() -> running(groupId, assigned, after.isPresent()), blocking))
+                .thenCompose(running -> compare(groupId, running, joining, after, call)
+                        .thenApply(consequences -> Review.ofSwitch(allowed, groupId, consequences))
+                        .thenApply(review -> after.filter(
+                                        any -> running.description().isPresent())
+                                .map(pushed -> review.with(DescriptionVersion.pushed(
+                                        call.context(), Uuid.ZERO_UUID, pushed, Instant.now())))
+                                .orElse(review))
+                        .thenCompose(review -> rule(review, allowed, running.topicNames(), call)));
     }
 
     /** Returns what is known about the running version. Blocks while the store reads the group's history. */

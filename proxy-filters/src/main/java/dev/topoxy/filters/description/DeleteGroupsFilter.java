@@ -31,10 +31,10 @@ final class DeleteGroupsFilter implements Filter<DeleteGroupsRequestData, Delete
         return call.<DeleteGroupsResponseData>proceed(request).thenApply(response -> {
             for (DeletableGroupResult result : response.results()) {
                 Errors error = Errors.forCode(result.errorCode());
-                // If the group is not found, another client may have deleted it without this proxy.
-                boolean deleted = error == Errors.NONE || error == Errors.GROUP_ID_NOT_FOUND;
-                if (deleted && cluster.remembers(result.groupId())) {
+                if (error == Errors.NONE && cluster.remembers(result.groupId())) {
                     cluster.deleted(result.groupId(), call);
+                } else if (error == Errors.GROUP_ID_NOT_FOUND && cluster.remembers(result.groupId())) {
+                    cluster.notFound(result.groupId(), call);
                 }
             }
             return response;

@@ -33,11 +33,11 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
 
     private static final ClientWarnings LOG = new ClientWarnings(DescribeFilter.class);
 
-    /** The number of descriptions that one response loads at the same time. */
-    private static final int PARALLEL_LOADS = 4;
-
-    /** The time after which no further description is loaded. Clients wait 30 s for a response by default. */
-    private static final Duration MAX_LOADING = Duration.ofSeconds(10);
+    /**
+     * The time after which no further description is loaded. With the default timeout of the last load, the response then
+     * arrives within the 30 s that clients wait by default.
+     */
+    private static final Duration MAX_LOADING = Duration.ofSeconds(15);
 
     private final TopologyDescriptionFilters cluster;
     private final NativeSupport broker;
@@ -123,11 +123,7 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
 
     private CompletableFuture<StreamsGroupDescribeResponseData> attachAfterPushes(
             StreamsGroupDescribeResponseData response, Call call) {
-        CompletableFuture<?> pushed = updates.pendingPushes();
-        return pushed.isDone()
-                ? attachAll(response, call)
-                : pushed.thenComposeAsync(
-                        ended -> attachAll(response, call), call.connection().eventLoop());
+        return call.onEventLoop(updates.pendingPushes()).thenCompose(ended -> attachAll(response, call));
     }
 
     private CompletableFuture<StreamsGroupDescribeResponseData> attachAll(
@@ -137,12 +133,13 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
                     .filter(DescribeFilter::isWithoutDescription)
                     .toList();
             Loading loading = new Loading(clusterId, call);
-            // Each future loads its groups one after another.
-            CompletableFuture<?>[] attached = new CompletableFuture<?>[PARALLEL_LOADS];
+            // Each future loads its groups one after another. More loads would only wait for a thread, and hold heap.
+            int parallel = cluster.settings().pluginThreads();
+            CompletableFuture<?>[] attached = new CompletableFuture<?>[parallel];
             Arrays.fill(attached, CompletableFuture.completedFuture(null));
             for (int i = 0; i < groups.size(); i++) {
                 DescribedGroup group = groups.get(i);
-                attached[i % PARALLEL_LOADS] = attached[i % PARALLEL_LOADS].thenCompose(done -> loading.attach(group));
+                attached[i % parallel] = attached[i % parallel].thenCompose(done -> loading.attach(group));
             }
             return CompletableFuture.allOf(attached).thenApply(done -> response);
         });
@@ -152,12 +149,11 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
         return group.errorCode() == Errors.NONE.code() && group.topologyDescriptionStatus() <= Status.NOT_STORED;
     }
 
-    /** Loads the descriptions for one response, for as long as there is time and heap. Thread-safe. */
+    /** Loads the descriptions for one response, for as long as there is time and heap. */
     private final class Loading {
         private final String clusterId;
         private final Call call;
-        private final long deadline = System.nanoTime() + MAX_LOADING.toNanos();
-        private volatile boolean hasLoaded;
+        private final long deadline = cluster.nanoTime() + MAX_LOADING.toNanos();
         private volatile boolean isFull;
 
         Loading(String clusterId, Call call) {
@@ -188,22 +184,22 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
             if (isFull) {
                 throw noMemory();
             }
-            if (System.nanoTime() - deadline > 0) {
-                throw hasLoaded
-                        ? new CoordinatorLoadInProgressException(
-                                "Loading the other topology descriptions took too long. Try again for this group.")
-                        : new TimeoutException("The plugin is too slow for so many groups.");
+            if (cluster.nanoTime() - deadline > 0) {
+                throw new TimeoutException("The plugin is too slow for so many groups. Raise plugin.threads.");
             }
-            return cluster.service().getTopology(call.context(), topology).thenApply(stored -> stored.map(this::keep));
+            short version = call.version();
+            return call.onEventLoop(cluster.service()
+                    .getTopology(call.context(), topology)
+                    .thenApply(stored -> stored.map(found -> keep(found, version))));
         }
 
-        private SerializedDescription keep(StreamsGroupTopologyDescription stored) {
-            SerializedDescription description = SerializedDescription.of(stored, call.version(), authorizesTopics);
+        /** Runs on the thread that has loaded the description, because it may be large. */
+        private SerializedDescription keep(StreamsGroupTopologyDescription stored, short version) {
+            SerializedDescription description = SerializedDescription.of(stored, version, authorizesTopics);
             if (!call.tryReserve(HeapSize.of(description))) {
                 isFull = true;
                 throw noMemory();
             }
-            hasLoaded = true;
             return description;
         }
 
@@ -231,31 +227,26 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
         if (stored.isEmpty() || !authorizesTopics) {
             return CompletableFuture.completedFuture(stored);
         }
-        // The description may have been loaded on another thread.
-        return CompletableFuture.completedFuture(stored.get().topics())
-                .thenComposeAsync(
-                        topics -> GroupQueries.deniedTopics(call, topics),
-                        call.connection().eventLoop())
-                .thenApply(denied -> {
-                    if (denied.isEmpty()) {
-                        return stored;
-                    }
-                    LOG.warn(
-                            call,
-                            () -> "The topology description of group " + LogText.quoted(group.groupId())
-                                    + " was not returned, because describe.topics is authorized and the client may"
-                                    + " not describe " + denied.size() + " of its topics, such as "
-                                    + LogText.quoted(denied.get(0)));
-                    return Optional.empty();
-                });
+        return GroupQueries.deniedTopics(call, stored.get().topics()).thenApply(denied -> {
+            if (denied.isEmpty()) {
+                return stored;
+            }
+            LOG.warn(
+                    call,
+                    () -> "The topology description of group " + LogText.quoted(group.groupId())
+                            + " was not returned, because describe.topics is authorized and the client may"
+                            + " not describe " + denied.size() + " of its topics, such as "
+                            + LogText.quoted(denied.get(0)));
+            return Optional.empty();
+        });
     }
 
     /** The values of {@code TopologyDescriptionStatus}. */
-    private static final class Status {
+    static final class Status {
 
-        private static final byte NOT_REQUESTED = 0;
-        private static final byte NOT_STORED = 1;
-        private static final byte ERROR = 2;
-        private static final byte AVAILABLE = 3;
+        static final byte NOT_REQUESTED = 0;
+        static final byte NOT_STORED = 1;
+        static final byte ERROR = 2;
+        static final byte AVAILABLE = 3;
     }
 }

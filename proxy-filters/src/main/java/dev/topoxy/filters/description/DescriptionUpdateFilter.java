@@ -6,6 +6,7 @@ import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.OversizedRequest;
 import dev.topoxy.core.wire.ApiVersionRange;
+import dev.topoxy.filters.description.plugin.PushFailedException;
 import dev.topoxy.filters.topology.DescriptionCodec;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.util.Optional;
@@ -16,7 +17,6 @@ import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequ
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData.TopologyDescription;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /** Handles pushes of topology descriptions, which brokers before 4.4 do not support, and passes them to the plugin. */
@@ -28,7 +28,6 @@ final class DescriptionUpdateFilter
     private final ClientConnection connection;
     private final NativeSupport broker;
     private final PushChecks checks;
-    private final PushPluginCall plugin;
     private final PushOutcomes outcomes;
     private CompletableFuture<?> pendingPushes = CompletableFuture.completedFuture(null);
 
@@ -37,7 +36,6 @@ final class DescriptionUpdateFilter
         this.connection = connection;
         this.broker = broker;
         this.checks = new PushChecks(cluster);
-        this.plugin = new PushPluginCall(cluster);
         this.outcomes = new PushOutcomes(cluster);
     }
 
@@ -80,7 +78,7 @@ final class DescriptionUpdateFilter
         cluster.listener().pushReceived();
         PushHeader push = PushHeader.of(request);
         CompletableFuture<TopologyVersion> checked = checks.check(push, call);
-        return checked.thenCompose(topology -> plugin.store(push, topology, detachDescription(request), call))
+        return checked.thenCompose(topology -> cluster.store(push, topology, detachDescription(request), call))
                 .handle((stored, failure) -> {
                     if (failure == null) {
                         return outcomes.stored(push);
@@ -126,7 +124,7 @@ final class DescriptionUpdateFilter
             return CompletableFuture.completedFuture(outcomes.failedCheck(new PushHeader("", "", 0, () -> 0), e, call));
         }
         ApiException tooLarge =
-                Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.exception(request.problem(maxRequestBytes()));
+                new PushFailedException(PushFailedException.Reason.TOO_LARGE, request.problem(maxRequestBytes()));
         return checks.checkRequest(push, call)
                 .handle((allowed, failure) -> outcomes.failedCheck(push, failure == null ? tooLarge : failure, call));
     }

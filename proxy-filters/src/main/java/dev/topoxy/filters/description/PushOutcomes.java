@@ -1,6 +1,7 @@
 package dev.topoxy.filters.description;
 
 import dev.topoxy.core.filter.Call;
+import dev.topoxy.filters.description.plugin.PushFailedException;
 import java.util.Optional;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -24,12 +25,16 @@ final class PushOutcomes {
     /** Records that a member's description is invalid, or that the store or plugin has not taken it. */
     StreamsGroupTopologyDescriptionUpdateResponseData notStored(PushHeader push, Throwable failure, Call call) {
         showRejection(push, PushErrorMapping.of(failure));
+        cluster.listener().pushFailed(PushFailedException.Reason.of(failure));
         return PushErrorMapping.respond(push, failure, call, cluster.listener());
     }
 
     /** Records a failed check. Most say nothing about the group, unless it waits for the push of this member. */
     StreamsGroupTopologyDescriptionUpdateResponseData failedCheck(PushHeader push, Throwable failure, Call call) {
         ApiError error = PushErrorMapping.of(failure);
+        if (Errors.maybeUnwrapException(failure) instanceof PushFailedException) {
+            return notStored(push, failure, call);
+        }
         boolean isAwaited =
                 cluster.member(push, call).isPresent() && cluster.groups().isPushOutstanding(push.groupId());
         if (isAwaited || error.is(Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED)) {

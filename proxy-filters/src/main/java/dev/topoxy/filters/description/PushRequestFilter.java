@@ -3,6 +3,7 @@ package dev.topoxy.filters.description;
 import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.log.LogText;
+import dev.topoxy.filters.description.push.PushRequests;
 import dev.topoxy.filters.group.AcceptedMembers.Standing;
 import dev.topoxy.filters.group.GroupQueries;
 import dev.topoxy.filters.group.Instance;
@@ -70,17 +71,26 @@ final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData
         }
         cluster.service().groupSeen(groupId);
         return learnTopology(accepted.get(), request, call).thenCompose(member -> {
-            if (call.version() < 1) {
-                return CompletableFuture.completedFuture(null);
+            if (canPush(call)) {
+                cluster.groups().markCanPush(groupId);
             }
-            cluster.groups().markCanPush(groupId);
-            return broker.server(call, groupId)
-                    .thenCompose(server -> server == NativeSupport.Server.PROXY
+            return concernsService(groupId, call)
+                    .thenCompose(concerns -> concerns
                             ? topologyOf(member, groupId, call)
-                                    .thenAccept(topology -> response.setTopologyDescriptionRequired(
-                                            topology.isPresent() && requestPush(topology.get(), member, call)))
+                                    .thenAccept(topology -> response.setTopologyDescriptionRequired(topology.isPresent()
+                                            && requestPush(topology.get(), request.memberId(), call)))
                             : CompletableFuture.completedFuture(null));
         });
+    }
+
+    /** The KIP calls a plugin for every heartbeat, also of clients that cannot push. These are not worth a probe. */
+    private CompletableFuture<Boolean> concernsService(String groupId, Call call) {
+        return canPush(call)
+                ? broker.server(call, groupId).thenApply(server -> server == NativeSupport.Server.PROXY)
+                : call.connection()
+                        .brokerApis()
+                        .thenApply(apis -> cluster.service().decidesPushes()
+                                && broker.knownServer(apis) != NativeSupport.Server.BROKER);
     }
 
     /** Learns the group's topology if the member has just joined with it. Returns the member's new standing. */
@@ -92,19 +102,25 @@ final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData
         }
         StreamsGroups groups = cluster.groups();
         Instance instance = groups.instances().of(request, call.context().clientId());
+        boolean isNew = instance.markJoined();
         return call.connection().clusterId().thenApply(clusterId -> {
             TopologyVersion topology = TopologyDescriptionIds.of(clusterId, request.groupId(), joined);
             groups.learn(topology);
-            if (call.version() < 1) {
+            if (canPush(call)) {
+                cluster.pushRequests().joined(topology, instance, isNew, request.memberId());
+            } else {
                 groups.learnPartialTopology(request.groupId(), joined);
             }
-            cluster.pushRequests().joined(request.groupId(), instance);
-            return groups.accepted().joined(call.connection().id(), request.memberId(), topology, instance);
+            return groups.accepted().joined(call.connection().id(), request.memberId(), topology);
         });
     }
 
-    private boolean requestPush(TopologyVersion topology, Standing member, Call call) {
-        if (!cluster.pushRequests().mustAsk(topology, member, call.context())) {
+    private static boolean canPush(Call call) {
+        return call.version() >= 1;
+    }
+
+    private boolean requestPush(TopologyVersion topology, String memberId, Call call) {
+        if (!cluster.pushRequests().mustAsk(call.context(), topology, memberId, canPush(call))) {
             return false;
         }
         cluster.listener().pushRequested();

@@ -1,7 +1,7 @@
 package dev.topoxy.filters.description;
 
 import dev.topoxy.core.filter.Call;
-import org.apache.kafka.common.protocol.Errors;
+import dev.topoxy.filters.description.plugin.PushFailedException;
 
 /** Rejects a description that is larger than {@link TopologyDescriptionSettings#maxBytes}. */
 final class PushSizeCheck {
@@ -24,9 +24,10 @@ final class PushSizeCheck {
             cluster.groups()
                     .current(push.groupId())
                     .filter(current -> current.epoch() == push.epoch())
-                    .ifPresent(cluster.pushRequests()::markTooLarge);
+                    .ifPresent(current -> cluster.pushRequests().tooLarge(current, push.memberId()));
         }
-        throw Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.exception(
+        throw new PushFailedException(
+                PushFailedException.Reason.TOO_LARGE,
                 "The topology description of " + bytes + " bytes is larger than the " + maxBytes + " bytes that "
                         + TopologyDescriptionSettings.MAX_BYTES_NAME + " allows.");
     }

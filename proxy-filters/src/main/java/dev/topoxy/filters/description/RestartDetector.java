@@ -4,18 +4,19 @@ import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.filters.group.GroupQueries;
-import dev.topoxy.filters.group.GroupQueries.GroupState;
+import dev.topoxy.filters.topology.TopologyDescriptionIds;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects, before a member joins, that its group was deleted or that all members had left. The application may have
- * changed in both cases. The broker reports neither, because the topics and the epoch may be the same as before. The
- * detector therefore describes the group before it forwards the join. The first filter of its API.
+ * Detects, before a member joins, that its group was deleted, or has changed its topology behind another proxy. The join
+ * does not show this, because its topics and epoch may be those that this proxy saw last. The detector therefore describes
+ * the group before it forwards the join. The first filter of its API.
  */
 final class RestartDetector implements Filter<StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData> {
 
@@ -45,22 +46,29 @@ final class RestartDetector implements Filter<StreamsGroupHeartbeatRequestData, 
                         : examine(request.groupId(), call).thenCompose(examined -> call.proceed(request)));
     }
 
-    /** Forgets the group if it was deleted, and records if it is empty. Never fails. */
+    /** Never fails. */
     private CompletableFuture<Void> examine(String groupId, Call call) {
         long now = cluster.nanoTime();
-        return GroupQueries.state(call, groupId)
-                .thenAccept(state -> {
-                    // When several members join at once, the first of them may have created the group after the broker
-                    // was asked.
-                    if (state == GroupState.NOT_FOUND && !cluster.groups().isNewSince(groupId, now)) {
-                        cluster.disappeared(groupId, call);
-                    } else if (state == GroupState.EMPTY) {
-                        cluster.pushRequests().foundEmpty(groupId, now);
-                    }
-                })
+        return GroupQueries.describe(call, groupId)
+                .thenCompose(group -> group.errorCode() == Errors.GROUP_ID_NOT_FOUND.code()
+                        ? forgetIfDeleted(groupId, now, call)
+                        : call.connection()
+                                .clusterId()
+                                .thenAccept(clusterId -> TopologyDescriptionIds.of(clusterId, group)
+                                        .ifPresent(cluster.pushRequests()::described)))
                 .exceptionally(failure -> {
-                    log.debug("Cannot determine whether group {} is empty", LogText.quoted(groupId), failure);
+                    log.debug("Cannot determine whether group {} was deleted", LogText.quoted(groupId), failure);
                     return null;
                 });
+    }
+
+    private CompletableFuture<Void> forgetIfDeleted(String groupId, long askedAt, Call call) {
+        return GroupQueries.isAbsent(call, groupId).thenAccept(isAbsent -> {
+            // When several members join at once, the first of them may have created the group after the broker was
+            // asked.
+            if (isAbsent && !cluster.groups().isNewSince(groupId, askedAt)) {
+                cluster.disappeared(groupId, call);
+            }
+        });
     }
 }

@@ -7,6 +7,7 @@ import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.plugin.PluginHistory;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
+import dev.topoxy.filters.description.push.PushRequests;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.group.AcceptedMembers;
 import dev.topoxy.filters.group.StreamsGroups;
@@ -14,6 +15,7 @@ import dev.topoxy.filters.topology.TopologyVersion;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
@@ -55,7 +57,7 @@ public final class TopologyDescriptionFilters implements Feature {
                 : Optional.of(new PluginHistory(service, groups, share, nanoTime));
     }
 
-    /** Returns the feature that notices restarts and deleted groups. It must see a join before anything holds it back. */
+    /** Returns the feature that notices groups that were deleted or changed elsewhere. It must see a join before anything holds it back. */
     public Feature restarts() {
         return connection -> List.of(new RestartDetector(this));
     }
@@ -107,17 +109,22 @@ public final class TopologyDescriptionFilters implements Feature {
         forget(groupId, id -> service.deleteTopology(call.context(), id));
     }
 
+    /** Forgets a group that a client wanted to delete, but the broker did not have. The KIP calls no plugin for it. */
+    void notFound(String groupId, Call call) {
+        forget(groupId, id -> service.deleteHistory(call.context(), id));
+    }
+
     /** Forgets a group that the broker no longer has. Brokers remove empty groups by themselves, so its history stays. */
     void disappeared(String groupId, Call call) {
         forget(groupId, id -> service.retireTopology(call.context(), id));
     }
 
-    private void forget(String groupId, Function<String, CompletableFuture<Void>> inService) {
+    private void forget(String groupId, Consumer<String> inService) {
         groups.forget(groupId);
         pushRequests.forget(groupId);
         ofPlugin.ifPresent(history -> history.forget(groupId));
         CompletableFuture<Void> unused =
-                CompletableFuture.completedFuture(groupId).thenCompose(inService);
+                CompletableFuture.completedFuture(groupId).thenAccept(inService);
     }
 
     /** Returns the member that a push names, if the broker has accepted it on the same connection. */
@@ -125,9 +132,21 @@ public final class TopologyDescriptionFilters implements Feature {
         return groups.accepted().find(call.connection().id(), push.groupId(), push.memberId());
     }
 
-    /** Notes that the store or plugin has accepted a description. */
-    void stored(TopologyVersion topology, StreamsGroupTopologyDescription description) {
-        ofPlugin.ifPresent(history -> history.stored(topology, description));
+    /** Passes a checked push to the store or plugin. */
+    CompletableFuture<Void> store(
+            PushHeader push, TopologyVersion topology, StreamsGroupTopologyDescription description, Call call) {
+        var context = new MemberContext(call.context(), push.memberId(), topology);
+        return pushRequests
+                .store(context, topology, push.memberId(), description)
+                .thenRun(() -> ofPlugin.ifPresent(history -> history.stored(topology, description)));
+    }
+
+    /**
+     * Returns whether a review may take the stored description for that of the running version. A plugin that only has the
+     * KIP's interface keeps the first description of a topology, unless it is told otherwise.
+     */
+    public boolean allowsReviewOfDescriptions() {
+        return !service.decidesPushes() || service.refreshes(RefreshMode.AUTO) || service.refreshes(settings.refresh());
     }
 
     /** Returns the stored descriptions. A custom plugin only has the current one of each group. */

@@ -61,7 +61,7 @@ public record TopologyDescriptionSettings(
                 DEFAULT_PLUGIN_TIMEOUT,
                 DEFAULT_PLUGIN_THREADS,
                 DEFAULT_PLUGIN_QUEUE,
-                RefreshMode.ON_RESTART,
+                RefreshMode.AUTO,
                 DescribeTopics.GROUP,
                 Optional.empty());
     }

@@ -1,5 +1,6 @@
 package dev.topoxy.filters.description;
 
+import dev.topoxy.filters.description.plugin.PushFailedException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -26,4 +27,7 @@ public interface TopologyListener {
      * @param error the error that is returned to the client
      */
     default void pushRejected(Errors error) {}
+
+    /** Called in addition to {@link #pushRejected} if the cause is the description, the store or the plugin. */
+    default void pushFailed(PushFailedException.Reason reason) {}
 }

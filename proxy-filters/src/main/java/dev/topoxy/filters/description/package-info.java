@@ -9,7 +9,7 @@
  *       is enough heap.
  *   <li>{@code DescriptionUpdateFilter} runs the {@code PushChecks} of a group coordinator: {@code PushAclCheck},
  *       {@code PushSizeCheck} and {@code PushMemberCheck}.
- *   <li>{@code PushPluginCall} passes the description to the store or plugin.
+ *   <li>{@code PushRequests} passes the description to the store or plugin.
  *   <li>{@code PushErrorMapping} turns a failure into Kafka's error, and {@code PushOutcomes} records it for users.
  *   <li>The response takes its place among the others. Later requests have already been sent to the broker.
  * </ol>

@@ -24,7 +24,7 @@ public final class AcceptedMembers {
      * One member on one connection.
      *
      * @param outdated whether the member's topology is older than the group's
-     * @param joined the topology and the instance with which it has joined, if it did so on this connection
+     * @param joined the topology with which it has joined, if it did so on this connection
      */
     public record Standing(boolean outdated, Optional<Joined> joined) {
         private static final Standing NEW = new Standing(false, Optional.empty());
@@ -34,14 +34,10 @@ public final class AcceptedMembers {
             return joined.filter(join -> !outdated)
                     .map(join -> new TopologyVersion(groupId, join.epoch, join.topologyId));
         }
-
-        public Optional<Instance> instance() {
-            return joined.map(Joined::instance);
-        }
     }
 
-    /** The topology and the instance of a join. */
-    public record Joined(int epoch, Uuid topologyId, Instance instance) {}
+    /** The topology of a join. */
+    public record Joined(int epoch, Uuid topologyId) {}
 
     private record Key(ConnectionId connection, Uuid member) {
         static Key of(ConnectionId connection, String groupId, String memberId) {
@@ -90,8 +86,8 @@ public final class AcceptedMembers {
     }
 
     /** Records that a member has joined with the group's topology, and returns its new standing. */
-    public Standing joined(ConnectionId connection, String memberId, TopologyVersion topology, Instance instance) {
-        Standing standing = new Standing(false, Optional.of(new Joined(topology.epoch(), topology.id(), instance)));
+    public Standing joined(ConnectionId connection, String memberId, TopologyVersion topology) {
+        Standing standing = new Standing(false, Optional.of(new Joined(topology.epoch(), topology.id())));
         members.put(Key.of(connection, topology.groupId(), memberId), standing);
         return standing;
     }

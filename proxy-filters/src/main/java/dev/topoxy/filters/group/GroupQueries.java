@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.acl.AclOperation;
@@ -51,14 +50,6 @@ public final class GroupQueries {
 
     private static final String EMPTY_CLASSIC_GROUP = "Empty";
     private static final String NO_CLASSIC_GROUP = "Dead";
-
-    /** The state of a group. */
-    public enum GroupState {
-        NOT_FOUND,
-        EMPTY,
-        /** The group has members, or its state is unknown. */
-        OTHER
-    }
 
     private GroupQueries() {}
 
@@ -105,39 +96,20 @@ public final class GroupQueries {
                 .thenApply(group -> allows(group.authorizedOperations(), AclOperation.ALTER_CONFIGS));
     }
 
-    /** Returns the state of a group that uses the streams protocol or the classic one. */
-    public static CompletableFuture<GroupState> state(Call call, String groupId) {
-        Supplier<CompletableFuture<GroupState>> streams = () -> streamsState(call, groupId);
-        return streams.get()
-                .thenCompose(state -> ifNotFound(state, () -> classicState(call, groupId)))
-                // A join between the two requests turns a classic group into a streams group.
-                .thenCompose(state -> ifNotFound(state, streams));
-    }
-
-    private static CompletableFuture<GroupState> ifNotFound(
-            GroupState state, Supplier<CompletableFuture<GroupState>> next) {
-        return state == GroupState.NOT_FOUND ? next.get() : CompletableFuture.completedFuture(state);
-    }
-
-    private static CompletableFuture<GroupState> streamsState(Call call, String groupId) {
-        return describe(call, groupId).thenApply(group -> switch (Errors.forCode(group.errorCode())) {
-            case GROUP_ID_NOT_FOUND -> GroupState.NOT_FOUND;
-            case NONE -> group.members().isEmpty() ? GroupState.EMPTY : GroupState.OTHER;
-            default -> GroupState.OTHER;
-        });
-    }
-
-    private static CompletableFuture<GroupState> classicState(Call call, String groupId) {
-        return describeGroup(call, groupId, false).thenApply(group -> switch (group.groupState()) {
-            case NO_CLASSIC_GROUP -> GroupState.NOT_FOUND;
-            case EMPTY_CLASSIC_GROUP -> GroupState.EMPTY;
-            default -> GroupState.OTHER;
-        });
+    /** Returns whether a group that was not found as a streams group is no classic group either. */
+    public static CompletableFuture<Boolean> isAbsent(Call call, String groupId) {
+        return describeGroup(call, groupId, false)
+                .thenCompose(classic -> classic.groupState().equals(NO_CLASSIC_GROUP)
+                        // A join between the requests turns a classic group into a streams group.
+                        ? describe(call, groupId)
+                                .thenApply(group -> group.errorCode() == Errors.GROUP_ID_NOT_FOUND.code())
+                        : CompletableFuture.completedFuture(false));
     }
 
     /** Returns whether a deployment has reset the group, and no member has joined since. */
     public static CompletableFuture<Boolean> isReset(Call call, String groupId) {
-        return classicState(call, groupId).thenApply(state -> state == GroupState.EMPTY);
+        return describeGroup(call, groupId, false)
+                .thenApply(group -> group.groupState().equals(EMPTY_CLASSIC_GROUP));
     }
 
     /**

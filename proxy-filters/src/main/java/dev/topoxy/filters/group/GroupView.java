@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param rejection the reason why the last push was rejected, or empty if it was accepted
  * @param sincePush the time since the last push, or else since this proxy first saw the group
  * @param storedByBroker whether a broker with a plugin of its own has accepted the last push
+ * @param pluginFails whether the plugin has failed to decide about a push at the last heartbeat
  * @param partialTopology the partial topology from the join of a client that cannot push
  */
 public record GroupView(
@@ -30,4 +31,5 @@ public record GroupView(
         Optional<String> rejection,
         Duration sincePush,
         boolean storedByBroker,
+        boolean pluginFails,
         Optional<PartialTopology> partialTopology) {}

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * One process of an application, from its start to its end. Each of its stream threads is a member of the group. A new
@@ -20,24 +19,17 @@ public final class Instance {
 
     private static final int MAX_THREADS = 256;
 
-    private static final AtomicLong NEXT_ID = new AtomicLong();
-
-    private final long id = NEXT_ID.getAndIncrement();
     private final long startedAt;
 
     /** Member ids by client ids. Both are hash codes, because clients can make them long. */
     private final Map<Integer, Integer> threads = new HashMap<>(2);
 
     private Optional<String> digest = Optional.empty();
+    private boolean joined;
     private boolean passedReview;
 
     Instance(long now) {
         startedAt = now;
-    }
-
-    /** Returns a number that no other instance at this proxy has. */
-    public long id() {
-        return id;
     }
 
     /** Returns whether a member with the process id of this instance is one of its threads. */
@@ -50,6 +42,18 @@ public final class Instance {
 
     synchronized void add(String memberId, String clientId) {
         threads.put(clientId.hashCode(), memberId.hashCode());
+    }
+
+    /** Returns whether the member with this hash code of its id is one of the threads, on whichever connection. */
+    public synchronized boolean hasMember(int memberHash) {
+        return threads.containsValue(memberHash);
+    }
+
+    /** Records that the broker has accepted a member of this instance. Returns whether it is the first. */
+    public synchronized boolean markJoined() {
+        boolean isFirst = !joined;
+        joined = true;
+        return isFirst;
     }
 
     /** Records that further threads of this instance need no review, because one has joined. Returns whether that is new. */

@@ -134,6 +134,11 @@ public final class StreamsGroups implements Feature {
         find(groupId).ifPresent(TrackedGroup::markCanPush);
     }
 
+    /** Records whether the plugin has failed to decide about a push at the group's last heartbeat. */
+    public void pluginDecided(String groupId, boolean failed) {
+        find(groupId).ifPresent(group -> group.pluginDecided(failed));
+    }
+
     /** Records that a member was asked for the group's description. */
     public void pushRequested(String groupId) {
         find(groupId).ifPresent(group -> group.pushRequested(nanoTime.getAsLong()));

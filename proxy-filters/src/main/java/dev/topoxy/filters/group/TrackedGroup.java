@@ -36,6 +36,7 @@ final class TrackedGroup {
     private volatile boolean outstanding;
 
     private volatile boolean storedByBroker;
+    private volatile boolean pluginFails;
 
     /** The last heartbeat of each member, by a digest of its id, which may be long. */
     private final Map<Uuid, Long> heartbeats = new HashMap<>();
@@ -119,6 +120,10 @@ final class TrackedGroup {
         nextDescribeAt = notBefore;
     }
 
+    void pluginDecided(boolean failed) {
+        pluginFails = failed;
+    }
+
     void pushRequested(long now) {
         requestedAt = OptionalLong.of(now);
         outstanding = true;
@@ -168,6 +173,7 @@ final class TrackedGroup {
                 rejection,
                 Duration.ofNanos(now - pushedAt),
                 storedByBroker,
+                pluginFails,
                 partialTopology);
     }
 }

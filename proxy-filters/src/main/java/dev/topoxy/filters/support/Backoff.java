@@ -22,14 +22,6 @@ public record Backoff(long initialMs, long maxMs, double jitter, DoubleSupplier 
         }
     }
 
-    /**
-     * Returns the backoff of a Kafka 4.4 broker: 30 s after a request, 60 s after a failed push, doubling to 1 h,
-     * jitter 0.2.
-     */
-    public static Backoff ofKafka() {
-        return of(30_000, 3_600_000, 0.2);
-    }
-
     public static Backoff of(long initialMs, long maxMs, double jitter) {
         return new Backoff(
                 initialMs, maxMs, jitter, () -> ThreadLocalRandom.current().nextDouble());

@@ -2,12 +2,15 @@ package dev.topoxy.filters.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.testkit.LogLines;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
+import dev.topoxy.filters.description.store.MemoryTopologyStore;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +30,7 @@ class StoreOutageTest extends DeploymentFixture {
     private volatile boolean isPlugin;
     private volatile boolean isLoaded = true;
     private volatile boolean hangs;
+    private volatile Map<String, Object> results = Map.of();
 
     @BeforeEach
     void startOldVersionAndFailReads() {
@@ -35,6 +39,9 @@ class StoreOutageTest extends DeploymentFixture {
                 getClass().getClassLoader(),
                 new Class<?>[] {TopologyDescriptionService.class},
                 (proxy, method, arguments) -> {
+                    if (results.containsKey(method.getName())) {
+                        return results.get(method.getName());
+                    }
                     if (isPlugin && method.getName().equals("history")) {
                         return Optional.empty();
                     }
@@ -157,5 +164,26 @@ class StoreOutageTest extends DeploymentFixture {
         isDown = false;
         run(Duration.ofMinutes(1), CHANGED, "new");
         assertThat(coordinator.members).containsExactly("new");
+    }
+
+    @Test
+    void a_copy_that_lacks_the_running_version_lets_no_unsafe_version_in() {
+        isDown = false;
+        results = Map.of("history", Optional.of(new MemoryTopologyStore(HeapShare.unlimited())));
+
+        join(CACHING.withLocalStores("renamed"), "new");
+
+        assertThat(beat("new").errorMessage()).contains("cache");
+        assertThat(coordinator.members).containsExactly("old");
+    }
+
+    @Test
+    void no_version_is_rejected_because_of_the_first_description_that_a_plugin_has_kept() {
+        isDown = false;
+        results = Map.of("decidesPushes", true, "refreshes", false);
+
+        join(CACHING.withLocalStores("renamed"), "new");
+
+        assertThat(coordinator.members).contains("new");
     }
 }

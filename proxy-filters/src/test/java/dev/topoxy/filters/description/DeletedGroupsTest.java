@@ -159,7 +159,7 @@ class DeletedGroupsTest {
     }
 
     @Test
-    void deleting_a_group_that_no_longer_exists_deletes_its_description() {
+    void a_plugin_is_not_called_if_the_deleted_group_was_not_found() {
         DeletableGroupResultCollection results = new DeletableGroupResultCollection();
         results.add(new DeletableGroupResult().setGroupId("orders").setErrorCode(Errors.GROUP_ID_NOT_FOUND.code()));
         broker.respond(
@@ -168,7 +168,18 @@ class DeletedGroupsTest {
         var unused = connection
                 .send(new DeleteGroupsRequestData().setGroupsNames(List.of("orders")), 2)
                 .join();
-        assertThat(service.stored).isEmpty();
+        assertThat(service.deleted).isEmpty();
+    }
+
+    @Test
+    void a_failed_deletion_is_dropped_if_the_group_does_not_run_behind_this_proxy() {
+        service.delete = id -> CompletableFuture.failedFuture(new IllegalStateException("unreachable"));
+        recreateGroup();
+        now.addAndGet(Duration.ofMinutes(1).toNanos());
+
+        assertThat(status()).as("what another proxy may have stored").isEqualTo(AVAILABLE);
+        heartbeat(group.heartbeat("m2"));
+        assertThat(service.deleted).hasSize(1);
     }
 
     private void recreateGroup() {

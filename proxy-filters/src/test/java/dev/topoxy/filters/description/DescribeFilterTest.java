@@ -11,6 +11,7 @@ import dev.topoxy.filters.testkit.StreamsGroup;
 import dev.topoxy.filters.testkit.StubBroker;
 import dev.topoxy.filters.testkit.TestFilters;
 import dev.topoxy.filters.topology.DescriptionCodec;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,11 +19,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
@@ -137,6 +140,49 @@ class DescribeFilterTest {
         assertThat(groups.get(1).topologyDescriptionStatus()).isEqualTo((byte) 2);
         assertThat(groups.get(1).topologyDescription()).isNull();
         assertThat(groups.get(1).errorCode()).isZero();
+    }
+
+    @Test
+    void a_slow_plugin_changes_neither_the_error_nor_the_members_of_a_group() {
+        AtomicLong now = new AtomicLong();
+        service.get = topology -> {
+            now.addAndGet(Duration.ofSeconds(6).toNanos());
+            return CompletableFuture.completedFuture(Optional.of(description));
+        };
+        var slow = new ScriptedConnection(
+                broker, new TestFilters(service, TopologyDescriptionSettings.memory(), now::get));
+
+        List<DescribedGroup> groups = slow.<StreamsGroupDescribeResponseData>send(
+                        request(List.of("a", "b", "c", "d")), 1)
+                .join()
+                .groups();
+
+        assertThat(groups)
+                .allMatch(each -> each.errorCode() == 0 && each.members().size() == 1);
+        assertThat(groups)
+                .extracting(each -> (int) each.topologyDescriptionStatus())
+                .containsExactly(3, 3, 3, 2);
+    }
+
+    @Test
+    void without_a_plugin_a_push_is_unsupported_and_nothing_is_stored() {
+        var disabled = new ScriptedConnection(broker, new NoDescriptions());
+
+        StreamsGroupTopologyDescriptionUpdateResponseData pushed =
+                disabled.<StreamsGroupTopologyDescriptionUpdateResponseData>send(group.push("m1"), 0)
+                        .join();
+        DescribedGroup described = disabled.<StreamsGroupDescribeResponseData>send(request(List.of("g1")), 1)
+                .join()
+                .groups()
+                .get(0);
+
+        assertThat(Errors.forCode(pushed.errorCode())).isEqualTo(Errors.UNSUPPORTED_VERSION);
+        assertThat(described.topologyDescriptionStatus()).isEqualTo((byte) 1);
+        assertThat(disabled.filter(ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE)
+                        .offer(broker.apis()))
+                .isEmpty();
+        assertThat(disabled.filter(ApiKeys.STREAMS_GROUP_DESCRIBE).offer(broker.apis()))
+                .contains(ApiVersionRange.of(0, 0));
     }
 
     @Test

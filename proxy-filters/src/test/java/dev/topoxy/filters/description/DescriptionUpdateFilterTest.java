@@ -222,7 +222,7 @@ class DescriptionUpdateFilterTest {
                 .isEqualTo(Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.code());
         assertThat(heartbeat(group.heartbeat("m1")).topologyDescriptionRequired())
                 .isFalse();
-        assertThat(heartbeat(group.join("m2")).topologyDescriptionRequired()).isFalse();
+        assertThat(heartbeat(group.join("m1")).topologyDescriptionRequired()).isFalse();
 
         group.sourceTopic = "other";
         assertThat(heartbeat(group.join("m1")).topologyDescriptionRequired()).isTrue();

@@ -177,9 +177,9 @@ class HeartbeatFilterTest {
     }
 
     @Test
-    void the_topology_is_learned_from_an_older_client_but_no_push_is_requested_from_it() {
+    void the_topology_is_learned_from_an_older_client_and_the_plugin_sees_its_heartbeats() {
         send(group.join("m1"), 0);
-        assertThat(service.pushChecks).isEmpty();
+        assertThat(service.pushChecks).containsExactly(group.topology());
         assertThat(send(group.heartbeat("m2"), 1).topologyDescriptionRequired()).isTrue();
         assertThat(broker.received(ApiKeys.STREAMS_GROUP_DESCRIBE)).isEmpty();
     }
@@ -192,7 +192,7 @@ class HeartbeatFilterTest {
         send(group.heartbeat("m2"), 0);
         assertThat(service.seen).containsExactly("orders");
 
-        filters.descriptions.pushRequests().markTooLarge(group.topology());
+        filters.descriptions.pushRequests().tooLarge(group.topology(), "m1");
         send(group.heartbeat("m1"), 1);
         assertThat(service.seen).containsExactly("orders", "orders");
     }

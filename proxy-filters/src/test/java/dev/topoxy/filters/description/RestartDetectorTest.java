@@ -259,8 +259,6 @@ class RestartDetectorTest {
             assertThat(pushAndGetError(member, "x".repeat(1_000)))
                     .isEqualTo(Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED);
         }
-        assertThat(filters.descriptions.pushRequests().isRepetitionDue("orders"))
-                .isFalse();
         assertThat(pushRequested(group.heartbeat("m2"))).isFalse();
     }
 
@@ -270,8 +268,6 @@ class RestartDetectorTest {
         push("m1", "before");
         group.describeError = Errors.TOPIC_AUTHORIZATION_FAILED;
         assertThat(pushRequested(group.join("m2"))).isTrue();
-        assertThat(filters.descriptions.pushRequests().isRepetitionDue("orders"))
-                .isFalse();
     }
 
     @Test

@@ -1,5 +1,7 @@
 package dev.topoxy.filters.testkit;
 
+import dev.topoxy.filters.description.RefreshMode;
+import dev.topoxy.filters.description.plugin.PushNeed;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.topology.TopologyVersion;
@@ -35,9 +37,14 @@ public final class ScriptedService implements TopologyDescriptionService {
     }
 
     @Override
-    public boolean requiresTopologyPush(AuthorizableRequestContext context, TopologyVersion topology, boolean joined) {
+    public PushNeed pushNeed(AuthorizableRequestContext context, TopologyVersion topology) {
         pushChecks.add(topology);
-        return requiresPush.apply(topology);
+        return requiresPush.apply(topology) ? PushNeed.NEEDED : PushNeed.NOT_NEEDED;
+    }
+
+    @Override
+    public boolean decidesPushes() {
+        return true;
     }
 
     @Override
@@ -47,7 +54,7 @@ public final class ScriptedService implements TopologyDescriptionService {
     }
 
     @Override
-    public boolean canRefresh() {
+    public boolean refreshes(RefreshMode mode) {
         return false;
     }
 
@@ -55,6 +62,11 @@ public final class ScriptedService implements TopologyDescriptionService {
     public CompletableFuture<Void> refreshTopology(
             AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description) {
         return setTopology(context, topology, description);
+    }
+
+    @Override
+    public boolean isLoaded() {
+        return history.map(TopologyHistory::isLoaded).orElse(true);
     }
 
     @Override

@@ -65,6 +65,9 @@ public record StoreSettings(
                     Importance.MEDIUM,
                     "Maximum size of a stored description, in bytes. 0 means no limit.");
 
+    /** The default settings. Their backoff is that of a Kafka 4.4 broker. */
+    public static final StoreSettings DEFAULTS = of(Map.of());
+
     public static ConfigDef definition() {
         return new ConfigDef(DEFINITION);
     }

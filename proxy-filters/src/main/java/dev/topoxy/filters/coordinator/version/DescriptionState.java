@@ -37,6 +37,9 @@ public enum DescriptionState {
         if (this == NOT_REQUESTED && view.filter(GroupView::storedByBroker).isPresent()) {
             return "the broker's own plugin has stored its description, so Topoxy has not requested it";
         }
+        if (this == NOT_REQUESTED && view.filter(GroupView::pluginFails).isPresent()) {
+            return "the plugin fails in requiresTopologyPush, so no member is asked: see the proxy log";
+        }
         if (this == NOT_REQUESTED && view.isEmpty()) {
             return "no instance has been seen running through Topoxy since its history was stored";
         }

@@ -3,16 +3,12 @@ package dev.topoxy.filters.description.plugin;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.lineage.LineageExporter;
-import dev.topoxy.filters.description.push.DescriptionTracker;
-import dev.topoxy.filters.description.push.DescriptionTracker.LookUp;
 import dev.topoxy.filters.description.store.DescriptionVersion;
-import dev.topoxy.filters.support.Backoff;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
@@ -22,11 +18,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Does what built-in stores and both kinds of plugins have in common. It tells the data catalog about each stored
  * description. It also ensures that a new group never gets the description of a deleted group with the same id and
- * topics, even if the deletion is slow or fails. A failed deletion is retried while the new group is in use.
+ * topics, even if the deletion is slow or fails. A failed deletion is retried while the new group sends
+ * heartbeats through this proxy.
  */
 abstract class AbstractDescriptionService implements TopologyDescriptionService {
 
-    /** The time after which the push state of a group without heartbeats is dropped. */
+    /** The time after which what is known about a group without heartbeats is dropped. */
     static final Duration FORGET_AFTER = Duration.ofDays(7);
 
     private static final long RETRY_NANOS = Duration.ofSeconds(30).toNanos();
@@ -37,13 +34,7 @@ abstract class AbstractDescriptionService implements TopologyDescriptionService 
      * @param groups the heap for the state of groups
      * @param nanoTime a clock like {@link System#nanoTime}
      */
-    record Parts(PluginCalls calls, Optional<LineageExporter> lineage, HeapShare groups, LongSupplier nanoTime) {
-
-        DescriptionTracker newTracker(LookUp lookUp, Backoff backoff) {
-            return new DescriptionTracker(
-                    lookUp, backoff, () -> TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong()), groups, FORGET_AFTER);
-        }
-    }
+    record Parts(PluginCalls calls, Optional<LineageExporter> lineage, HeapShare groups, LongSupplier nanoTime) {}
 
     final PluginCalls calls;
 
@@ -60,13 +51,12 @@ abstract class AbstractDescriptionService implements TopologyDescriptionService 
         this.deletions = new BoundedMap<>(parts.groups(), Duration.ofDays(1), nanoTime);
     }
 
-    /** Returns whether the description is missing, and it is time to ask for it. */
-    abstract boolean isPushDue(AuthorizableRequestContext context, TopologyVersion topology, boolean joined);
+    abstract PushNeed need(AuthorizableRequestContext context, TopologyVersion topology);
 
     /**
      * Stores a description. Fails with the error for the client.
      *
-     * @param refresh whether a restarted application pushed it, so that it gets a new id if it has changed
+     * @param refresh whether it is a call of {@link #refreshTopology}
      */
     abstract CompletableFuture<Void> store(
             AuthorizableRequestContext context,
@@ -86,17 +76,19 @@ abstract class AbstractDescriptionService implements TopologyDescriptionService 
     }
 
     @Override
-    public final boolean requiresTopologyPush(
-            AuthorizableRequestContext context, TopologyVersion topology, boolean joined) {
-        retry(context, topology.groupId());
-        return isPushDue(context, topology, joined);
+    public final PushNeed pushNeed(AuthorizableRequestContext context, TopologyVersion topology) {
+        String groupId = topology.groupId();
+        Deletion last = unfinishedDeletion(groupId);
+        if (last != null && last.hasFailed() && nanoTime.getAsLong() - last.startedAt >= RETRY_NANOS) {
+            CompletableFuture<Void> unused = delete(context, groupId, last.groupDeletedAt, last.keepsHistory);
+        }
+        return need(context, topology);
     }
 
     @Override
     public final CompletableFuture<Optional<StreamsGroupTopologyDescription>> getTopology(
             AuthorizableRequestContext context, TopologyVersion topology) {
-        retry(context, topology.groupId());
-        return deletions.get(topology.groupId()) == null
+        return unfinishedDeletion(topology.groupId()) == null
                 ? load(context, topology).thenApply(Optional::ofNullable)
                 : CompletableFuture.completedFuture(Optional.empty());
     }
@@ -165,25 +157,25 @@ abstract class AbstractDescriptionService implements TopologyDescriptionService 
         });
     }
 
-    private void retry(AuthorizableRequestContext context, String groupId) {
+    /** Returns the deletion that is pending or has failed, unless another proxy may have stored the new description. */
+    private @Nullable Deletion unfinishedDeletion(String groupId) {
         Deletion last = deletions.get(groupId);
-        if (last == null || !last.ended.isDone() || last.replacing) {
-            return;
+        if (last == null || !last.hasFailed()) {
+            return last;
         }
         long now = nanoTime.getAsLong();
-        if (isStoredAfter(Instant.now().minusNanos(now - last.groupDeletedAt), groupId)) {
-            // Another proxy has replaced the description with that of the new group.
+        Instant deletedAt = Instant.now().minusNanos(now - last.groupDeletedAt);
+        // A plugin does not tell when it stored something. If no heartbeat has caused a retry, the group runs
+        // elsewhere.
+        boolean isObsolete = history()
+                .map(history -> history.summary(groupId)
+                        .filter(description -> description.storedAt().isAfter(deletedAt))
+                        .isPresent())
+                .orElse(now - last.startedAt >= 2 * RETRY_NANOS);
+        if (isObsolete) {
             forget(groupId, last);
-        } else if (now - last.startedAt >= RETRY_NANOS) {
-            CompletableFuture<Void> unused = delete(context, groupId, last.groupDeletedAt, last.keepsHistory);
         }
-    }
-
-    private boolean isStoredAfter(Instant time, String groupId) {
-        return history()
-                .flatMap(history -> history.summary(groupId))
-                .filter(description -> description.storedAt().isAfter(time))
-                .isPresent();
+        return isObsolete ? null : last;
     }
 
     private void forget(String groupId, Deletion deletion) {
@@ -220,6 +212,11 @@ abstract class AbstractDescriptionService implements TopologyDescriptionService 
             this.groupDeletedAt = groupDeletedAt;
             this.startedAt = startedAt;
             this.keepsHistory = keepsHistory;
+        }
+
+        /** A deletion that succeeds is forgotten before it ends. */
+        private boolean hasFailed() {
+            return ended.isDone() && !replacing;
         }
     }
 }

@@ -3,40 +3,49 @@ package dev.topoxy.filters.description.plugin;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.MemberContext;
+import dev.topoxy.filters.description.store.GroupSummary;
+import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * Copies the descriptions that a plugin has accepted to a built-in store, from which the page and other proxies read
- * them. Clients never wait for the copy. What it has missed is read from the plugin later. Thread-safe; no method blocks.
+ * Gives a plugin a history: it copies the plugin's descriptions to a built-in store, from which the page and viewers read
+ * them. Clients only get the plugin's answers, and never wait for the copy.
+ *
+ * <p>The copy has what the plugin returns, not what was pushed, because a plugin may drop a push or remove names from it.
+ * Whenever the copy differs from what this proxy has last read, it reads again. That repairs a failed write, and one that
+ * has overtaken the write of another proxy. Thread-safe; no method blocks.
  */
-final class DescriptionCopy {
+final class DescriptionCopy extends ForwardingService {
 
     private static final Duration RETRY = Duration.ofSeconds(30);
 
     private final ServiceSetup setup;
     private final TopologyDescriptionService store;
-    private final TopologyDescriptionService plugin;
+    private final Supplier<TopologyDescriptionService> plugin;
 
-    /** The topologies for which this process has copied what the plugin has. */
-    private final BoundedMap<TopologyVersion, Boolean> copied;
+    /** The digest of what the plugin has last returned for a topology. */
+    private final BoundedMap<TopologyVersion, Optional<String>> lastRead;
 
     private final BoundedMap<TopologyVersion, Boolean> triedRecently;
 
     DescriptionCopy(
             ServiceSetup setup,
             TopologyDescriptionService store,
-            TopologyDescriptionService plugin,
+            Supplier<TopologyDescriptionService> plugin,
             HeapShare share,
             LongSupplier nanoTime) {
         this.setup = setup;
         this.store = store;
         this.plugin = plugin;
-        copied = new BoundedMap<>(share, AbstractDescriptionService.FORGET_AFTER, nanoTime);
+        lastRead = new BoundedMap<>(share, AbstractDescriptionService.FORGET_AFTER, nanoTime);
         triedRecently = new BoundedMap<>(share, RETRY, nanoTime);
     }
 
@@ -44,30 +53,88 @@ final class DescriptionCopy {
         return setup;
     }
 
-    TopologyDescriptionService store() {
-        return store;
+    @Override
+    TopologyDescriptionService current() {
+        return plugin.get();
     }
 
-    /** Copies a description. The store logs a failure. */
-    void add(
+    @Override
+    public void groupSeen(String groupId) {
+        super.groupSeen(groupId);
+        store.groupSeen(groupId);
+    }
+
+    @Override
+    public PushNeed pushNeed(AuthorizableRequestContext context, TopologyVersion topology) {
+        PushNeed need = super.pushNeed(context, topology);
+        // The store learns from this call which topology is running.
+        PushNeed unused = store.pushNeed(context, topology);
+        if (need != PushNeed.NEEDED && store.isLoaded() && triedRecently.get(topology) == null && mayDiffer(topology)) {
+            copy(new MemberContext(context, "", topology), topology).thenAccept(read -> lastRead.put(topology, read));
+        }
+        return need;
+    }
+
+    private boolean mayDiffer(TopologyVersion topology) {
+        return !history()
+                .flatMap(history -> history.summary(topology.groupId()))
+                .filter(summary -> summary.baseId().equals(topology.id()))
+                .map(GroupSummary::digest)
+                .equals(lastRead.use(topology));
+    }
+
+    @Override
+    public CompletableFuture<Void> setTopology(
             AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description) {
-        copied.remove(topology);
-        triedRecently.put(topology, true);
-        CompletableFuture<Void> unused =
-                store.refreshTopology(context, topology, description).thenRun(() -> copied.put(topology, true));
+        return super.setTopology(context, topology, description).thenRun(() -> copy(context, topology));
     }
 
-    /** Copies the description of a running topology from the plugin, if the store may not have it. */
-    void catchUp(AuthorizableRequestContext context, TopologyVersion topology) {
-        if (!store.isLoaded() || triedRecently.get(topology) != null) {
-            return;
-        }
-        if (store.requiresTopologyPush(context, topology, false) || copied.use(topology) == null) {
-            triedRecently.put(topology, true);
-            CompletableFuture<Void> unused = plugin.getTopology(context, topology)
-                    .thenAccept(found -> found.ifPresentOrElse(
-                            description -> add(new MemberContext(context, "", topology), topology, description),
-                            () -> copied.put(topology, true)));
-        }
+    @Override
+    public CompletableFuture<Void> refreshTopology(
+            AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description) {
+        return super.refreshTopology(context, topology, description).thenRun(() -> copy(context, topology));
+    }
+
+    /** Copies what the plugin has, and completes with its digest. The plugin's service and the store log failures. */
+    private CompletableFuture<Optional<String>> copy(AuthorizableRequestContext context, TopologyVersion topology) {
+        lastRead.remove(topology);
+        triedRecently.put(topology, true);
+        return getTopology(context, topology).thenApply(found -> {
+            found.ifPresent(description -> store.refreshTopology(context, topology, description));
+            return found.map(DescriptionDigest::of);
+        });
+    }
+
+    @Override
+    public Optional<String> outage() {
+        return super.outage().or(store::outage);
+    }
+
+    @Override
+    public Optional<TopologyHistory> history() {
+        return store.history();
+    }
+
+    @Override
+    public CompletableFuture<Void> deleteTopology(AuthorizableRequestContext context, String groupId) {
+        deleteHistory(context, groupId);
+        return super.deleteTopology(context, groupId);
+    }
+
+    @Override
+    public void deleteHistory(AuthorizableRequestContext context, String groupId) {
+        store.deleteHistory(context, groupId);
+    }
+
+    @Override
+    public CompletableFuture<Void> retireTopology(AuthorizableRequestContext context, String groupId) {
+        CompletableFuture<Void> unused = store.retireTopology(context, groupId);
+        return super.retireTopology(context, groupId);
+    }
+
+    /** Closes the store of the copy. The plugin stays open. */
+    @Override
+    public void close() {
+        store.close();
     }
 }

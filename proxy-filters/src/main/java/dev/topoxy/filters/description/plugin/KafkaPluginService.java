@@ -1,13 +1,13 @@
 package dev.topoxy.filters.description.plugin;
 
-import dev.topoxy.filters.description.push.DescriptionTracker;
-import dev.topoxy.filters.description.push.DescriptionTracker.Decision;
-import dev.topoxy.filters.description.push.DescriptionTracker.LookUp;
-import dev.topoxy.filters.description.push.DescriptionTracker.Status;
-import dev.topoxy.filters.support.Backoff;
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.filters.description.RefreshMode;
+import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.filters.topology.TopologyVersion;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.errors.StreamsTopologyDescriptionUpdateFailedException;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescriptionPlugin;
@@ -16,56 +16,55 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a plugin that implements Kafka 4.4's interface, in the same way as a 4.4 broker. One member is asked to push per
- * backoff window, and none after a permanent failure. While a push is in progress, no description counts as stored. The
- * plugin identifies descriptions by epoch only, so this class keeps the id of the stored description.
+ * Runs a plugin that implements Kafka 4.4's interface, in the same way as a 4.4 broker. The plugin identifies
+ * descriptions by group and epoch, and a group that is created again with other topics has the same epoch. A broker knows
+ * whether the plugin's description is current. A proxy cannot, because another one may have replaced it. So it returns what
+ * the plugin has, except during its own push, and if that is what it stored for other topics.
  */
 final class KafkaPluginService extends AbstractDescriptionService {
 
     /** The message of a Kafka 4.4 broker, which clients may compare. */
     private static final String NO_FUTURE = "Topology description plugin failed.";
 
-    private final StreamsGroupTopologyDescriptionPlugin plugin;
-    private final DescriptionTracker tracker;
+    /** The time without heartbeats after which a group may run behind other proxies only. */
+    private static final Duration PUSH_EXPIRY = Duration.ofMinutes(5);
 
-    KafkaPluginService(StreamsGroupTopologyDescriptionPlugin plugin, Backoff backoff, Parts parts) {
+    /** The last push of a group through this proxy. It has no digest until the plugin has stored it. */
+    private record Push(Uuid topologyId, Optional<String> digest) {}
+
+    private final StreamsGroupTopologyDescriptionPlugin plugin;
+    private final BoundedMap<String, Push> pushes;
+
+    KafkaPluginService(StreamsGroupTopologyDescriptionPlugin plugin, Parts parts) {
         super(parts);
         this.plugin = plugin;
-        this.tracker = parts.newTracker(LookUp.FIRST_SIGHT, backoff);
+        this.pushes = new BoundedMap<>(parts.groups(), PUSH_EXPIRY, parts.nanoTime());
     }
 
     @Override
     public void groupSeen(String groupId) {
-        tracker.seen(groupId);
+        pushes.use(groupId);
     }
 
     @Override
-    boolean isPushDue(AuthorizableRequestContext context, TopologyVersion topology, boolean joined) {
-        if (calls.isClosed()) {
-            return false;
-        }
-        Decision decision = tracker.ask(topology.groupId(), topology.id());
-        if (decision == Decision.LOOK_UP) {
-            if (joined) {
-                // A broker asks at the first join. Only groups that are older than this process need a lookup.
-                return tracker.askForMissing(topology.groupId(), topology.id());
-            }
-            lookUp(context, topology);
-        }
-        return decision == Decision.ASK;
+    PushNeed need(AuthorizableRequestContext context, TopologyVersion topology) {
+        return PushNeed.UNKNOWN;
     }
 
-    /**
-     * Looks up whether the plugin has a description, because this is unknown after a restart. If the plugin does not
-     * return one, a member is asked to push it again.
-     */
-    private void lookUp(AuthorizableRequestContext context, TopologyVersion topology) {
-        CompletableFuture<@Nullable StreamsGroupTopologyDescription> unused = read(context, topology)
-                .whenComplete((description, failure) -> {
-                    if (!PluginFailures.wasNotCalled(failure)) {
-                        tracker.lookedUp(topology.groupId(), topology.id(), description != null);
-                    }
-                });
+    /** Returns false. The epoch does not change with a redeployment, and the plugin may rely on equal data for it. */
+    @Override
+    public boolean refreshes(RefreshMode mode) {
+        return false;
+    }
+
+    /** Counts a description that the plugin cannot read as missing, because some plugins only forward them. */
+    @Override
+    public CompletableFuture<Optional<String>> storedDigest(
+            AuthorizableRequestContext context, TopologyVersion topology) {
+        return super.storedDigest(context, topology)
+                .exceptionallyCompose(failure -> PluginFailures.wasNotCalled(failure)
+                        ? CompletableFuture.failedFuture(failure)
+                        : CompletableFuture.completedFuture(Optional.empty()));
     }
 
     @Override
@@ -74,64 +73,55 @@ final class KafkaPluginService extends AbstractDescriptionService {
             TopologyVersion topology,
             StreamsGroupTopologyDescription description,
             boolean refresh) {
-        tracker.pushStarted(topology.groupId(), topology.id(), 0);
-        return calls.call(PluginOperation.SET, context, topology.groupId(), () -> set(topology, description))
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(toClientError(topology, failure)));
+        String groupId = topology.groupId();
+        Push before = pushes.get(groupId);
+        Push lastStored = before != null && before.digest().isPresent() ? before : null;
+        var running = new Push(topology.id(), Optional.empty());
+        pushes.put(groupId, running);
+        return calls.call(PluginOperation.SET, context, groupId, () -> set(topology, description))
+                .exceptionallyCompose(failure -> {
+                    pushes.compute(groupId, last -> running.equals(last) ? lastStored : last);
+                    return CompletableFuture.failedFuture(toClientError(failure));
+                });
     }
 
     private @Nullable CompletableFuture<Void> set(
             TopologyVersion topology, StreamsGroupTopologyDescription description) {
+        var stored = new Push(topology.id(), Optional.of(DescriptionDigest.of(description)));
         CompletableFuture<Void> future = plugin.setTopology(topology.groupId(), topology.epoch(), description);
-        if (future == null) {
-            return null;
-        }
-        return future.whenComplete((stored, failure) -> {
-            // Record this even after the timeout, because the plugin has the description.
-            if (failure == null) {
-                tracker.stored(topology.groupId(), topology.id());
-            }
-        });
+        // This also runs after the timeout, because the plugin then has the description.
+        return future == null ? null : future.thenRun(() -> pushes.put(topology.groupId(), stored));
     }
 
     /**
      * Returns the error for the client. As in a broker, it has the plugin's message, and a call that returned no future
      * is a permanent failure.
      */
-    private StreamsTopologyDescriptionUpdateFailedException toClientError(TopologyVersion topology, Throwable failure) {
+    private static PushFailedException toClientError(Throwable failure) {
         Throwable cause = Errors.maybeUnwrapException(failure);
-        String message = cause.getMessage();
-        boolean permanent = cause instanceof StreamsTopologyDescriptionPermanentFailureException;
-        if (cause instanceof PluginCallException call) {
-            boolean misused = call.reason() == PluginCallException.Reason.RETURNED_NULL
-                    || (call.reason() == PluginCallException.Reason.THREW && call.getCause() instanceof Exception);
-            permanent = misused;
-            message = misused ? NO_FUTURE : message;
+        if (cause instanceof StreamsTopologyDescriptionPermanentFailureException) {
+            return new PushFailedException(PushFailedException.Reason.INVALID, cause.getMessage());
         }
-        if (permanent) {
-            tracker.rejected(topology.groupId(), topology.id());
-        } else {
-            tracker.failed(topology.groupId(), topology.id());
-        }
-        return new StreamsTopologyDescriptionUpdateFailedException(message);
-    }
-
-    /**
-     * Returns false. Kafka's interface identifies a description only by its epoch, which does not change with a
-     * redeployment.
-     */
-    @Override
-    public boolean canRefresh() {
-        return false;
+        boolean misused = cause instanceof PluginCallException call
+                && (call.reason() == PluginCallException.Reason.RETURNED_NULL
+                        || (call.reason() == PluginCallException.Reason.THREW && call.getCause() instanceof Exception));
+        return new PushFailedException(PluginFailures.reason(cause), misused ? NO_FUTURE : cause.getMessage(), misused);
     }
 
     @Override
     CompletableFuture<@Nullable StreamsGroupTopologyDescription> load(
             AuthorizableRequestContext context, TopologyVersion topology) {
-        Status status = tracker.status(topology.groupId(), topology.id());
-        if (status == Status.ABSENT || status == Status.OTHER_ID) {
+        Push last = pushes.get(topology.groupId());
+        if (last != null && last.digest().isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        return read(context, topology);
+        return read(context, topology).thenApply(found -> {
+            boolean isOfOtherTopics = found != null
+                    && last != null
+                    && !last.topologyId().equals(topology.id())
+                    && last.digest().equals(Optional.of(DescriptionDigest.of(found)));
+            return isOfOtherTopics ? null : found;
+        });
     }
 
     private CompletableFuture<@Nullable StreamsGroupTopologyDescription> read(
@@ -145,12 +135,7 @@ final class KafkaPluginService extends AbstractDescriptionService {
 
     @Override
     CompletableFuture<Void> remove(AuthorizableRequestContext context, String groupId) {
-        tracker.forget(groupId);
+        pushes.remove(groupId);
         return calls.call(PluginOperation.DELETE, context, groupId, () -> plugin.deleteTopology(groupId));
-    }
-
-    /** Returns the number of tracked groups. */
-    int groups() {
-        return tracker.size();
     }
 }

@@ -32,8 +32,8 @@ final class PendingService extends AbstractDescriptionService {
     public void groupSeen(String groupId) {}
 
     @Override
-    boolean isPushDue(AuthorizableRequestContext context, TopologyVersion topology, boolean joined) {
-        return false;
+    PushNeed need(AuthorizableRequestContext context, TopologyVersion topology) {
+        return PushNeed.NOT_NEEDED;
     }
 
     @Override

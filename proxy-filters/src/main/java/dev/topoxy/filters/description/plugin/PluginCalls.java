@@ -4,6 +4,7 @@ import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.description.plugin.PluginCallException.Reason;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,7 +16,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
@@ -101,35 +102,52 @@ final class PluginCalls implements AutoCloseable {
     }
 
     /**
-     * Calls the plugin on this thread, which may be an event loop. Returns false if the plugin fails or is closed. Logs
+     * Calls the plugin on this thread, which may be an event loop. Returns UNKNOWN if the plugin fails. Logs
      * failures, and warns if the plugin repeatedly blocks.
      */
-    boolean requiresPush(AuthorizableRequestContext context, String groupId, BooleanSupplier decision) {
+    PushNeed decide(AuthorizableRequestContext context, String groupId, Supplier<PushNeed> decision) {
         if (closed) {
-            return false;
+            return PushNeed.NOT_NEEDED;
         }
-        Thread thread = Thread.currentThread();
-        ClassLoader before = thread.getContextClassLoader();
         boolean wasWarm = warm;
         long start = nanoTime.getAsLong();
-        boolean failed = true;
+        Optional<PushNeed> need =
+                callHere(decision, failure -> logFailure(PluginOperation.REQUIRES_PUSH, context, groupId, failure));
+        long nanos = nanoTime.getAsLong() - start;
+        listener.called(PluginOperation.REQUIRES_PUSH, nanos, need.isEmpty());
+        if (wasWarm) {
+            reportIfBlocking(nanos);
+        } else {
+            warm = true;
+        }
+        return need.orElse(PushNeed.UNKNOWN);
+    }
+
+    /** Calls another method that must not block, on this thread. Logs its failure, and then returns empty. */
+    <T> Optional<T> callHere(String method, Supplier<T> call) {
+        return closed
+                ? Optional.empty()
+                : callHere(
+                        call,
+                        failure -> warnings.warn(
+                                method,
+                                "Plugin {} failed in {}: {}",
+                                plugin.name(),
+                                method,
+                                PluginFailures.describe(failure)));
+    }
+
+    private <T> Optional<T> callHere(Supplier<T> call, Consumer<Throwable> onFailure) {
+        Thread thread = Thread.currentThread();
+        ClassLoader before = thread.getContextClassLoader();
         thread.setContextClassLoader(plugin.loader());
         try {
-            boolean required = decision.getAsBoolean();
-            failed = false;
-            return required;
+            return Optional.of(call.get());
         } catch (Throwable failure) {
-            logFailure(PluginOperation.REQUIRES_PUSH, context, groupId, failure);
-            return false;
+            onFailure.accept(failure);
+            return Optional.empty();
         } finally {
             thread.setContextClassLoader(before);
-            long nanos = nanoTime.getAsLong() - start;
-            listener.called(PluginOperation.REQUIRES_PUSH, nanos, failed);
-            if (wasWarm) {
-                reportIfBlocking(nanos);
-            } else {
-                warm = true;
-            }
         }
     }
 
@@ -211,8 +229,7 @@ final class PluginCalls implements AutoCloseable {
                 }
             });
         } catch (Throwable failure) {
-            promise.completeExceptionally(
-                    new PluginCallException(Reason.THREW, "The topology description plugin failed.", failure));
+            promise.completeExceptionally(new PluginCallException(Reason.THREW, PluginFailures.UNEXPECTED, failure));
         }
     }
 
@@ -250,10 +267,6 @@ final class PluginCalls implements AutoCloseable {
     /** Returns the configured name of the plugin, for messages. */
     String pluginName() {
         return plugin.name();
-    }
-
-    boolean isClosed() {
-        return closed;
     }
 
     /** Fails all pending calls and interrupts the threads. */

@@ -10,7 +10,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
-import org.apache.kafka.common.errors.StreamsTopologyDescriptionUpdateFailedException;
 import org.jspecify.annotations.Nullable;
 
 /** Classifies the failures of plugins, and converts them to log messages and to errors for clients. */
@@ -19,7 +18,7 @@ final class PluginFailures {
     /**
      * The message for unexpected failures. The plugin's own message is not returned, because it may contain secrets.
      */
-    private static final String UNEXPECTED = "The topology description plugin failed.";
+    static final String UNEXPECTED = "The topology description plugin failed. See the proxy log.";
 
     private PluginFailures() {}
 
@@ -59,9 +58,18 @@ final class PluginFailures {
                 || cause instanceof DescriptionStoreException
                 || cause instanceof PluginCallException;
         String message = safeForClients ? cause.getMessage() : UNEXPECTED;
-        ApiException failed = new StreamsTopologyDescriptionUpdateFailedException(message);
+        ApiException failed = new PushFailedException(reason(cause), message);
         failed.initCause(cause);
         return CompletableFuture.failedFuture(failed);
+    }
+
+    static PushFailedException.Reason reason(Throwable cause) {
+        if (cause instanceof TopologyDescriptionTooLargeException) {
+            return PushFailedException.Reason.TOO_LARGE;
+        }
+        boolean isSlow = cause instanceof PluginCallException call
+                && (call.reason() == Reason.TIMED_OUT || call.reason() == Reason.REFUSED);
+        return isSlow ? PushFailedException.Reason.TOO_SLOW : PushFailedException.Reason.BROKEN;
     }
 
     /**

@@ -46,14 +46,14 @@ public final class PluginHistory implements TopologyHistory {
             "topoxy-admin",
             0);
 
-    /** The time for which a missing description or a timeout is remembered, so that lists do not repeat the calls. */
+    /** The time for which a result or a timeout is trusted. Lists then repeat no calls, and still follow other proxies. */
     private static final Duration RETRY = Duration.ofSeconds(10);
 
     private final TopologyDescriptionService service;
     private final StreamsGroups groups;
     private final LongSupplier nanoTime;
     private final BoundedMap<String, GroupSummary> summaries;
-    private final BoundedMap<TopologyVersion, Boolean> missing;
+    private final BoundedMap<TopologyVersion, Boolean> recentlyRead;
 
     private volatile long unresponsiveUntil;
 
@@ -69,7 +69,7 @@ public final class PluginHistory implements TopologyHistory {
         this.groups = groups;
         this.nanoTime = nanoTime;
         this.summaries = new BoundedMap<>(share, AbstractDescriptionService.FORGET_AFTER, nanoTime);
-        this.missing = new BoundedMap<>(share, RETRY, nanoTime);
+        this.recentlyRead = new BoundedMap<>(share, RETRY, nanoTime);
         this.unresponsiveUntil = nanoTime.getAsLong();
     }
 
@@ -89,6 +89,7 @@ public final class PluginHistory implements TopologyHistory {
         var summary =
                 new GroupSummary(groupId, now, service.descriptionId(topology), topology.id(), digest, firstSeen, 1);
         summaries.put(groupId, summary);
+        recentlyRead.put(topology, true);
         return summary;
     }
 
@@ -115,11 +116,9 @@ public final class PluginHistory implements TopologyHistory {
 
     @Override
     public boolean isOmitted(String groupId) {
-        return summary(groupId).isEmpty()
-                && !groups.isPushOutstanding(groupId)
-                && topology(groupId)
-                        .filter(topology -> missing.get(topology) == null)
-                        .isPresent();
+        return topology(groupId)
+                .filter(topology -> recentlyRead.get(topology) == null)
+                .isPresent();
     }
 
     @Override
@@ -149,7 +148,7 @@ public final class PluginHistory implements TopologyHistory {
             Optional<StreamsGroupTopologyDescription> description = load(topology);
             if (description.isEmpty()) {
                 forget(groupId);
-                missing.put(topology, true);
+                recentlyRead.put(topology, true);
             }
             return description.map(found -> document(topology, found));
         });

@@ -6,6 +6,7 @@ import dev.topoxy.filters.description.store.BuiltInStores;
 import dev.topoxy.filters.description.store.HistoryStore;
 import dev.topoxy.filters.description.store.StoreRefusedException;
 import dev.topoxy.filters.support.KafkaAccess;
+import dev.topoxy.plugin.TopologyDescriptionStore;
 import java.lang.reflect.Constructor;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -53,7 +54,11 @@ public final class PluginLoader {
         var type = new PluginClass(name, settings.pluginsDirectory());
         try {
             Constructor<?> constructor = type.constructor();
-            return configured((AutoCloseable) type.run("in its constructor", constructor::newInstance), type, policy);
+            var plugin = (AutoCloseable) type.run("in its constructor", constructor::newInstance);
+            if (plugin instanceof TopologyDescriptionStore expiring) {
+                expiring.setIdleCheck(new IdleGroups(cluster)::among);
+            }
+            return configured(plugin, type, policy);
         } catch (PluginLoadException e) {
             throw closeAfter(e, type);
         }

@@ -1,75 +1,106 @@
 package dev.topoxy.filters.description.plugin;
 
 import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.filters.description.RefreshMode;
 import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.filters.topology.TopologyVersion;
 import dev.topoxy.plugin.GroupHeartbeatListener;
 import dev.topoxy.plugin.RefreshableTopologyPlugin;
 import dev.topoxy.plugin.StreamsGroupTopologyDescriptionPlugin;
+import dev.topoxy.plugin.TopologyDescriptionStore;
+import dev.topoxy.plugin.internal.StoreSettings;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Runs a plugin that implements Topoxy's interface. The plugin is called for every heartbeat and every push. */
+/**
+ * Runs a plugin that implements the KIP's interface. What becomes of a second, different description of a topology depends
+ * on what the plugin has promised:
+ *
+ * <ul>
+ *   <li>A {@link TopologyDescriptionStore} replaces descriptions, so it gets the new one under the same id.
+ *   <li>Any other plugin may rely on equal data for an equal id, so it keeps the first one.
+ *   <li>With {@code refresh: on-restart}, such a plugin gets the new one under a derived id, which only this process
+ *       knows, unless the plugin is a {@link RefreshableTopologyPlugin}.
+ * </ul>
+ */
 final class PluginService extends AbstractDescriptionService {
-
-    private static final Logger log = LoggerFactory.getLogger(PluginService.class);
 
     /** Longer than stores keep the description of a group without heartbeats. */
     private static final Duration REPLACED_EXPIRY = Duration.ofDays(30);
 
     private record Replaced(Uuid baseId, Uuid newestId) {}
 
+    /** A push that the plugin is working on. */
+    private record Pending(String digest, CompletableFuture<Void> ended) {}
+
     private final StreamsGroupTopologyDescriptionPlugin plugin;
+    private final boolean replacesInPlace;
+    private final StoreSettings pushSettings;
+    private final ConcurrentMap<String, Pending> pending = new ConcurrentHashMap<>();
 
     /** The groups whose description was replaced since the proxy started, unless the plugin keeps the newest ids. */
     private final BoundedMap<String, Replaced> replaced;
 
-    PluginService(StreamsGroupTopologyDescriptionPlugin plugin, Parts parts) {
+    PluginService(StreamsGroupTopologyDescriptionPlugin plugin, StoreSettings pushSettings, Parts parts) {
         super(parts);
         this.plugin = plugin;
+        this.replacesInPlace = plugin instanceof TopologyDescriptionStore;
+        this.pushSettings = pushSettings;
         this.replaced = new BoundedMap<>(parts.groups(), REPLACED_EXPIRY, parts.nanoTime());
     }
 
     @Override
     public void groupSeen(String groupId) {
-        if (calls.isClosed() || !(plugin instanceof GroupHeartbeatListener listening)) {
-            return;
-        }
-        try {
-            listening.onHeartbeat(groupId);
-        } catch (Throwable failure) {
-            log.debug("Plugin {} failed to process a heartbeat", calls.pluginName(), failure);
+        if (plugin instanceof GroupHeartbeatListener listening) {
+            Optional<Boolean> unused = calls.callHere("onHeartbeat", () -> {
+                listening.onHeartbeat(groupId);
+                return true;
+            });
         }
     }
 
     @Override
-    boolean isPushDue(AuthorizableRequestContext context, TopologyVersion topology, boolean joined) {
-        return calls.requiresPush(
+    PushNeed need(AuthorizableRequestContext context, TopologyVersion topology) {
+        String groupId = topology.groupId();
+        return calls.decide(
                 context,
-                topology.groupId(),
-                () -> plugin.requiresTopologyPush(context, topology.groupId(), newestId(topology)));
+                groupId,
+                () -> plugin.requiresTopologyPush(context, groupId, newestId(topology))
+                        ? PushNeed.NEEDED
+                        : PushNeed.NOT_NEEDED);
+    }
+
+    @Override
+    public boolean decidesPushes() {
+        return true;
+    }
+
+    @Override
+    public StoreSettings pushSettings() {
+        return pushSettings;
+    }
+
+    @Override
+    public boolean refreshes(RefreshMode mode) {
+        return mode == RefreshMode.ON_RESTART || (mode == RefreshMode.AUTO && replacesInPlace);
     }
 
     @Override
     public Uuid descriptionId(TopologyVersion topology) {
-        try {
-            return Objects.requireNonNull(newestId(topology));
-        } catch (Throwable failure) {
-            log.debug("Plugin {} failed to return the id of a description", calls.pluginName(), failure);
-            return topology.id();
-        }
+        return calls.callHere("newestId", () -> newestId(topology)).orElse(topology.id());
     }
 
     private Uuid newestId(TopologyVersion topology) {
-        if (plugin instanceof RefreshableTopologyPlugin refreshable) {
+        if (!replacesInPlace && plugin instanceof RefreshableTopologyPlugin refreshable) {
             return refreshable.newestId(topology.groupId(), topology.id());
         }
         Replaced known = replaced.use(topology.groupId());
@@ -82,52 +113,61 @@ final class PluginService extends AbstractDescriptionService {
             TopologyVersion topology,
             StreamsGroupTopologyDescription description,
             boolean refresh) {
+        String groupId = topology.groupId();
+        var push = new Pending(DescriptionDigest.of(description), new CompletableFuture<>());
+        Pending earlier = pending.putIfAbsent(groupId, push);
+        if (earlier != null && !earlier.digest.equals(push.digest)) {
+            // Equal pushes run concurrently, as in a broker. A different one must see the result of the earlier one.
+            return earlier.ended.thenCompose(ended -> store(context, topology, description, refresh));
+        }
         return calls.call(
                         PluginOperation.SET,
                         context,
-                        topology.groupId(),
-                        () -> refresh
-                                ? replace(context, topology, description)
-                                : set(
-                                        context,
-                                        topology,
-                                        description,
-                                        newestId(topology).equals(topology.id())))
+                        groupId,
+                        () -> set(context, topology, description, push.digest, refresh))
+                .whenComplete((stored, failure) -> {
+                    pending.remove(groupId, push);
+                    push.ended.complete(null);
+                })
                 .exceptionallyCompose(PluginFailures::toClientError);
     }
 
-    private @Nullable CompletableFuture<Void> replace(
-            AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description) {
-        Uuid newest = newestId(topology);
-        var reading = plugin.getTopology(context, topology.groupId(), newest);
-        if (reading == null) {
-            return null;
-        }
-        // Only the digest is kept, so that the stored description is garbage before the new one is written.
-        var storedDigest =
-                reading.thenApply(stored -> Optional.ofNullable(stored).map(DescriptionDigest::of));
-        return storedDigest.thenCompose(stored -> {
-            if (stored.equals(Optional.of(DescriptionDigest.of(description)))) {
-                return CompletableFuture.completedFuture(null);
-            }
-            boolean first = stored.isEmpty() && newest.equals(topology.id());
-            return Objects.requireNonNull(set(context, topology, description, first), "the plugin returned null");
-        });
-    }
-
-    /** Passes the first description of a topology with the id of the topology, and others with a derived id. */
+    /** Runs on a thread of the plugin's pool, which may block until the call times out. */
     private @Nullable CompletableFuture<Void> set(
             AuthorizableRequestContext context,
             TopologyVersion topology,
             StreamsGroupTopologyDescription description,
-            boolean first) {
-        Uuid id = first ? topology.id() : DescriptionDigest.deriveId(topology.id(), DescriptionDigest.of(description));
-        CompletableFuture<Void> storing = plugin.setTopology(context, topology.groupId(), id, description);
-        if (storing == null || plugin instanceof RefreshableTopologyPlugin) {
-            return storing;
+            String digest,
+            boolean refresh) {
+        String groupId = topology.groupId();
+        Uuid newest = newestId(topology);
+        Optional<String> stored = replacesInPlace && !refresh ? Optional.empty() : readDigest(context, groupId, newest);
+        boolean isEqual = stored.equals(Optional.of(digest));
+        // A refresh is only needed for a change. Any other push must not change what is stored under its id.
+        if (refresh ? isEqual : (stored.isPresent() && !isEqual)) {
+            return CompletableFuture.completedFuture(null);
         }
-        return storing.thenRun(() ->
-                replaced.compute(topology.groupId(), known -> first ? null : new Replaced(topology.id(), id)));
+        if (replacesInPlace || isEqual || (stored.isEmpty() && newest.equals(topology.id()))) {
+            return plugin.setTopology(context, groupId, newest, description);
+        }
+        Uuid derived = DescriptionDigest.deriveId(topology.id(), digest);
+        CompletableFuture<Void> storing = plugin.setTopology(context, groupId, derived, description);
+        return storing == null
+                ? null
+                : storing.thenRun(() -> replaced.put(groupId, new Replaced(topology.id(), derived)));
+    }
+
+    /** Returns empty if the read fails, because some plugins only forward descriptions. */
+    private Optional<String> readDigest(AuthorizableRequestContext context, String groupId, Uuid id) {
+        try {
+            return Optional.ofNullable(plugin.getTopology(context, groupId, id).get())
+                    .map(DescriptionDigest::of);
+        } catch (InterruptedException timedOut) {
+            Thread.currentThread().interrupt();
+            throw new CancellationException();
+        } catch (ExecutionException | RuntimeException e) {
+            return Optional.empty();
+        }
     }
 
     @Override

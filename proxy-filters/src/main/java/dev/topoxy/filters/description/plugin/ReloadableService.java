@@ -1,26 +1,24 @@
 package dev.topoxy.filters.description.plugin;
 
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.description.RefreshMode;
 import dev.topoxy.filters.description.lineage.LineageExporter;
 import dev.topoxy.filters.description.store.BuiltInStores;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.HistoryStore;
-import dev.topoxy.filters.description.store.TopologyHistory;
-import dev.topoxy.filters.support.Backoff;
 import dev.topoxy.filters.support.HttpWorker;
-import dev.topoxy.filters.topology.TopologyVersion;
 import dev.topoxy.plugin.StreamsGroupTopologyDescriptionPlugin;
+import dev.topoxy.plugin.TopologyDescriptionStore;
+import dev.topoxy.plugin.internal.StoreSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import org.apache.kafka.common.Uuid;
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
-import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Starts the description store or plugin of a cluster, and replaces it when its settings change. Filters keep this object
@@ -29,7 +27,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A change has three steps: {@link #release}, {@link #start} and {@link #settle}. Until the last one, the same steps with
  * the previous settings undo it, and no description is lost. One thread at a time may call them.
  */
-public final class ReloadableService implements TopologyDescriptionService {
+public final class ReloadableService extends ForwardingService {
+
+    private static final Logger log = LoggerFactory.getLogger(ReloadableService.class);
 
     private record Running(ServiceSetup setup, LoadedPlugin plugin, AbstractDescriptionService service) {
 
@@ -78,7 +78,7 @@ public final class ReloadableService implements TopologyDescriptionService {
     }
 
     private void closeCopy() {
-        copy.ifPresent(running -> running.store().close());
+        copy.ifPresent(DescriptionCopy::close);
         copy = Optional.empty();
     }
 
@@ -92,7 +92,8 @@ public final class ReloadableService implements TopologyDescriptionService {
         if (copy.isEmpty() && next.copy().isPresent()) {
             var store = new ReloadableService(clusterName, PluginListener.NONE, storeShare, groupShare);
             store.start(next.copy().get(), policy);
-            copy = Optional.of(new DescriptionCopy(next.copy().get(), store, this, groupShare, System::nanoTime));
+            copy = Optional.of(
+                    new DescriptionCopy(next.copy().get(), store, this::running, groupShare, System::nanoTime));
         }
     }
 
@@ -148,6 +149,15 @@ public final class ReloadableService implements TopologyDescriptionService {
     }
 
     private void use(Running running) {
+        if (running.setup.settings().refresh() == RefreshMode.ON_RESTART
+                && running.service.decidesPushes()
+                && !running.service.refreshes(RefreshMode.AUTO)) {
+            log.warn(
+                    "With refresh: on-restart, plugin {} gets changed descriptions under new ids. Other proxies, and this"
+                            + " one after a restart, may return an earlier description. If you run several proxies, remove"
+                            + " the setting, or extend TopologyDescriptionStore.",
+                    running.plugin.name());
+        }
         open.add(running);
         current = running.service;
     }
@@ -180,109 +190,33 @@ public final class ReloadableService implements TopologyDescriptionService {
             return new StoreService(store, parts);
         }
         if (loaded.instance() instanceof StreamsGroupTopologyDescriptionPlugin plugin) {
-            return new PluginService(plugin, parts);
+            return new PluginService(plugin, pushSettings(plugin, setup), parts);
         }
         var plugin = (org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescriptionPlugin)
                 loaded.instance();
-        return new KafkaPluginService(plugin, Backoff.ofKafka(), parts);
+        return new KafkaPluginService(plugin, parts);
     }
 
+    /** Returns the settings with which the base class backs off. Other plugins may use the same names for anything. */
+    private static StoreSettings pushSettings(StreamsGroupTopologyDescriptionPlugin plugin, ServiceSetup setup) {
+        return plugin instanceof TopologyDescriptionStore
+                ? StoreSettings.of(setup.settings().pluginConfig())
+                : StoreSettings.DEFAULTS;
+    }
+
+    @Override
     TopologyDescriptionService current() {
+        Optional<DescriptionCopy> withCopy = copy;
+        return withCopy.isPresent() ? withCopy.get() : running();
+    }
+
+    private TopologyDescriptionService running() {
         return Objects.requireNonNull(current, "The service has not been started");
     }
 
     /** Tells the data catalog about a version that no client has pushed, if there is a catalog. May block to unpack it. */
     public void exportLineage(String groupId, DescriptionVersion version) {
         Optional.ofNullable(current).ifPresent(service -> service.exportLineage(groupId, version));
-    }
-
-    @Override
-    public void groupSeen(String groupId) {
-        current().groupSeen(groupId);
-        copy.ifPresent(running -> running.store().groupSeen(groupId));
-    }
-
-    @Override
-    public boolean requiresTopologyPush(AuthorizableRequestContext context, TopologyVersion topology, boolean joined) {
-        boolean required = current().requiresTopologyPush(context, topology, joined);
-        if (!required) {
-            copy.ifPresent(running -> running.catchUp(context, topology));
-        }
-        return required;
-    }
-
-    @Override
-    public CompletableFuture<Void> setTopology(
-            AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description) {
-        return current()
-                .setTopology(context, topology, description)
-                .thenRun(() -> copy.ifPresent(running -> running.add(context, topology, description)));
-    }
-
-    @Override
-    public boolean canRefresh() {
-        return current().canRefresh();
-    }
-
-    @Override
-    public CompletableFuture<Void> refreshTopology(
-            AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description) {
-        return current()
-                .refreshTopology(context, topology, description)
-                .thenRun(() -> copy.ifPresent(running -> running.add(context, topology, description)));
-    }
-
-    @Override
-    public Uuid descriptionId(TopologyVersion topology) {
-        return current().descriptionId(topology);
-    }
-
-    @Override
-    public boolean isLoaded() {
-        return current().isLoaded();
-    }
-
-    @Override
-    public Optional<String> outage() {
-        return current()
-                .outage()
-                .or(() -> copy.flatMap(running -> running.store().outage()));
-    }
-
-    @Override
-    public Optional<TopologyHistory> history() {
-        return current()
-                .history()
-                .or(() -> copy.flatMap(running -> running.store().history()));
-    }
-
-    @Override
-    public CompletableFuture<Optional<StreamsGroupTopologyDescription>> getTopology(
-            AuthorizableRequestContext context, TopologyVersion topology) {
-        return current().getTopology(context, topology);
-    }
-
-    @Override
-    public CompletableFuture<Optional<String>> storedDigest(
-            AuthorizableRequestContext context, TopologyVersion topology) {
-        return current().storedDigest(context, topology);
-    }
-
-    @Override
-    public boolean remembers(String groupId) {
-        return current().remembers(groupId);
-    }
-
-    @Override
-    public CompletableFuture<Void> deleteTopology(AuthorizableRequestContext context, String groupId) {
-        copy.ifPresent(running -> running.store().deleteTopology(context, groupId));
-        return current().deleteTopology(context, groupId);
-    }
-
-    @Override
-    public CompletableFuture<Void> retireTopology(AuthorizableRequestContext context, String groupId) {
-        copy.ifPresent(running -> running.store().retireTopology(context, groupId));
-        return current().retireTopology(context, groupId);
     }
 
     @Override

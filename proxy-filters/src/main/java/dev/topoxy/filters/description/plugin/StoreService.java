@@ -1,15 +1,11 @@
 package dev.topoxy.filters.description.plugin;
 
-import dev.topoxy.filters.description.push.DescriptionTracker;
-import dev.topoxy.filters.description.push.DescriptionTracker.Decision;
-import dev.topoxy.filters.description.push.DescriptionTracker.LookUp;
 import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.description.store.HistoryStore;
 import dev.topoxy.filters.description.store.TopologyHistory;
-import dev.topoxy.filters.support.Backoff;
 import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.filters.topology.TopologyVersion;
-import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
+import dev.topoxy.plugin.internal.StoreSettings;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
@@ -25,19 +21,10 @@ final class StoreService extends AbstractDescriptionService {
 
     private final HistoryStore store;
 
-    /** The groups whose description is not in the index of the store. */
-    private final DescriptionTracker tracker;
-
     /** Creates a service for a store that is configured. */
     StoreService(HistoryStore store, Parts parts) {
         super(parts);
         this.store = store;
-        this.tracker = parts.newTracker(
-                LookUp.EVERY_ID,
-                Backoff.of(
-                        store.settings().backoffMs(),
-                        store.settings().backoffMaxMs(),
-                        store.settings().backoffJitter()));
     }
 
     @Override
@@ -46,26 +33,20 @@ final class StoreService extends AbstractDescriptionService {
     }
 
     @Override
-    boolean isPushDue(AuthorizableRequestContext context, TopologyVersion topology, boolean joined) {
-        return calls.requiresPush(context, topology.groupId(), () -> ask(context, topology));
+    PushNeed need(AuthorizableRequestContext context, TopologyVersion topology) {
+        String groupId = topology.groupId();
+        return calls.decide(context, groupId, () -> {
+            store.seen(groupId, topology.id());
+            if (store.lacks(groupId, topology.id())) {
+                return PushNeed.NEEDED;
+            }
+            return store.isOmitted(groupId) ? PushNeed.UNKNOWN : PushNeed.NOT_NEEDED;
+        });
     }
 
-    private boolean ask(AuthorizableRequestContext context, TopologyVersion topology) {
-        String groupId = topology.groupId();
-        store.seen(groupId, topology.id());
-        if (store.lacks(groupId, topology.id())) {
-            return tracker.askForMissing(groupId, topology.id());
-        }
-        if (!store.isOmitted(groupId)) {
-            tracker.forget(groupId);
-            return false;
-        }
-        Decision decision = tracker.ask(groupId, topology.id());
-        if (decision == Decision.LOOK_UP) {
-            CompletableFuture<Void> unused = load(context, topology)
-                    .thenAccept(description -> tracker.lookedUp(groupId, topology.id(), description != null));
-        }
-        return decision == Decision.ASK;
+    @Override
+    public StoreSettings pushSettings() {
+        return store.settings();
     }
 
     @Override
@@ -75,34 +56,35 @@ final class StoreService extends AbstractDescriptionService {
             StreamsGroupTopologyDescription description,
             boolean refresh) {
         String groupId = topology.groupId();
-        tracker.pushStarted(groupId, topology.id(), store.settings().pushTimeoutMs());
         return calls.call(
                         PluginOperation.SET,
                         context,
                         groupId,
-                        () -> store.add(context, groupId, idOf(topology, description, refresh), description))
-                .whenComplete((stored, failure) -> {
-                    if (failure == null) {
-                        tracker.stored(groupId, topology.id());
-                    } else if (PluginFailures.cause(failure) instanceof TopologyDescriptionTooLargeException) {
-                        tracker.rejected(groupId, topology.id());
-                    } else {
-                        tracker.failed(groupId, topology.id());
-                    }
-                })
+                        () -> store.add(context, groupId, idOf(topology, description), description))
                 .exceptionallyCompose(PluginFailures::toClientError);
     }
 
     /** Returns the id of the topology, or a derived one if the description replaces another one of that topology. */
-    private Uuid idOf(TopologyVersion topology, StreamsGroupTopologyDescription description, boolean refresh) {
-        GroupSummary newest = store.summary(topology.groupId())
-                .filter(summary -> summary.baseId().equals(topology.id()))
-                .orElse(null);
-        if (newest == null || (!refresh && newest.id().equals(topology.id()))) {
-            return topology.id();
-        }
+    private Uuid idOf(TopologyVersion topology, StreamsGroupTopologyDescription description) {
         String digest = DescriptionDigest.of(description);
-        return digest.equals(newest.digest()) ? newest.id() : DescriptionDigest.deriveId(topology.id(), digest);
+        return newest(topology)
+                .map(newest -> digest.equals(newest.digest())
+                        ? newest.id()
+                        : DescriptionDigest.deriveId(topology.id(), digest))
+                .orElse(topology.id());
+    }
+
+    private Optional<GroupSummary> newest(TopologyVersion topology) {
+        return store.summary(topology.groupId())
+                .filter(summary -> summary.baseId().equals(topology.id()));
+    }
+
+    @Override
+    public CompletableFuture<Optional<String>> storedDigest(
+            AuthorizableRequestContext context, TopologyVersion topology) {
+        return store.isLoaded() && !store.isOmitted(topology.groupId())
+                ? CompletableFuture.completedFuture(newest(topology).map(GroupSummary::digest))
+                : super.storedDigest(context, topology);
     }
 
     @Override
@@ -114,19 +96,32 @@ final class StoreService extends AbstractDescriptionService {
 
     @Override
     CompletableFuture<Void> remove(AuthorizableRequestContext context, String groupId) {
-        tracker.forget(groupId);
         return calls.call(PluginOperation.DELETE, context, groupId, () -> store.remove(groupId));
     }
 
     @Override
     CompletableFuture<Void> retire(AuthorizableRequestContext context, String groupId) {
-        tracker.forget(groupId);
         return calls.call(PluginOperation.DELETE, context, groupId, () -> store.retire(groupId));
     }
 
     @Override
     public boolean remembers(String groupId) {
-        return store.remembers(groupId) || tracker.tracks(groupId);
+        return store.remembers(groupId);
+    }
+
+    @Override
+    public void deleteHistory(AuthorizableRequestContext context, String groupId) {
+        CompletableFuture<Void> unused = deleteTopology(context, groupId);
+    }
+
+    @Override
+    public boolean isLoaded() {
+        return store.isLoaded();
+    }
+
+    @Override
+    public Optional<String> outage() {
+        return store.outage();
     }
 
     @Override

@@ -1,9 +1,10 @@
 package dev.topoxy.filters.description.plugin;
 
-import dev.topoxy.filters.description.store.GroupSummary;
+import dev.topoxy.filters.description.RefreshMode;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.filters.topology.TopologyVersion;
+import dev.topoxy.plugin.internal.StoreSettings;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
@@ -19,12 +20,21 @@ public interface TopologyDescriptionService extends AutoCloseable {
     /** Records that the broker accepted a heartbeat of a member, so the group is alive. */
     void groupSeen(String groupId);
 
+    /** Returns whether a description is needed, at a heartbeat of a member that runs this topology. */
+    PushNeed pushNeed(AuthorizableRequestContext context, TopologyVersion topology);
+
     /**
-     * Returns whether the member that sent this heartbeat must push its description. Returns false if the plugin fails.
-     *
-     * @param joined whether the proxy saw the member join, in which case its group may be new
+     * Returns whether the plugin has the KIP's interface, and so has its own backoff. It must then get {@link #pushNeed} for
+     * every heartbeat, and each NEEDED is a request for one push.
      */
-    boolean requiresTopologyPush(AuthorizableRequestContext context, TopologyVersion topology, boolean joined);
+    default boolean decidesPushes() {
+        return false;
+    }
+
+    /** Returns the timeout and backoff for the requests that the proxy decides on. */
+    default StoreSettings pushSettings() {
+        return StoreSettings.DEFAULTS;
+    }
 
     /**
      * Passes a pushed description to the plugin.
@@ -35,14 +45,13 @@ public interface TopologyDescriptionService extends AutoCloseable {
     CompletableFuture<Void> setTopology(
             AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description);
 
-    /** Returns whether the plugin supports {@link #refreshTopology}. */
-    default boolean canRefresh() {
-        return true;
+    /** Returns whether each new instance is asked, so that the stored description follows all changes of an application. */
+    default boolean refreshes(RefreshMode mode) {
+        return mode != RefreshMode.NEVER;
     }
 
     /**
-     * Replaces the stored description of a topology version after the application has restarted. If the description has
-     * changed, the plugin gets it with a new id. If not, it is not stored again.
+     * Stores the description of a new instance, which the plugin has not asked for. Does nothing if it is already stored.
      *
      * @return a future that fails like that of {@link #setTopology}
      */
@@ -56,15 +65,18 @@ public interface TopologyDescriptionService extends AutoCloseable {
 
     /** Returns whether the plugin has started, or the store has been read. Until then, nobody knows what is stored. */
     default boolean isLoaded() {
-        return history().map(TopologyHistory::isLoaded).orElse(true);
+        return true;
     }
 
     /** Returns why the store or plugin cannot be used, if that is known, as a sentence for the operator. */
     default Optional<String> outage() {
-        return history().flatMap(TopologyHistory::outage);
+        return Optional.empty();
     }
 
-    /** Returns the stored history of the groups, which only the built-in stores provide. */
+    /**
+     * Returns the versions of the groups, for users to look at. It may lag behind a plugin, so only {@link #getTopology} and
+     * {@link #storedDigest} tell what is stored.
+     */
     default Optional<TopologyHistory> history() {
         return Optional.empty();
     }
@@ -82,12 +94,7 @@ public interface TopologyDescriptionService extends AutoCloseable {
      */
     default CompletableFuture<Optional<String>> storedDigest(
             AuthorizableRequestContext context, TopologyVersion topology) {
-        return history()
-                .filter(TopologyHistory::isLoaded)
-                .map(history -> CompletableFuture.completedFuture(history.summary(topology.groupId())
-                        .filter(summary -> summary.baseId().equals(topology.id()))
-                        .map(GroupSummary::digest)))
-                .orElseGet(() -> getTopology(context, topology).thenApply(stored -> stored.map(DescriptionDigest::of)));
+        return getTopology(context, topology).thenApply(stored -> stored.map(DescriptionDigest::of));
     }
 
     /**
@@ -100,6 +107,9 @@ public interface TopologyDescriptionService extends AutoCloseable {
 
     /** Deletes the description of a deleted group. The plugin may not know the group. */
     CompletableFuture<Void> deleteTopology(AuthorizableRequestContext context, String groupId);
+
+    /** Deletes the history of a group that a client wanted to delete, but the broker no longer had. Calls no plugin. */
+    default void deleteHistory(AuthorizableRequestContext context, String groupId) {}
 
     /**
      * Ends the description of a group that the broker no longer has, although no client was seen to delete it. Plugins

@@ -1,7 +1,4 @@
-/**
- * Decides when a store or plugin asks again for a description that it lacks. Start at {@code DescriptionTracker}, which
- * the built-in stores, Kafka 4.4 plugins and the base class for plugins all use.
- */
+/** Decides which member is asked for its description, and when. Start at {@code GroupPush}. */
 @NullMarked
 package dev.topoxy.filters.description.push;
 

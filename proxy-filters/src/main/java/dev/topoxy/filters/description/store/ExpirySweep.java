@@ -1,6 +1,7 @@
 package dev.topoxy.filters.description.store;
 
 import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.plugin.internal.StoreSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -59,7 +60,8 @@ final class ExpirySweep {
 
     /** Starts the change that a group needs, if any. */
     private Optional<CompletableFuture<Void>> change(SummaryIndex.Entry group) {
-        Duration expiry = Duration.ofMillis(store.settings().expiryMs());
+        StoreSettings settings = store.settings();
+        Duration expiry = Duration.ofMillis(settings.expiryMs());
         Duration lag = expiry.dividedBy(LAG_DIVISOR);
         Instant stored = group.summary().lastSeen();
         String groupId = group.summary().groupId();

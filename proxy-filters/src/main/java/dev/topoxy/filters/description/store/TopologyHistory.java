@@ -15,7 +15,7 @@ public interface TopologyHistory {
     /** Returns the summary of a group. Does not block. */
     Optional<GroupSummary> summary(String groupId);
 
-    /** Returns whether the group has no summary, although {@link #document} may find descriptions. Does not block. */
+    /** Returns whether {@link #document} may find descriptions that the summary lacks. Does not block. */
     boolean isOmitted(String groupId);
 
     /**

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.support.Backoff;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.LogLines;
 import dev.topoxy.filters.testkit.ManualClock;
 import dev.topoxy.filters.testkit.Race;
 import dev.topoxy.filters.testkit.TestClient;
+import dev.topoxy.filters.testkit.TestPushes;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.time.Duration;
 import java.util.Map;
@@ -47,11 +47,14 @@ class KafkaPluginServiceTest {
     private static final TopologyVersion NEXT_EPOCH = new TopologyVersion("g", 1, new Uuid(3, 3));
     private static final StreamsGroupTopologyDescription DESCRIPTION = Descriptions.withProcessor("p");
     private static final Duration LONG = Duration.ofSeconds(20);
-    private static final long A_DAY = 24 * 3_600_000L;
+
+    /** Longer than the first backoffs, and shorter than the time after which a silent group is forgotten. */
+    private static final long MUCH_LATER = 50 * 60_000L;
 
     private final ManualClock clock = new ManualClock();
     private final EpochPlugin plugin = new EpochPlugin();
     private KafkaPluginService service = service(LONG);
+    private TestPushes pushes = pushes();
 
     /** Stores descriptions by group and epoch, as Kafka's interface requires. Tests can override its behaviour. */
     private static final class EpochPlugin implements StreamsGroupTopologyDescriptionPlugin {
@@ -97,12 +100,15 @@ class KafkaPluginServiceTest {
         var loaded = new LoadedPlugin("kafka-plugin", plugin, getClass().getClassLoader(), () -> {});
         return new KafkaPluginService(
                 plugin,
-                new Backoff(30_000, 3_600_000, 0.2, () -> 0.5),
                 new AbstractDescriptionService.Parts(
                         new PluginCalls("c", loaded, timeout, 2, 16, PluginListener.NONE, System::nanoTime),
                         Optional.empty(),
                         HeapShare.unlimited(),
                         () -> TimeUnit.MILLISECONDS.toNanos(clock.getAsLong())));
+    }
+
+    private TestPushes pushes() {
+        return new TestPushes(service, () -> TimeUnit.MILLISECONDS.toNanos(clock.getAsLong()));
     }
 
     @AfterEach
@@ -111,7 +117,7 @@ class KafkaPluginServiceTest {
     }
 
     private boolean pushRequested(TopologyVersion version) {
-        return service.requiresTopologyPush(TestClient.ALICE, version, false);
+        return pushes.asks(version);
     }
 
     private void awaitPushRequest(TopologyVersion version) {
@@ -119,7 +125,7 @@ class KafkaPluginServiceTest {
     }
 
     private CompletableFuture<Void> push(TopologyVersion version) {
-        return service.setTopology(TestClient.ALICE, version, DESCRIPTION);
+        return pushes.push(version, DESCRIPTION);
     }
 
     private Optional<StreamsGroupTopologyDescription> read(TopologyVersion version) {
@@ -134,23 +140,20 @@ class KafkaPluginServiceTest {
 
     @Test
     void a_push_is_requested_immediately_when_a_member_joins() {
-        assertThat(service.requiresTopologyPush(
-                        TestClient.ALICE, new TopologyVersion("new", 0, Uuid.randomUuid()), true))
-                .isTrue();
+        assertThat(pushes.join(VERSION, "member")).isTrue();
         assertThat(plugin.gets).hasValue(0);
     }
 
     @Test
     void a_push_is_requested_once_per_backoff_until_it_is_stored() {
-        assertThat(pushRequested(VERSION)).isFalse();
         awaitPushRequest(VERSION);
         assertThat(pushRequested(VERSION)).isFalse();
-        clock.advance(30_000);
+        clock.advance(36_000);
         assertThat(pushRequested(VERSION)).isTrue();
         assertThat(read(VERSION)).isEmpty();
         push(VERSION).join();
         assertThat(read(VERSION)).contains(DESCRIPTION);
-        clock.advance(A_DAY);
+        clock.advance(MUCH_LATER);
         assertThat(pushRequested(VERSION)).isFalse();
     }
 
@@ -159,7 +162,7 @@ class KafkaPluginServiceTest {
         plugin.stored.put("g@0", DESCRIPTION);
         assertThat(pushRequested(VERSION)).isFalse();
         await().atMost(LONG).until(() -> plugin.gets.get() == 1);
-        clock.advance(A_DAY);
+        clock.advance(MUCH_LATER);
         await().atMost(LONG).untilAsserted(() -> assertThat(read(VERSION)).contains(DESCRIPTION));
         assertThat(pushRequested(VERSION)).isFalse();
         service.close();
@@ -226,9 +229,9 @@ class KafkaPluginServiceTest {
             assertThat(response.getMessage()).isEqualTo(message);
             assertThat(log.warnings()).singleElement().asString().contains("kafka-plugin", "'g'", "alice");
         }
-        clock.advance(59_999);
+        clock.advance(47_999);
         assertThat(pushRequested(VERSION)).isFalse();
-        clock.advance(A_DAY);
+        clock.advance(MUCH_LATER);
         assertThat(pushRequested(VERSION)).isEqualTo(requestedAgain);
         awaitPushRequest(NEXT_EPOCH);
     }
@@ -241,7 +244,7 @@ class KafkaPluginServiceTest {
         };
         assertThat(Errors.forException(failure(push(VERSION))))
                 .isEqualTo(Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED);
-        clock.advance(A_DAY);
+        clock.advance(MUCH_LATER);
         assertThat(pushRequested(VERSION)).isTrue();
     }
 
@@ -262,15 +265,14 @@ class KafkaPluginServiceTest {
     void a_push_can_still_succeed_after_its_timeout() {
         service.close();
         service = service(Duration.ofSeconds(2));
+        pushes = pushes();
         var slow = new CompletableFuture<Void>();
         plugin.set = () -> slow;
-        plugin.stored.put("g@0", DESCRIPTION);
         assertThat(failure(push(VERSION))).hasMessageContaining("within 2000 ms");
         assertThat(read(VERSION)).isEmpty();
+        plugin.stored.put("g@0", DESCRIPTION);
         slow.complete(null);
         assertThat(read(VERSION)).contains(DESCRIPTION);
-        clock.advance(A_DAY);
-        assertThat(pushRequested(VERSION)).isFalse();
     }
 
     @Test
@@ -299,7 +301,7 @@ class KafkaPluginServiceTest {
         awaitPushRequest(NEXT_EPOCH);
         slow.completeExceptionally(new StreamsTopologyDescriptionPermanentFailureException("never"));
         failure(response);
-        clock.advance(30_000);
+        clock.advance(36_000);
         assertThat(pushRequested(NEXT_EPOCH)).isTrue();
     }
 
@@ -307,9 +309,10 @@ class KafkaPluginServiceTest {
     void deleting_a_group_clears_its_permanent_failure() {
         plugin.set = fails(new StreamsTopologyDescriptionPermanentFailureException("never"));
         failure(push(VERSION));
-        clock.advance(A_DAY);
+        clock.advance(MUCH_LATER);
         assertThat(pushRequested(VERSION)).isFalse();
         service.deleteTopology(TestClient.ALICE, "g").join();
+        pushes.requests.forget("g");
         awaitPushRequest(VERSION);
         assertThat(plugin.stored).isEmpty();
     }
@@ -318,19 +321,19 @@ class KafkaPluginServiceTest {
     void a_push_is_requested_from_one_of_fifty_members_per_backoff() throws Exception {
         awaitPushRequest(VERSION);
         for (int window = 0; window < 5; window++) {
-            clock.advance(3_600_000);
+            clock.advance(MUCH_LATER);
             assertThat(Race.winners(50, () -> pushRequested(VERSION))).isEqualTo(1);
         }
     }
 
     @Test
-    void inactive_groups_are_removed_from_memory() {
-        for (int i = 0; i < 100_000; i++) {
-            pushRequested(new TopologyVersion("group-" + i, 0, new Uuid(1, 1)));
-        }
-        assertThat(service.groups()).isEqualTo(100_000);
-        clock.advance(8 * A_DAY);
-        pushRequested(VERSION);
-        await().atMost(LONG).until(() -> service.groups() == 1);
+    void a_description_that_another_proxy_has_stored_is_returned() {
+        awaitPushRequest(VERSION);
+        plugin.stored.put("g@0", DESCRIPTION);
+        assertThat(read(VERSION)).as("although this proxy waits for a push").contains(DESCRIPTION);
+
+        push(VERSION).join();
+        plugin.stored.put("g@0", Descriptions.withProcessor("other"));
+        assertThat(read(RECREATED)).as("for other topics").contains(Descriptions.withProcessor("other"));
     }
 }

@@ -13,6 +13,7 @@ import dev.topoxy.filters.support.KafkaAccess;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.PluginJar;
 import dev.topoxy.filters.testkit.TestClient;
+import dev.topoxy.filters.testkit.TestPushes;
 import dev.topoxy.filters.testkit.TestServices;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.io.IOException;
@@ -152,8 +153,7 @@ class PluginLoaderTest {
                 "own.jar");
         try (var service = create("acme.OwnPlugin")) {
             assertThat(service.current()).isInstanceOf(PluginService.class);
-            assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
-                    .isTrue();
+            assertThat(asks(service)).isTrue();
             assertThat(response(service)).isEqualTo("configured {url=x}");
         }
     }
@@ -187,12 +187,10 @@ class PluginLoaderTest {
     void a_plugin_can_extend_TopologyDescriptionStore() throws Exception {
         PluginJar.in(temporary).withStore("acme.Shelf", "").writeTo(plugins.resolve("shelf.jar"));
         try (var service = create("acme.Shelf")) {
-            await().atMost(Duration.ofSeconds(10))
-                    .until(() -> service.requiresTopologyPush(TestClient.ALICE, VERSION, false));
+            await().atMost(Duration.ofSeconds(10)).until(() -> asks(service));
             var description = Descriptions.withProcessor("p");
             service.setTopology(TestClient.ALICE, VERSION, description).join();
-            assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
-                    .isFalse();
+            assertThat(asks(service)).isFalse();
             assertThat(service.getTopology(TestClient.ALICE, VERSION).join()).contains(description);
         }
     }
@@ -408,5 +406,9 @@ class PluginLoaderTest {
                     .writeTo(plugins.resolve("own.jar"));
             assertThat(loadError("acme.OwnPlugin")).contains("acme/Library", "jar and its libraries");
         }
+    }
+
+    private static boolean asks(TopologyDescriptionService service) {
+        return new TestPushes(service, System::nanoTime).asks(VERSION);
     }
 }

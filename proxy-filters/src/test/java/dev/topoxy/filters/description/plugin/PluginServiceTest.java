@@ -6,17 +6,20 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.description.plugin.PushFailedException.Reason;
 import dev.topoxy.filters.description.store.StoreFullException;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.LogLines;
 import dev.topoxy.filters.testkit.TestClient;
 import dev.topoxy.filters.topology.TopologyVersion;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
+import dev.topoxy.plugin.internal.StoreSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -66,6 +69,7 @@ class PluginServiceTest {
         var loaded = new LoadedPlugin("scripted", plugin, loader, () -> {});
         var service = new PluginService(
                 plugin,
+                StoreSettings.DEFAULTS,
                 new AbstractDescriptionService.Parts(
                         new PluginCalls("c", loaded, timeout, threads, queue, listener, now::get),
                         Optional.empty(),
@@ -90,9 +94,13 @@ class PluginServiceTest {
         return service.setTopology(TestClient.ALICE, VERSION, DESCRIPTION);
     }
 
+    private static boolean asks(PluginService service) {
+        return service.pushNeed(TestClient.ALICE, VERSION) == PushNeed.NEEDED;
+    }
+
     private static void decide(PluginService service, int times) {
         for (int i = 0; i < times; i++) {
-            service.requiresTopologyPush(TestClient.ALICE, VERSION, false);
+            asks(service);
         }
     }
 
@@ -140,12 +148,12 @@ class PluginServiceTest {
                         "anything else",
                         new IllegalStateException("jdbc:secret"),
                         Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED,
-                        "The topology description plugin failed."),
+                        "The topology description plugin failed. See the proxy log."),
                 Arguments.of(
                         "an error",
                         new NoClassDefFoundError("x"),
                         Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED,
-                        "The topology description plugin failed."));
+                        "The topology description plugin failed. See the proxy log."));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -221,6 +229,20 @@ class PluginServiceTest {
                 .untilAsserted(() -> assertThat(service.getTopology(TestClient.ALICE, VERSION))
                         .succeedsWithin(LONG)
                         .isEqualTo(Optional.of(DESCRIPTION)));
+    }
+
+    @Test
+    void too_large_too_slow_invalid_and_broken_are_different_reasons() {
+        Map.of(
+                        Reason.TOO_LARGE, new TopologyDescriptionTooLargeException("9 bytes"),
+                        Reason.INVALID, new InvalidRequestException("odd"),
+                        Reason.BROKEN, new IllegalStateException())
+                .forEach((reason, thrown) -> {
+                    plugin.set = () -> CompletableFuture.failedFuture(thrown);
+                    assertThat(Reason.of(failure(set(service(LONG, 1, 1))))).isEqualTo(reason);
+                });
+        plugin.set = CompletableFuture::new;
+        assertThat(Reason.of(failure(set(service(SHORT, 1, 1))))).isEqualTo(Reason.TOO_SLOW);
     }
 
     @Test
@@ -342,19 +364,16 @@ class PluginServiceTest {
         };
         try (var log = new LogLines(PluginCalls.class)) {
             for (int i = 0; i < 1_000; i++) {
-                assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
-                        .isFalse();
+                assertThat(asks(service)).isFalse();
             }
             assertThat(log.warnings()).hasSize(1);
         }
         plugin.required = () -> {
             throw new NoClassDefFoundError("x");
         };
-        assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
-                .isFalse();
+        assertThat(asks(service)).isFalse();
         plugin.required = () -> true;
-        assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
-                .isTrue();
+        assertThat(asks(service)).isTrue();
         assertThat(events).contains("REQUIRES_PUSH failed", "REQUIRES_PUSH");
     }
 
@@ -366,11 +385,10 @@ class PluginServiceTest {
             return true;
         };
         try (var log = new LogLines(PluginCalls.class)) {
-            service.requiresTopologyPush(TestClient.ALICE, VERSION, false);
+            asks(service);
             assertThat(log.warnings()).as("the first call, which loads classes").isEmpty();
             for (int i = 0; i < 5; i++) {
-                assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
-                        .isTrue();
+                assertThat(asks(service)).isTrue();
             }
             assertThat(log.warnings()).singleElement().asString().contains("scripted", "requiresTopologyPush");
         }
@@ -386,7 +404,7 @@ class PluginServiceTest {
             return true;
         };
         ClassLoader before = Thread.currentThread().getContextClassLoader();
-        service.requiresTopologyPush(TestClient.ALICE, VERSION, false);
+        asks(service);
         assertThat(seen).hasValue(pluginLoader);
         assertThat(Thread.currentThread().getContextClassLoader()).isSameAs(before);
         plugin.set = () -> {
@@ -410,8 +428,7 @@ class PluginServiceTest {
         assertThat(closes).hasValue(1);
         assertThat(failure(set(service))).hasMessageContaining("closing");
         plugin.required = () -> true;
-        assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
-                .isFalse();
+        assertThat(asks(service)).isFalse();
     }
 
     @Test

@@ -176,8 +176,7 @@ class ReloadableServiceTest {
                 .hasCauseInstanceOf(StreamsTopologyDescriptionUpdateFailedException.class);
 
         backend.response = CompletableFuture.completedFuture(null);
-        await().atMost(Duration.ofSeconds(60))
-                .until(() -> service.requiresTopologyPush(TestClient.ALICE, VERSION, true));
+        await().atMost(Duration.ofSeconds(60)).until(() -> service.isLoaded());
         push(DESCRIPTION);
         assertThat(stored()).contains(DESCRIPTION);
         assertThat(service.outage()).isEmpty();

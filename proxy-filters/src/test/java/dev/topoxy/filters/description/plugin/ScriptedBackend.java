@@ -1,6 +1,7 @@
 package dev.topoxy.filters.description.plugin;
 
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.description.RefreshMode;
 import dev.topoxy.filters.description.lineage.LineageExporter;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.testkit.ScriptedService;
@@ -36,8 +37,13 @@ public final class ScriptedBackend extends AbstractDescriptionService {
     }
 
     @Override
-    boolean isPushDue(AuthorizableRequestContext context, TopologyVersion topology, boolean joined) {
-        return script.requiresTopologyPush(context, topology, joined);
+    PushNeed need(AuthorizableRequestContext context, TopologyVersion topology) {
+        return script.pushNeed(context, topology);
+    }
+
+    @Override
+    public boolean decidesPushes() {
+        return script.decidesPushes();
     }
 
     @Override
@@ -61,8 +67,8 @@ public final class ScriptedBackend extends AbstractDescriptionService {
     }
 
     @Override
-    public boolean canRefresh() {
-        return script.canRefresh();
+    public boolean refreshes(RefreshMode mode) {
+        return script.refreshes(mode);
     }
 
     @Override

@@ -12,6 +12,7 @@ import dev.topoxy.filters.description.store.MemoryTopologyStore;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.PushedBy;
 import dev.topoxy.filters.testkit.TestClient;
+import dev.topoxy.filters.testkit.TestPushes;
 import dev.topoxy.filters.testkit.TestServices;
 import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.filters.topology.TopologyVersion;
@@ -39,6 +40,9 @@ class StoreServiceTest {
     private final AtomicLong now = new AtomicLong();
     private final List<PluginOperation> called = new CopyOnWriteArrayList<>();
 
+    @SuppressWarnings("NullAway.Init") // Belongs to the service that was created last.
+    private TestPushes pushes;
+
     private StoreService service(HistoryStore store, Map<String, String> config) {
         store.configure(config);
         var loaded = new LoadedPlugin("store", store, getClass().getClassLoader(), () -> {});
@@ -50,32 +54,34 @@ class StoreServiceTest {
                 4,
                 (operation, nanos, failed) -> called.add(operation),
                 now::get);
-        return new StoreService(
+        var service = new StoreService(
                 store, new AbstractDescriptionService.Parts(calls, Optional.empty(), HeapShare.unlimited(), now::get));
+        pushes = new TestPushes(service, now::get);
+        return service;
     }
 
-    private static boolean asks(StoreService service) {
-        return service.requiresTopologyPush(TestClient.ALICE, VERSION, false);
+    private boolean asks() {
+        return pushes.asks(VERSION);
     }
 
-    private static CompletableFuture<Void> push(StoreService service) {
-        return service.setTopology(TestClient.ALICE, VERSION, Descriptions.withProcessor("p"));
+    private CompletableFuture<Void> push() {
+        return pushes.push(VERSION, DESCRIPTION);
     }
 
     @Test
     void one_member_is_asked_per_backoff_until_the_description_is_stored() {
         try (var service = service(new MemoryTopologyStore(HeapShare.unlimited()), Map.of())) {
-            assertThat(asks(service)).isTrue();
-            assertThat(asks(service)).isFalse();
+            assertThat(asks()).isTrue();
+            assertThat(asks()).isFalse();
             now.addAndGet(Duration.ofSeconds(40).toNanos());
-            assertThat(asks(service)).isTrue();
+            assertThat(asks()).isTrue();
 
-            push(service).join();
-            now.addAndGet(Duration.ofDays(1).toNanos());
-            assertThat(asks(service)).isFalse();
+            push().join();
+            now.addAndGet(Duration.ofMinutes(50).toNanos());
+            assertThat(asks()).isFalse();
 
             service.deleteTopology(TestClient.ALICE, "g").join();
-            assertThat(asks(service)).isTrue();
+            assertThat(asks()).isTrue();
             assertThat(called).contains(PluginOperation.REQUIRES_PUSH, PluginOperation.SET, PluginOperation.DELETE);
         }
     }
@@ -84,36 +90,33 @@ class StoreServiceTest {
     void a_description_that_the_store_loses_is_requested_at_once() {
         var store = new MemoryTopologyStore(HeapShare.unlimited());
         try (var service = service(store, Map.of())) {
-            assertThat(asks(service)).isTrue();
-            push(service).join();
+            assertThat(asks()).isTrue();
+            push().join();
 
             store.unregister("g");
 
-            assertThat(asks(service)).isTrue();
+            assertThat(asks()).isTrue();
         }
     }
 
     @Test
     void a_description_that_is_too_large_is_not_requested_again() {
         try (var service = service(new MemoryTopologyStore(HeapShare.unlimited()), Map.of("max.bytes", "5"))) {
-            assertThatThrownBy(push(service)::join).hasMessageContaining("larger than max.bytes = 5");
+            assertThatThrownBy(push()::join).hasMessageContaining("larger than max.bytes = 5");
 
-            now.addAndGet(Duration.ofDays(1).toNanos());
-            assertThat(asks(service)).isFalse();
-            assertThat(service.remembers("g")).isTrue();
+            now.addAndGet(Duration.ofMinutes(50).toNanos());
+            assertThat(asks()).isFalse();
         }
     }
 
     @Test
     void a_full_store_names_the_fix_and_asks_again_later() {
         try (var service = service(new MemoryTopologyStore(HeapShare.ofBytes(10)), Map.of())) {
-            assertThatThrownBy(push(service)::join)
-                    .hasMessageContaining("is full")
-                    .hasMessageContaining("Raise -Xmx");
+            assertThatThrownBy(push()::join).hasMessageContaining("is full").hasMessageContaining("Raise -Xmx");
 
-            assertThat(asks(service)).isFalse();
+            assertThat(asks()).isFalse();
             now.addAndGet(Duration.ofMinutes(2).toNanos());
-            assertThat(asks(service)).isTrue();
+            assertThat(asks()).isTrue();
         }
     }
 
@@ -121,18 +124,18 @@ class StoreServiceTest {
     void a_file_that_does_not_fit_into_the_index_is_served_and_not_requested(@TempDir Path directory) {
         Map<String, String> config = Map.of("directory", directory.toString());
         try (var service = service(new FileTopologyStore(HeapShare.unlimited()), config)) {
-            push(service).join();
+            push().join();
         }
 
         try (var service = service(new FileTopologyStore(HeapShare.ofBytes(10)), config)) {
             assertThat(service.getTopology(TestClient.ALICE, VERSION).join()).isPresent();
-            assertThat(asks(service)).isFalse();
+            assertThat(asks()).isFalse();
             var other = new TopologyVersion("other", 0, VERSION.id());
             await().until(() -> {
-                now.addAndGet(Duration.ofHours(1).toNanos());
-                return service.requiresTopologyPush(TestClient.ALICE, other, false);
+                now.addAndGet(Duration.ofMinutes(10).toNanos());
+                return pushes.asks(other);
             });
-            assertThat(asks(service)).isFalse();
+            assertThat(asks()).isFalse();
         }
     }
 
@@ -141,14 +144,14 @@ class StoreServiceTest {
             throws IOException {
         Map<String, String> config = Map.of("directory", directory.toString());
         try (var service = service(new FileTopologyStore(HeapShare.unlimited()), config)) {
-            push(service).join();
+            push().join();
         }
         Files.writeString(fileIn(directory), "{\"format\":2}");
 
         try (var service = service(new FileTopologyStore(HeapShare.unlimited()), config)) {
-            assertThat(asks(service)).isFalse();
-            assertThatThrownBy(push(service)::join).hasMessageContaining("newer version of Topoxy");
-            assertThat(asks(service)).isFalse();
+            assertThat(asks()).isFalse();
+            assertThatThrownBy(push()::join).hasMessageContaining("newer version of Topoxy");
+            assertThat(asks()).isFalse();
         }
     }
 
@@ -156,7 +159,7 @@ class StoreServiceTest {
     void the_client_and_the_api_get_the_cause_of_a_failed_write(@TempDir Path directory) throws IOException {
         try (var service =
                 service(new FileTopologyStore(HeapShare.unlimited()), Map.of("directory", directory.toString()))) {
-            push(service).join();
+            push().join();
             Files.createDirectories(Path.of(fileIn(directory) + ".tmp", "in the way"));
 
             assertThatThrownBy(
@@ -181,7 +184,7 @@ class StoreServiceTest {
             throws IOException {
         var store = new FileTopologyStore(HeapShare.unlimited());
         try (var service = service(store, Map.of("directory", directory.toString()))) {
-            push(service).join();
+            push().join();
             Path file = fileIn(directory);
             String stored = Files.readString(file);
             Files.writeString(file, "{\"format\":2}");
@@ -224,12 +227,10 @@ class StoreServiceTest {
     @Test
     void the_memory_store_can_be_created_from_settings() throws Exception {
         var service = TestServices.open(TopologyDescriptionSettings.memory());
-        assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
-                .isTrue();
+        assertThat(service.pushNeed(TestClient.ALICE, VERSION)).isEqualTo(PushNeed.NEEDED);
         service.setTopology(TestClient.ALICE, VERSION, DESCRIPTION).join();
         assertThat(service.getTopology(TestClient.ALICE, VERSION).join()).isEqualTo(Optional.of(DESCRIPTION));
-        assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
-                .isFalse();
+        assertThat(service.pushNeed(TestClient.ALICE, VERSION)).isEqualTo(PushNeed.NOT_NEEDED);
         service.deleteTopology(TestClient.ALICE, "g").join();
         assertThat(service.getTopology(TestClient.ALICE, VERSION).join()).isEmpty();
         service.close();

@@ -1,0 +1,51 @@
+package dev.topoxy.filters.description.plugin;
+
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.StreamsTopologyDescriptionUpdateFailedException;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/** Kafka's error for a description that was not stored, with the reason that its one error code does not tell. */
+public final class PushFailedException extends StreamsTopologyDescriptionUpdateFailedException {
+
+    /** Why a description was not stored. The names are values of a metric. */
+    public enum Reason {
+        TOO_LARGE,
+        /** The plugin has found the content invalid, or has failed permanently. */
+        INVALID,
+        /** The call has timed out, or too many calls were waiting. */
+        TOO_SLOW,
+        BROKEN;
+
+        /** Returns the reason for any failure of a push that has passed the checks of its sender. */
+        public static Reason of(Throwable failure) {
+            Throwable cause = Errors.maybeUnwrapException(failure);
+            if (cause instanceof PushFailedException failed) {
+                return failed.reason;
+            }
+            return cause instanceof InvalidRequestException ? INVALID : BROKEN;
+        }
+    }
+
+    private final Reason reason;
+    private final boolean permanent;
+
+    /** Creates an exception whose message the client gets. */
+    public PushFailedException(Reason reason, @Nullable String message) {
+        this(reason, message, reason == Reason.TOO_LARGE || reason == Reason.INVALID);
+    }
+
+    PushFailedException(Reason reason, @Nullable String message, boolean permanent) {
+        super(message);
+        this.reason = reason;
+        this.permanent = permanent;
+    }
+
+    /** Returns whether another push of the same description would fail too. */
+    public static boolean isPermanent(Throwable failure) {
+        Throwable cause = Errors.maybeUnwrapException(failure);
+        return cause instanceof PushFailedException failed
+                ? failed.permanent
+                : cause instanceof InvalidRequestException;
+    }
+}

@@ -1,0 +1,141 @@
+package dev.topoxy.filters.description.push;
+
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.description.RefreshMode;
+import dev.topoxy.filters.description.plugin.PushNeed;
+import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
+import dev.topoxy.filters.group.Instance;
+import dev.topoxy.filters.group.StreamsGroups;
+import dev.topoxy.filters.topology.TopologyVersion;
+import dev.topoxy.plugin.internal.PushState.Phase;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Owns the pushes of one cluster, from the request to the result. It keeps a {@link GroupPush} for each group, and makes
+ * the calls to the store or plugin that the state asks for. Thread-safe; no method blocks.
+ */
+public final class PushRequests {
+
+    /** The time without heartbeats after which a group is forgotten. */
+    private static final Duration EXPIRY = Duration.ofHours(1);
+
+    private final TopologyDescriptionService service;
+    private final StreamsGroups groups;
+    private final RefreshMode refresh;
+    private final LongSupplier nanoTime;
+    private final BoundedMap<String, GroupPush> states;
+
+    /** Creates the owner. It reports requests to the groups, which only show them to users. */
+    public PushRequests(
+            TopologyDescriptionService service,
+            StreamsGroups groups,
+            RefreshMode refresh,
+            HeapShare share,
+            LongSupplier nanoTime) {
+        this.service = service;
+        this.groups = groups;
+        this.refresh = refresh;
+        this.nanoTime = nanoTime;
+        this.states = new BoundedMap<>(share, EXPIRY, nanoTime);
+    }
+
+    /**
+     * Records the accepted join of a member that can push.
+     *
+     * @param isNew whether it is the first accepted join of its instance
+     */
+    public void joined(TopologyVersion topology, Instance instance, boolean isNew, String memberId) {
+        states.compute(topology.groupId(), known -> {
+            GroupPush group = orNew(known, topology);
+            group.joined(instance, isNew, memberId);
+            return group;
+        });
+    }
+
+    /** Records an accepted heartbeat, and returns whether its member must push. The caller must then ask it. */
+    public boolean mustAsk(
+            AuthorizableRequestContext client, TopologyVersion topology, String memberId, boolean canPush) {
+        if (!service.isLoaded()) {
+            return false;
+        }
+        PushNeed need = service.pushNeed(client, topology);
+        GroupPush.Rules rules = rules();
+        groups.pluginDecided(topology.groupId(), rules.pluginDecides() && need == PushNeed.UNKNOWN);
+        GroupPush group = stateOf(topology);
+        if (group.heartbeat(need, rules, now())) {
+            // If this fails, it is repeated after the backoff.
+            CompletableFuture<Void> unused =
+                    service.storedDigest(client, topology).thenAccept(group::lookedUp);
+        }
+        boolean ask = canPush && group.tryAsk(memberId, need, rules, now());
+        if (ask) {
+            groups.pushRequested(topology.groupId());
+        }
+        return ask;
+    }
+
+    /** Passes a checked push to the store or plugin. Fails like {@link TopologyDescriptionService#setTopology}. */
+    public CompletableFuture<Void> store(
+            AuthorizableRequestContext context,
+            TopologyVersion topology,
+            String memberId,
+            StreamsGroupTopologyDescription description) {
+        GroupPush group = stateOf(topology);
+        GroupPush.Push push = group.started(memberId, rules(), now());
+        CompletableFuture<Void> storing = push.isRefresh()
+                ? service.refreshTopology(context, topology, description)
+                : service.setTopology(context, topology, description);
+        return storing.whenComplete((stored, failure) -> group.ended(push, failure, rules(), now()));
+    }
+
+    /** Records that a member's description has exceeded the size limit, so that another push would also fail. */
+    public void tooLarge(TopologyVersion topology, String memberId) {
+        stateOf(topology).tooLarge(memberId);
+    }
+
+    /** Records the topology that the broker has. The group may have changed it behind another proxy. */
+    public void described(TopologyVersion topology) {
+        states.compute(topology.groupId(), known -> known == null ? null : orNew(known, topology));
+    }
+
+    /** Forgets a group that the broker no longer has. */
+    public void forget(String groupId) {
+        states.remove(groupId);
+    }
+
+    private GroupPush stateOf(TopologyVersion topology) {
+        GroupPush known = states.use(topology.groupId());
+        return known != null && known.topologyId().equals(topology.id())
+                ? known
+                : Objects.requireNonNull(states.compute(topology.groupId(), current -> orNew(current, topology)));
+    }
+
+    private static GroupPush orNew(@Nullable GroupPush known, TopologyVersion topology) {
+        if (known == null) {
+            return new GroupPush(topology.id(), Phase.UNKNOWN);
+        }
+        // No lookup after a change: a plugin for Kafka 4.4 would return the description of the previous topics.
+        return known.topologyId().equals(topology.id()) ? known : new GroupPush(topology.id(), Phase.WANTED);
+    }
+
+    private GroupPush.Rules rules() {
+        boolean pluginDecides = service.decidesPushes();
+        return new GroupPush.Rules(
+                pluginDecides,
+                service.refreshes(refresh),
+                pluginDecides && refresh != RefreshMode.NEVER,
+                service.pushSettings());
+    }
+
+    private long now() {
+        return TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong());
+    }
+}

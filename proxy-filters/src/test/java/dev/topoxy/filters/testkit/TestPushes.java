@@ -1,0 +1,57 @@
+package dev.topoxy.filters.testkit;
+
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.description.MemberContext;
+import dev.topoxy.filters.description.RefreshMode;
+import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
+import dev.topoxy.filters.description.push.PushRequests;
+import dev.topoxy.filters.group.StreamsGroups;
+import dev.topoxy.filters.topology.TopologyVersion;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+
+/** The heartbeats and pushes of members, which reach a store or plugin without filters. Each member is an instance. */
+public final class TestPushes {
+
+    public final PushRequests requests;
+    public final StreamsGroups groups;
+
+    public TestPushes(TopologyDescriptionService service, LongSupplier nanoTime) {
+        this(service, RefreshMode.AUTO, nanoTime);
+    }
+
+    public TestPushes(TopologyDescriptionService service, RefreshMode refresh, LongSupplier nanoTime) {
+        groups = new StreamsGroups(HeapShare.unlimited(), nanoTime);
+        requests = new PushRequests(service, groups, refresh, HeapShare.unlimited(), nanoTime);
+    }
+
+    /** Returns whether a member is asked in the response to its join. */
+    public boolean join(TopologyVersion topology, String member) {
+        var join = new StreamsGroupHeartbeatRequestData()
+                .setGroupId(topology.groupId())
+                .setMemberId(member);
+        var instance = groups.instances().of(join, member);
+        groups.learn(topology);
+        requests.joined(topology, instance, instance.markJoined(), member);
+        return asks(topology, member);
+    }
+
+    public boolean asks(TopologyVersion topology) {
+        return asks(topology, "member");
+    }
+
+    public boolean asks(TopologyVersion topology, String member) {
+        return requests.mustAsk(TestClient.ALICE, topology, member, true);
+    }
+
+    public CompletableFuture<Void> push(TopologyVersion topology, StreamsGroupTopologyDescription description) {
+        return push(topology, "member", description);
+    }
+
+    public CompletableFuture<Void> push(
+            TopologyVersion topology, String member, StreamsGroupTopologyDescription description) {
+        return requests.store(new MemberContext(TestClient.ALICE, member, topology), topology, member, description);
+    }
+}

@@ -1,0 +1,118 @@
+package dev.topoxy.plugin;
+
+import dev.topoxy.plugin.internal.PushState;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * The groups that a {@link TopologyDescriptionStore} has seen, each with its {@link PushState} and the time of its last
+ * heartbeat. They use a twentieth of the heap at most. Beyond that, the least recently used ones are forgotten. Thread-safe:
+ * a state is only passed to functions that run under the lock.
+ */
+final class TrackedGroups {
+
+    private static final int BYTES_PER_GROUP = 200;
+    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 20;
+
+    private static final class Group {
+        private PushState push;
+        private long seenAtMs = Long.MIN_VALUE;
+
+        private Group(Uuid id) {
+            push = new PushState(id);
+        }
+    }
+
+    private final Map<String, Group> groups = new LinkedHashMap<>(16, 0.75f, true);
+    private final LongSupplier clock;
+    private long bytes;
+
+    TrackedGroups(LongSupplier clock) {
+        this.clock = clock;
+    }
+
+    /** Records that a group ran this topology some time ago, and applies a function to the state of its description. */
+    synchronized <T> T track(String groupId, Uuid id, long unseenMs, Function<PushState, T> action) {
+        Group group = groups.get(groupId);
+        if (group == null) {
+            group = new Group(id);
+            groups.put(groupId, group);
+            bytes += sizeOf(groupId);
+            while (bytes > MAX_BYTES) {
+                forget(groups.keySet().iterator().next());
+            }
+        } else if (!group.push.id().equals(id)) {
+            group.push = new PushState(id);
+        }
+        group.seenAtMs = Math.max(group.seenAtMs, clock.getAsLong() - unseenMs);
+        return action.apply(group.push);
+    }
+
+    /** Changes the state of a group, whatever its topology is. Returns false if the group is not tracked. */
+    synchronized boolean update(String groupId, Consumer<PushState> change) {
+        Group group = groups.get(groupId);
+        if (group != null) {
+            change.accept(group.push);
+        }
+        return group != null;
+    }
+
+    /** Changes the state of a group, unless it has another topology by now. */
+    void update(String groupId, Uuid id, Consumer<PushState> change) {
+        update(groupId, push -> {
+            if (push.id().equals(id)) {
+                change.accept(push);
+            }
+        });
+    }
+
+    /** Records that a group is in use. Returns false if it is not tracked. */
+    synchronized boolean seen(String groupId) {
+        Group group = groups.get(groupId);
+        if (group != null) {
+            group.seenAtMs = clock.getAsLong();
+        }
+        return group != null;
+    }
+
+    /** Returns the time since each group was last seen, in milliseconds. */
+    synchronized Map<String, Long> unseenMs() {
+        long now = clock.getAsLong();
+        Map<String, Long> times = new HashMap<>();
+        groups.forEach((groupId, group) -> times.put(groupId, now - group.seenAtMs));
+        return times;
+    }
+
+    /** Forgets a group if it has not been seen for longer than this time. Returns whether it did. */
+    synchronized boolean expire(String groupId, long expiryMs) {
+        Group group = groups.get(groupId);
+        boolean isExpired = group != null && clock.getAsLong() - group.seenAtMs > expiryMs;
+        if (isExpired) {
+            forget(groupId);
+        }
+        return isExpired;
+    }
+
+    synchronized void forget(String groupId) {
+        if (groups.remove(groupId) != null) {
+            bytes -= sizeOf(groupId);
+        }
+    }
+
+    synchronized boolean contains(String groupId) {
+        return groups.containsKey(groupId);
+    }
+
+    synchronized int size() {
+        return groups.size();
+    }
+
+    private static long sizeOf(String groupId) {
+        return BYTES_PER_GROUP + 2L * groupId.length();
+    }
+}
