@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * One process of an application, from its start to its end. Each of its stream threads is a member of the group. A new
@@ -19,6 +20,9 @@ public final class Instance {
 
     private static final int MAX_THREADS = 256;
 
+    private static final AtomicLong NEXT_ID = new AtomicLong();
+
+    private final long id = NEXT_ID.getAndIncrement();
     private final long startedAt;
 
     /** Member ids by client ids. Both are hash codes, because clients can make them long. */
@@ -30,6 +34,11 @@ public final class Instance {
 
     Instance(long now) {
         startedAt = now;
+    }
+
+    /** Returns a number that no other instance at this proxy has. */
+    public long id() {
+        return id;
     }
 
     /** Returns whether a member with the process id of this instance is one of its threads. */

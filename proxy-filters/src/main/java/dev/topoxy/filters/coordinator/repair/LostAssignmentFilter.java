@@ -6,7 +6,6 @@ import dev.topoxy.filters.coordinator.repair.CurrentAssignments.Denied;
 import dev.topoxy.filters.coordinator.repair.CurrentAssignments.Found;
 import dev.topoxy.filters.coordinator.repair.StreamsRepairs.Repair;
 import dev.topoxy.filters.topology.Digest;
-import io.netty.util.concurrent.EventExecutor;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -81,28 +80,17 @@ final class LostAssignmentFilter
     public CompletableFuture<StreamsGroupHeartbeatResponseData> handle(
             StreamsGroupHeartbeatRequestData request, Call call) {
         long heartbeat = ++latestHeartbeat;
-        // Later filters may complete the response on the thread of a plugin.
         return call.<StreamsGroupHeartbeatResponseData>proceed(request)
-                .handleAsync(
-                        (response, failure) -> {
-                            if (failure != null) {
-                                delivered = null;
-                                return CompletableFuture.<StreamsGroupHeartbeatResponseData>failedFuture(failure);
-                            }
-                            return startsLookup(heartbeat, request, response)
-                                    ? withAssignment(heartbeat, request, response, call)
-                                    : CompletableFuture.completedFuture(response);
-                        },
-                        task -> runOn(call.connection().eventLoop(), task))
+                .handle((response, failure) -> {
+                    if (failure != null) {
+                        delivered = null;
+                        return CompletableFuture.<StreamsGroupHeartbeatResponseData>failedFuture(failure);
+                    }
+                    return startsLookup(heartbeat, request, response)
+                            ? withAssignment(heartbeat, request, response, call)
+                            : CompletableFuture.completedFuture(response);
+                })
                 .thenCompose(Function.identity());
-    }
-
-    private static void runOn(EventExecutor eventLoop, Runnable task) {
-        if (eventLoop.inEventLoop()) {
-            task.run();
-        } else {
-            eventLoop.execute(task);
-        }
     }
 
     /** Notes what a response tells the member, and returns whether to look up its assignment. */

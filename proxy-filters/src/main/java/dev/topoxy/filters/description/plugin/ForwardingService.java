@@ -85,6 +85,11 @@ public abstract class ForwardingService implements TopologyDescriptionService {
     }
 
     @Override
+    public CompletableFuture<Optional<String>> lookUp(AuthorizableRequestContext context, TopologyVersion topology) {
+        return current().lookUp(context, topology);
+    }
+
+    @Override
     public boolean remembers(String groupId) {
         return current().remembers(groupId);
     }

@@ -59,9 +59,8 @@ final class KafkaPluginService extends AbstractDescriptionService {
 
     /** Counts a description that the plugin cannot read as missing, because some plugins only forward them. */
     @Override
-    public CompletableFuture<Optional<String>> storedDigest(
-            AuthorizableRequestContext context, TopologyVersion topology) {
-        return super.storedDigest(context, topology)
+    public CompletableFuture<Optional<String>> lookUp(AuthorizableRequestContext context, TopologyVersion topology) {
+        return storedDigest(context, topology)
                 .exceptionallyCompose(failure -> PluginFailures.wasNotCalled(failure)
                         ? CompletableFuture.failedFuture(failure)
                         : CompletableFuture.completedFuture(Optional.empty()));

@@ -97,6 +97,11 @@ public interface TopologyDescriptionService extends AutoCloseable {
         return getTopology(context, topology).thenApply(stored -> stored.map(DescriptionDigest::of));
     }
 
+    /** Like {@link #storedDigest}, to decide whether a member is asked. After a failure, the lookup is repeated later. */
+    default CompletableFuture<Optional<String>> lookUp(AuthorizableRequestContext context, TopologyVersion topology) {
+        return storedDigest(context, topology);
+    }
+
     /**
      * Returns whether the plugin may hold state about the group, such as its description or a rejected push. Returns
      * true if only a call to the plugin could determine that.

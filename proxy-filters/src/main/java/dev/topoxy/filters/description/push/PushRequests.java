@@ -72,8 +72,7 @@ public final class PushRequests {
         GroupPush group = stateOf(topology);
         if (group.heartbeat(need, rules, now())) {
             // If this fails, it is repeated after the backoff.
-            CompletableFuture<Void> unused =
-                    service.storedDigest(client, topology).thenAccept(group::lookedUp);
+            CompletableFuture<Void> unused = service.lookUp(client, topology).thenAccept(group::lookedUp);
         }
         boolean ask = canPush && group.tryAsk(memberId, need, rules, now());
         if (ask) {

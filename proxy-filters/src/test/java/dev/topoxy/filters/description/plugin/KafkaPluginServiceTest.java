@@ -174,6 +174,9 @@ class KafkaPluginServiceTest {
     void a_push_is_requested_if_the_plugin_cannot_load_the_description() {
         plugin.get = () -> CompletableFuture.failedFuture(new IllegalStateException("x"));
         awaitPushRequest(VERSION);
+        assertThat(service.storedDigest(TestClient.ALICE, VERSION))
+                .as("for a review")
+                .failsWithin(LONG);
     }
 
     static Stream<Arguments> failures() {
