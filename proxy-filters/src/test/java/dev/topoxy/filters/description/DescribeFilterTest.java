@@ -11,6 +11,8 @@ import dev.topoxy.filters.testkit.StreamsGroup;
 import dev.topoxy.filters.testkit.StubBroker;
 import dev.topoxy.filters.testkit.TestFilters;
 import dev.topoxy.filters.topology.DescriptionCodec;
+import io.netty.util.concurrent.DefaultEventExecutor;
+import io.netty.util.concurrent.EventExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -183,6 +186,31 @@ class DescribeFilterTest {
                 .isEmpty();
         assertThat(disabled.filter(ApiKeys.STREAMS_GROUP_DESCRIBE).offer(broker.apis()))
                 .contains(ApiVersionRange.of(0, 0));
+    }
+
+    @Test
+    void the_next_description_is_requested_on_the_event_loop_although_the_plugin_responds_on_another_thread()
+            throws Exception {
+        EventExecutor eventLoop = new DefaultEventExecutor();
+        try {
+            connection.runOn(eventLoop);
+            var slow = new CompletableFuture<Optional<StreamsGroupTopologyDescription>>();
+            List<Boolean> onEventLoop = new ArrayList<>();
+            service.get = topology -> {
+                onEventLoop.add(eventLoop.inEventLoop());
+                return slow;
+            };
+            var response = eventLoop
+                    .submit(() -> connection.send(request(List.of("a", "b", "c", "d", "e")), 1))
+                    .get();
+
+            slow.complete(Optional.of(description));
+
+            response.join();
+            assertThat(onEventLoop).hasSize(5).containsOnly(true);
+        } finally {
+            eventLoop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        }
     }
 
     @Test

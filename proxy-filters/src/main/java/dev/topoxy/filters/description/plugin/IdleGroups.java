@@ -7,6 +7,7 @@ import dev.topoxy.filters.support.TaskRunner;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -65,7 +66,7 @@ final class IdleGroups {
         }
         lastEpochs = epochs;
         return epochs.keySet().stream()
-                .filter(groupId -> epochs.get(groupId).equals(before.get(groupId)))
+                .filter(groupId -> Objects.equals(epochs.get(groupId), before.get(groupId)))
                 .collect(Collectors.toSet());
     }
 
