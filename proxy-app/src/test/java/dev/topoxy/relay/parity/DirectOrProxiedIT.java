@@ -1,0 +1,278 @@
+package dev.topoxy.relay.parity;
+
+import static dev.topoxy.core.address.BrokerProblem.Kind.LOOP;
+import static dev.topoxy.core.address.BrokerProblem.Kind.NO_PORT;
+import static dev.topoxy.core.address.BrokerProblem.Kind.OTHER_CLUSTER;
+import static dev.topoxy.core.address.BrokerProblem.Kind.UNREACHABLE;
+import static dev.topoxy.relay.parity.Fault.BOOTSTRAP;
+import static dev.topoxy.relay.parity.Fault.BROKEN;
+import static dev.topoxy.relay.parity.Fault.NAME;
+import static dev.topoxy.relay.parity.Fault.NEW;
+import static dev.topoxy.relay.parity.Fault.OLD;
+import static dev.topoxy.relay.parity.Fault.TWO_ADDRESSES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.topoxy.relay.parity.Fault.Outcome;
+import dev.topoxy.relay.parity.Stage.Producers;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.ExtendedSSLSession;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Plays each fault to a producer that connects directly, and to one behind the proxy. Their records must end up alike,
+ * unless the row says why the proxy is worse. All rows run at the same time, because they mostly wait.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
+class DirectOrProxiedIT {
+
+    /** The JDK enables it by default, and Netty does not. */
+    private static final String RARE_CIPHER = "TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384";
+
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private Setup setup;
+
+    private List<Fault> faults() {
+        return List.of(
+                new Fault("the bootstrap address is switched to another cluster, and a new client starts", stage -> {
+                            Front bootstrap = stage.at(BOOTSTRAP, stage.oldCluster());
+                            bothClusters(stage);
+                            Producers first = stage.startAndAwait();
+                            bootstrap.switchTo(stage.newCluster());
+                            stage.startAndAwait();
+                            return first;
+                        })
+                        .alsoWithLibrdkafka()
+                        .reportedAs(OTHER_CLUSTER, "restart Topoxy"),
+                new Fault("both clusters are bootstrap servers, and four new clients start", stage -> {
+                            bothClusters(stage);
+                            Producers first = stage.startAndAwait();
+                            for (int i = 0; i < 4; i++) {
+                                stage.startAndAwait();
+                            }
+                            return first;
+                        })
+                        .bootstrappedAt(OLD, NEW)
+                        .reportedAs(OTHER_CLUSTER, "Correct bootstrap.servers"),
+                new Fault("the bootstrap address is switched, and the old cluster stops", stage -> {
+                            Front bootstrap = stage.at(BOOTSTRAP, stage.oldCluster());
+                            Front old = bothClusters(stage);
+                            Producers first = stage.startAndAwait();
+                            bootstrap.switchTo(stage.newCluster());
+                            bootstrap.cutConnections();
+                            old.stop();
+                            return first;
+                        })
+                        .endsIn(Outcome.BOTH_CLUSTERS),
+                new Fault("the cluster is replaced at the same address", stage -> {
+                            Front broker = stage.at(OLD, stage.oldCluster());
+                            Producers first = stage.startAndAwait();
+                            broker.switchTo(stage.newCluster());
+                            broker.cutConnections();
+                            return first;
+                        })
+                        .allAt(OLD)
+                        .alsoWithLibrdkafka()
+                        .endsIn(Outcome.BOTH_CLUSTERS),
+                new Fault("all addresses are switched while the old cluster serves a client", stage -> {
+                            Front broker = stage.at(OLD, stage.oldCluster());
+                            stage.startAndAwait();
+                            broker.switchTo(stage.newCluster());
+                            return stage.start();
+                        })
+                        .allAt(OLD)
+                        .blockedByProxyBecause("a node's port leads to one cluster, and running clients come first")
+                        .reportedAs(OTHER_CLUSTER, "restart Topoxy"),
+                new Fault("the bootstrap server stops, and connections to the broker are cut", stage -> {
+                    Front bootstrap = stage.at(BOOTSTRAP, stage.oldCluster());
+                    Front broker = stage.at(OLD, stage.oldCluster());
+                    Producers first = stage.startAndAwait();
+                    bootstrap.stop();
+                    broker.cutConnections();
+                    return first;
+                }),
+                new Fault("the first bootstrap server answers no SYN", stage -> {
+                            stage.withoutSynAckAt(BROKEN);
+                            stage.at(OLD, stage.oldCluster());
+                            return stage.start();
+                        })
+                        .bootstrappedAt(BROKEN, OLD)
+                        .alsoWithLibrdkafka(),
+                new Fault("the first of a name's two addresses accepts and closes", stage -> {
+                            stage.at(BROKEN, Front.CLOSES);
+                            stage.at(OLD, stage.oldCluster());
+                            return stage.start();
+                        })
+                        .allAt(TWO_ADDRESSES)
+                        .alsoWithLibrdkafka(),
+                new Fault("the first of a name's two addresses answers no SYN", stage -> {
+                            stage.withoutSynAckAt(BROKEN);
+                            stage.at(OLD, stage.oldCluster());
+                            return stage.start();
+                        })
+                        .allAt(TWO_ADDRESSES)
+                        .alsoWithLibrdkafka(),
+                new Fault(
+                                "the first of a name's two addresses never responds, and the client gives up early",
+                                stage -> {
+                                    stage.at(BROKEN, Front.NEVER_RESPONDS);
+                                    stage.at(OLD, stage.oldCluster());
+                                    return stage.start(Map.of("request.timeout.ms", "4000"));
+                                })
+                        .allAt(TWO_ADDRESSES),
+                new Fault("the broker advertises localhost with the proxy's own port", stage -> {
+                            stage.at(BOOTSTRAP, stage.oldCluster());
+                            return stage.start();
+                        })
+                        .advertised("localhost")
+                        .endsIn(Outcome.NOWHERE)
+                        .reportedAs(LOOP, "own address"),
+                new Fault("nothing listens at the broker's address", stage -> {
+                            stage.at(BOOTSTRAP, stage.oldCluster());
+                            return stage.start();
+                        })
+                        .endsIn(Outcome.NOWHERE)
+                        .reportedAs(UNREACHABLE, "check that the broker runs"),
+                new Fault("the node ids 1001 and 1123 get the same automatic port", Stage::start)
+                        .withTwoNodes()
+                        .blockedByProxyBecause("a node's port must be the same in all proxies, and after a restart")
+                        .reportedAs(NO_PORT, "set brokers.ports"),
+                new Fault("the broker's name ends with a dot, behind an ingress that routes by SNI", stage -> {
+                            stage.tlsAt(OLD, socket -> {}, onlyFor(NAME, stage.oldCluster()));
+                            return stage.start();
+                        })
+                        .allAt(NAME + ".")
+                        .withTls(Map.of()),
+                new Fault("the broker trusts only the second key in the keystore", stage -> {
+                            stage.tlsAt(OLD, socket -> socket.setNeedClientAuth(true), stage.oldCluster());
+                            return stage.start();
+                        })
+                        .allAt(NAME)
+                        .withTls(setup.certificates().keystoreWithTwoKeys()),
+                new Fault("the broker has only a rare cipher suite", DirectOrProxiedIT::withRareCipher)
+                        .allAt(NAME)
+                        .withTls(Map.of())
+                        .blockedByProxyBecause("Netty enables fewer suites by default; ssl.cipher.suites adds others")
+                        .reportedAs(UNREACHABLE, "ssl.cipher.suites"),
+                new Fault("the broker has only a rare cipher suite, which is set", DirectOrProxiedIT::withRareCipher)
+                        .allAt(NAME)
+                        .withTls(Map.of("ssl.cipher.suites", RARE_CIPHER)));
+    }
+
+    /** Makes both clusters reachable at the addresses that they advertise. Returns the old one's. */
+    private static Front bothClusters(Stage stage) throws IOException {
+        stage.at(NEW, stage.newCluster());
+        return stage.at(OLD, stage.oldCluster());
+    }
+
+    private static Front.Behavior onlyFor(String serverName, Front.Behavior route) {
+        return client -> {
+            SSLSocket socket = (SSLSocket) client;
+            socket.startHandshake();
+            if (((ExtendedSSLSession) socket.getSession())
+                    .getRequestedServerNames()
+                    .contains(new SNIHostName(serverName))) {
+                route.serve(client);
+            }
+        };
+    }
+
+    private static Producers withRareCipher(Stage stage) throws Exception {
+        stage.tlsAt(OLD, socket -> socket.setEnabledCipherSuites(new String[] {RARE_CIPHER}), stage.oldCluster());
+        return stage.start();
+    }
+
+    @BeforeAll
+    void prepare(@TempDir Path directory) throws Exception {
+        setup = new Setup(directory);
+    }
+
+    @AfterAll
+    void stop() throws Exception {
+        threads.shutdownNow();
+        setup.stop();
+    }
+
+    @TestFactory
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    List<DynamicTest> the_proxy_is_never_worse_without_a_reason() throws Exception {
+        return setup.start(faults()).stream().map(this::begin).toList();
+    }
+
+    private DynamicTest begin(Stage stage) {
+        String name = stage.name + ", " + stage.library + ": " + stage.fault.name
+                + stage.fault
+                        .worseBecause
+                        .map(reason -> " (worse: " + reason + ")")
+                        .orElse("");
+        if (!setup.has(stage.library)) {
+            return DynamicTest.dynamicTest(name, () -> assumeTrue(false, "Needs root, and python3-confluent-kafka"));
+        }
+        Future<?> played = threads.submit(() -> {
+            try (stage) {
+                play(stage);
+            }
+            return null;
+        });
+        return DynamicTest.dynamicTest(name, played::get);
+    }
+
+    private void play(Stage stage) throws Exception {
+        Fault fault = stage.fault;
+        Producers producers = fault.script.play(stage);
+        awaitOutcome(stage, producers.direct(), fault.directly);
+        awaitOutcome(stage, producers.proxied(), fault.proxied);
+        if (fault.report.isPresent()) {
+            assertReported(stage, fault.report.get());
+        }
+        assertThat(stage.outcome(producers.direct())).as("directly").isEqualTo(fault.directly);
+        assertThat(stage.outcome(producers.proxied())).as("through the proxy").isEqualTo(fault.proxied);
+    }
+
+    private static void awaitOutcome(Stage stage, String topic, Outcome expected) {
+        if (expected == Outcome.BOTH_CLUSTERS) {
+            Stage.awaitThat("records of " + topic + " in both clusters", () -> stage.outcome(topic) == expected);
+        }
+        if (expected != Outcome.NOWHERE) {
+            stage.awaitProgress(topic);
+        }
+    }
+
+    private void assertReported(Stage stage, Fault.Report report) throws Exception {
+        String reason = report.kind().name().toLowerCase(Locale.ROOT);
+        Stage.awaitThat(
+                reason + " in the metrics of " + stage.name,
+                () -> setup.metrics().sum("topoxy_broker_problems", stage.name, reason) > 0);
+        HttpResponse<String> readiness = setup.readiness();
+        assertThat(readiness.statusCode()).isEqualTo(200);
+        assertThat(readiness.body())
+                .contains("degraded", "{\"condition\":\"broker addresses of " + stage.name + "\",\"ok\":false");
+        Stage.awaitThat("a warning", () -> !warnings(stage, report).isEmpty());
+        assertThat(warnings(stage, report)).hasSize(1);
+    }
+
+    private List<String> warnings(Stage stage, Fault.Report report) throws IOException {
+        return setup.proxyLog().stream()
+                .filter(line -> line.contains(" WARN ") && line.contains(stage.name) && line.contains(report.fix()))
+                .toList();
+    }
+}

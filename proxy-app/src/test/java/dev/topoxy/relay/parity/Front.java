@@ -1,0 +1,128 @@
+package dev.topoxy.relay.parity;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** What a client meets at an address: a load balancer, an ingress, or something broken. */
+final class Front implements AutoCloseable {
+
+    /** Serves a connection, which is closed afterwards. */
+    @FunctionalInterface
+    interface Behavior {
+        void serve(Socket client) throws IOException;
+    }
+
+    static final Behavior CLOSES = client -> {};
+    static final Behavior NEVER_RESPONDS =
+            client -> client.getInputStream().transferTo(OutputStream.nullOutputStream());
+
+    private static final int MAX_BACKLOG = 8;
+
+    private final ServerSocket listener;
+    private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
+    private volatile Behavior behavior = CLOSES;
+
+    private Front(ServerSocket listener, InetSocketAddress address, int backlog) throws IOException {
+        this.listener = listener;
+        listener.setReuseAddress(true);
+        listener.bind(address, backlog);
+    }
+
+    static Front open(ServerSocket unbound, InetSocketAddress address, Behavior behavior) throws IOException {
+        Front front = new Front(unbound, address, 0);
+        front.switchTo(behavior);
+        inBackground(front::accept);
+        return front;
+    }
+
+    /** Opens a port that answers no SYN, because its backlog is full. */
+    static Front withoutSynAck(InetSocketAddress address) throws IOException {
+        Front front = new Front(new ServerSocket(), address, 1);
+        try {
+            while (front.connections.size() < MAX_BACKLOG) {
+                Socket waiting = new Socket();
+                front.connections.add(waiting);
+                waiting.connect(address, 1_000);
+            }
+        } catch (SocketTimeoutException e) {
+            return front;
+        }
+        front.close();
+        throw new IOException("A backlog of 1 accepts " + MAX_BACKLOG + " connections");
+    }
+
+    /** Forwards to a port on the loopback address. */
+    static Behavior forwardsTo(int port) {
+        return client -> {
+            try (Socket server = new Socket(InetAddress.getLoopbackAddress(), port)) {
+                inBackground(() -> {
+                    try (client) {
+                        server.getInputStream().transferTo(client.getOutputStream());
+                    }
+                });
+                client.getInputStream().transferTo(server.getOutputStream());
+            }
+        };
+    }
+
+    /** Changes what new connections meet, as a change of DNS does. */
+    void switchTo(Behavior next) {
+        behavior = next;
+    }
+
+    void cutConnections() throws IOException {
+        for (Socket connection : connections) {
+            connection.close();
+        }
+    }
+
+    private void accept() throws IOException {
+        while (true) {
+            Socket client = listener.accept();
+            connections.add(client);
+            inBackground(() -> {
+                try (client) {
+                    behavior.serve(client);
+                } finally {
+                    connections.remove(client);
+                }
+            });
+        }
+    }
+
+    private interface Task {
+        void run() throws IOException;
+    }
+
+    private static void inBackground(Task task) {
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        task.run();
+                    } catch (IOException e) {
+                        // A socket was closed.
+                    }
+                },
+                "front");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** Refuses new connections, and cuts the open ones. */
+    void stop() throws IOException {
+        listener.close();
+        cutConnections();
+    }
+
+    @Override
+    public void close() throws IOException {
+        stop();
+    }
+}

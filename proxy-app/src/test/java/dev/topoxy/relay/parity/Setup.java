@@ -1,0 +1,164 @@
+package dev.topoxy.relay.parity;
+
+import dev.topoxy.relay.parity.Fault.Library;
+import dev.topoxy.testkit.ChildJvm;
+import dev.topoxy.testkit.ClusterSpec;
+import dev.topoxy.testkit.FreePorts;
+import dev.topoxy.testkit.KafkaArtifacts;
+import dev.topoxy.testkit.KafkaCluster;
+import dev.topoxy.testkit.ProxyProcess;
+import dev.topoxy.testkit.Scrape;
+import dev.topoxy.testkit.Workspace;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.jspecify.annotations.Nullable;
+
+/** The processes that all faults share: two clusters, one proxy, and one process of producers for each library. */
+final class Setup {
+
+    /** Both clusters have this node. */
+    static final int NODE = 1001;
+
+    /** Only the new cluster has this node, which gets the same automatic port. */
+    private static final int SECOND_NODE = 1123;
+
+    private record Cluster(KafkaCluster brokers, Admin admin) {}
+
+    private final Certificates certificates;
+    private final Path directory;
+    private final String admin = "127.0.0.1:" + FreePorts.one();
+    private final Path proxyLog = log("proxy");
+    private final Deque<AutoCloseable> running = new ArrayDeque<>();
+    private final Map<Library, ProducerProcess> producers = new EnumMap<>(Library.class);
+    private @Nullable Cluster oldCluster;
+    private @Nullable Cluster newCluster;
+
+    Setup(Path directory) throws Exception {
+        this.directory = directory;
+        certificates = new Certificates(directory);
+    }
+
+    private static Path log(String name) {
+        return Workspace.target("it").resolve("direct-or-proxied-" + name + ".log");
+    }
+
+    /** Starts all processes, and returns a stage for each fault and each of its libraries. */
+    List<Stage> start(List<Fault> faults) throws Exception {
+        List<Stage> stages = new ArrayList<>();
+        for (Fault fault : faults) {
+            fault.libraries.forEach(library -> stages.add(new Stage(this, stages.size(), fault, library)));
+        }
+        ClusterSpec spec = ClusterSpec.of(KafkaArtifacts.V4_3);
+        oldCluster = startCluster(spec.withNodes(NODE), stages, fault -> fault.oldAdvertises);
+        newCluster = startCluster(
+                spec.withNodes(NODE, SECOND_NODE).withOnlyController(NODE), stages, fault -> fault.newAdvertises);
+
+        Path hosts = Files.writeString(directory.resolve("hosts"), Fault.HOSTS_FILE);
+        startProxy(stages, hosts);
+        producers.put(Library.JAVA, keep(ProducerProcess.java(hosts, log("java"))));
+        if (ProducerProcess.canRunLibrdkafka(hosts, log("librdkafka"))) {
+            producers.put(Library.LIBRDKAFKA, keep(ProducerProcess.librdkafka(hosts, log("librdkafka"))));
+        }
+        return stages;
+    }
+
+    private Cluster startCluster(ClusterSpec nodes, List<Stage> stages, Function<Fault, String> host) {
+        ClusterSpec spec =
+                nodes.withProperty("num.network.threads", "1").withProperty("broker.session.timeout.ms", "60000");
+        for (Stage stage : stages) {
+            spec = spec.withAdvertisedListener(stage.listener(), stage.address(host.apply(stage.fault)));
+        }
+        KafkaCluster cluster = keep(KafkaCluster.start(spec));
+        return new Cluster(cluster, keep(cluster.admin()));
+    }
+
+    private void startProxy(List<Stage> stages, Path hosts) throws IOException {
+        String yaml = stages.stream()
+                .map(stage -> "  - " + stage.proxyConfig() + "\n")
+                .collect(Collectors.joining("", "admin: {listen: '" + admin + "'}\nclusters:\n", ""));
+        Path config = Files.writeString(directory.resolve("topoxy.yaml"), yaml);
+        String options = String.join(" ", ChildJvm.shortLived("-Xmx256m", "-Djdk.net.hosts.file=" + hosts));
+        Files.deleteIfExists(proxyLog);
+        keep(ProxyProcess.start(
+                List.of("--config", config.toString()),
+                Map.of("TOPOXY_JVM_OPTS", options),
+                stages.get(stages.size() - 1).proxyAddress(),
+                proxyLog));
+    }
+
+    private <T extends AutoCloseable> T keep(T resource) {
+        running.push(resource);
+        return resource;
+    }
+
+    KafkaCluster oldCluster() {
+        return Objects.requireNonNull(oldCluster).brokers;
+    }
+
+    KafkaCluster newCluster() {
+        return Objects.requireNonNull(newCluster).brokers;
+    }
+
+    Certificates certificates() {
+        return certificates;
+    }
+
+    boolean has(Library library) {
+        return producers.containsKey(library);
+    }
+
+    ProducerProcess producers(Library library) {
+        return Objects.requireNonNull(producers.get(library));
+    }
+
+    /** Creates topics in both clusters, with partition 0 on the first node, and perhaps partition 1 on the second. */
+    void createTopics(List<String> names, boolean onTwoNodes) throws Exception {
+        Map<Integer, List<Integer>> onFirst = Map.of(0, List.of(NODE));
+        create(oldCluster, names, onFirst);
+        create(newCluster, names, onTwoNodes ? Map.of(0, List.of(NODE), 1, List.of(SECOND_NODE)) : onFirst);
+    }
+
+    private static void create(@Nullable Cluster cluster, List<String> names, Map<Integer, List<Integer>> replicas)
+            throws Exception {
+        List<NewTopic> topics =
+                names.stream().map(name -> new NewTopic(name, replicas)).toList();
+        Objects.requireNonNull(cluster).admin.createTopics(topics).all().get(2, TimeUnit.MINUTES);
+    }
+
+    Scrape metrics() throws IOException, InterruptedException {
+        return Scrape.of(admin);
+    }
+
+    HttpResponse<String> readiness() throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + admin + "/readyz"))
+                .build();
+        return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+    }
+
+    List<String> proxyLog() throws IOException {
+        return Files.readAllLines(proxyLog);
+    }
+
+    void stop() throws Exception {
+        while (!running.isEmpty()) {
+            running.pop().close();
+        }
+    }
+}

@@ -1,0 +1,211 @@
+package dev.topoxy.relay.parity;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.topoxy.relay.parity.Fault.Library;
+import dev.topoxy.relay.parity.Fault.Outcome;
+import dev.topoxy.testkit.FreePorts;
+import dev.topoxy.testkit.KafkaCluster;
+import dev.topoxy.testkit.ProxyProcess;
+import java.io.File;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLServerSocket;
+
+/**
+ * The place of one fault and one library: a port, a listener on each of the shared clusters, and a cluster in the
+ * configuration of the shared proxy.
+ *
+ * <pre>
+ * producer -------------> fronts -> old cluster, new cluster
+ * producer -> proxy --/
+ * </pre>
+ */
+final class Stage implements AutoCloseable {
+
+    /** Much longer than any row needs, because the machine may be busy. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+    /** The size of about five batches. A response that was already on its way is less. */
+    private static final int PROGRESS_BYTES = 400;
+
+    /** Two equal producers, by their topics. */
+    record Producers(String direct, String proxied) {}
+
+    final Fault fault;
+    final Library library;
+    final String name;
+
+    private final Setup setup;
+    private final int port = FreePorts.one();
+    private final int proxyPort;
+    private final List<Front> fronts = new ArrayList<>();
+    private final List<String> topics = new ArrayList<>();
+
+    Stage(Setup setup, int number, Fault fault, Library library) {
+        this.setup = setup;
+        this.fault = fault;
+        this.library = library;
+        name = "fault%02d".formatted(number);
+        proxyPort = FreePorts.consecutive(fault.twoNodes ? ProxyProcess.PORTS : 1);
+    }
+
+    String listener() {
+        return name.toUpperCase(Locale.ROOT);
+    }
+
+    String address(String host) {
+        return host + ":" + port;
+    }
+
+    String proxyAddress() {
+        return "127.0.0.1:" + proxyPort;
+    }
+
+    private String bootstrapServers() {
+        return fault.twoNodes
+                ? setup.newCluster().bootstrap()
+                : fault.bootstrapHosts.stream().map(this::address).collect(Collectors.joining(","));
+    }
+
+    /** Returns the settings that a client needs to connect directly. */
+    private Map<String, String> securitySettings() {
+        Map<String, String> settings = new HashMap<>(Map.of("security.protocol", "PLAINTEXT"));
+        fault.tls.ifPresent(tls -> {
+            settings.put("security.protocol", "SSL");
+            settings.putAll(setup.certificates().truststore());
+            settings.putAll(tls);
+        });
+        return settings;
+    }
+
+    /** Returns the entry in {@code clusters}. The node has this stage's port, but on the proxy's address 127.0.0.1. */
+    String proxyConfig() {
+        String upstream = securitySettings().entrySet().stream()
+                .map(setting -> setting.getKey() + ": '" + setting.getValue() + "'")
+                .collect(Collectors.joining(", "));
+        if (securitySettings().containsKey("ssl.keystore.location")) {
+            upstream += ", client.login: shared";
+        }
+        String ports = fault.twoNodes ? "" : ", brokers: {ports: {%d: %d}}".formatted(Setup.NODE, port);
+        return "{name: %s, bootstrap.servers: '%s', listen: '%s', monitor.applications: false, upstream: {%s}%s}"
+                .formatted(name, bootstrapServers(), proxyAddress(), upstream, ports);
+    }
+
+    Front.Behavior oldCluster() {
+        return Front.forwardsTo(setup.oldCluster().broker(Setup.NODE).port(listener()));
+    }
+
+    Front.Behavior newCluster() {
+        return Front.forwardsTo(setup.newCluster().broker(Setup.NODE).port(listener()));
+    }
+
+    Front at(String host, Front.Behavior behavior) throws IOException {
+        return add(Front.open(new ServerSocket(), new InetSocketAddress(host, port), behavior));
+    }
+
+    /** Opens an ingress that ends TLS in front of the old cluster. */
+    void tlsAt(String host, Consumer<SSLServerSocket> settings, Front.Behavior behavior) throws Exception {
+        SSLServerSocket socket = setup.certificates().newServerSocket();
+        settings.accept(socket);
+        add(Front.open(socket, new InetSocketAddress(host, port), behavior));
+    }
+
+    void withoutSynAckAt(String host) throws IOException {
+        add(Front.withoutSynAck(new InetSocketAddress(host, port)));
+    }
+
+    private Front add(Front front) {
+        fronts.add(front);
+        return front;
+    }
+
+    /** Starts a producer on each way, with a topic of its own in both clusters. */
+    Producers start() throws Exception {
+        return start(Map.of());
+    }
+
+    Producers start(Map<String, String> settings) throws Exception {
+        String prefix = name + "-" + topics.size();
+        Producers producers = new Producers(prefix + "-direct", prefix + "-proxied");
+        setup.createTopics(List.of(producers.direct, producers.proxied), fault.twoNodes);
+        start(producers.direct, bootstrapServers(), securitySettings(), settings);
+        start(producers.proxied, proxyAddress(), Map.of(), settings);
+        return producers;
+    }
+
+    private void start(String topic, String bootstrap, Map<String, String> security, Map<String, String> settings) {
+        // With a producer id of the old cluster, the new one might reject records. That would hide a change of
+        // clusters.
+        Map<String, String> all = new HashMap<>(Map.of("bootstrap.servers", bootstrap, "enable.idempotence", "false"));
+        all.putAll(security);
+        all.putAll(settings);
+        topics.add(topic);
+        setup.producers(library).start(topic, all);
+    }
+
+    /** Starts two producers, and waits until both write. */
+    Producers startAndAwait() throws Exception {
+        Producers producers = start();
+        awaitProgress(producers.direct, producers.proxied);
+        return producers;
+    }
+
+    /** Waits until more records have arrived in each of these topics. */
+    void awaitProgress(String... some) {
+        for (String topic : some) {
+            long before = bytes(topic);
+            awaitThat("records in " + topic, () -> bytes(topic) >= before + PROGRESS_BYTES);
+        }
+    }
+
+    static void awaitThat(String what, Callable<Boolean> condition) {
+        await(what)
+                .atMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(500))
+                .dontCatchUncaughtExceptions()
+                .until(condition);
+    }
+
+    private long bytes(String topic) {
+        return bytesIn(setup.oldCluster(), topic) + bytesIn(setup.newCluster(), topic);
+    }
+
+    Outcome outcome(String topic) {
+        boolean inOld = bytesIn(setup.oldCluster(), topic) > 0;
+        boolean inNew = bytesIn(setup.newCluster(), topic) > 0;
+        if (inOld && inNew) {
+            return Outcome.BOTH_CLUSTERS;
+        }
+        return inOld || inNew ? Outcome.ONE_CLUSTER : Outcome.NOWHERE;
+    }
+
+    /** Returns the size of the topic's smallest partition. Reading it from the disk costs the brokers nothing. */
+    private static long bytesIn(KafkaCluster cluster, String topic) {
+        return cluster.brokers().stream()
+                .map(broker -> broker.data().resolve(topic + "-" + (broker.nodeId() == Setup.NODE ? 0 : 1)))
+                .map(partition -> partition.resolve("00000000000000000000.log").toFile())
+                .filter(File::exists)
+                .mapToLong(File::length)
+                .min()
+                .orElse(0);
+    }
+
+    @Override
+    public void close() throws IOException {
+        topics.forEach(setup.producers(library)::stop);
+        for (Front front : fronts) {
+            front.close();
+        }
+    }
+}
