@@ -16,8 +16,11 @@ import org.jspecify.annotations.Nullable;
  * {@link #configure} once. It then calls the other methods from many threads at the same time. At the end, it calls
  * {@link #close} once. During each call, the context class loader of the thread is the plugin's class loader.
  *
- * <p>Throw Kafka's {@code ConfigException} from {@link #configure} if a setting is invalid, which stops the proxy. After
- * any other exception, a sidecar closes the instance, relays traffic, and tries again with a new instance.
+ * <p>Throw Kafka's {@code ConfigException} from {@link #configure} if a setting is invalid. After any exception
+ * there, a gateway exits. A sidecar closes the instance, relays traffic, and tries again with a new instance.
+ *
+ * <p>To report invalid settings earlier, add the method {@code public static void check(Map<String, ?> configs)}. {@code
+ * topoxy check} and a reload of the configuration call it without creating the plugin. It must not use the backend.
  *
  * <p>A topology description ID identifies one version of a group's topology. It is opaque. All proxies of a fleet use
  * the same ID for the same version. The ID changes with the topics or the topology epoch. If an application changes
