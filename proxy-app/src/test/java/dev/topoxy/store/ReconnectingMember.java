@@ -63,7 +63,7 @@ final class ReconnectingMember implements AutoCloseable {
 
     /**
      * Joins the group or sends a heartbeat. Returns whether a push is requested. Throws an exception if the request is
-     * rejected.
+     * rejected, and joins at the next call.
      */
     boolean heartbeat() throws IOException {
         var request = new StreamsGroupHeartbeatRequestData()
@@ -85,6 +85,7 @@ final class ReconnectingMember implements AutoCloseable {
         }
         var response = coordinator.call(request, 1).as(StreamsGroupHeartbeatResponseData.class);
         if (response.errorCode() != 0) {
+            epoch = 0;
             throw Errors.forCode(response.errorCode()).exception(response.errorMessage());
         }
         epoch = response.memberEpoch();
@@ -122,6 +123,10 @@ final class ReconnectingMember implements AutoCloseable {
         return description == null
                 ? ""
                 : description.subtopologies().get(0).nodes().get(0).name();
+    }
+
+    String id() {
+        return memberId;
     }
 
     String group() {

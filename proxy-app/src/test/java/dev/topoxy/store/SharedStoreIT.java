@@ -92,6 +92,28 @@ class SharedStoreIT {
     }
 
     @Test
+    void a_store_whose_topic_is_elsewhere_follows_a_replaced_cluster_unless_its_id_is_configured() throws Exception {
+        String topic = "shared-replaced";
+        String[] elsewhere = patient("bootstrap.servers", cluster.bootstrap());
+        try (StoreUnderTest running = StoreUnderTest.open("", topic, elsewhere);
+                StoreUnderTest started = StoreUnderTest.open("", topic, elsewhere);
+                StoreUnderTest configured = openOther(topic)) {
+            running.clusterIdReported("other");
+            running.push("g", FIRST, description("p", 3));
+
+            List.of(running, started, configured).forEach(store -> store.clusterIdReported("replacement"));
+            Awaitility.await().atMost(TIMEOUT).until(() -> !running.knows("g"));
+            running.push("g", SECOND, description("q", 3));
+
+            Awaitility.await()
+                    .atMost(TIMEOUT)
+                    .until(() -> started.get("g", SECOND).isPresent());
+            configured.push("later", FIRST, description("p", 3));
+            assertThat(configured.get("g", FIRST)).contains(description("p", 3));
+        }
+    }
+
+    @Test
     void groups_of_an_earlier_release_go_to_the_cluster_whose_members_have_their_topology() throws Exception {
         String topic = "shared-upgrade";
         String stopped = document("stopped", List.of(description("old", 3)));

@@ -133,6 +133,11 @@ final class StoreUnderTest implements AutoCloseable {
                 .toList();
     }
 
+    /** Reports the cluster id as the relay does. */
+    void clusterIdReported(String clusterId) {
+        store.learnClusterId(clusterId);
+    }
+
     int groups() {
         return store.groups().size();
     }

@@ -34,7 +34,7 @@ public final class KafkaBroker {
     private final int nodeId;
     private final Map<String, Integer> ports;
     private final Path directory;
-    private final String clusterId;
+    private String clusterId;
     private String version;
     private Optional<ChildJvm> jvm = Optional.empty();
     private volatile boolean isSuspended;
@@ -119,6 +119,13 @@ public final class KafkaBroker {
     /** Kills the broker without a shutdown. */
     public void kill9() {
         jvm.ifPresent(ChildJvm::kill9);
+    }
+
+    /** Kills the broker and deletes its data. At its next start, it belongs to the cluster with this id. */
+    void erase(String nextClusterId) {
+        kill9();
+        Cleanup.delete(data());
+        clusterId = nextClusterId;
     }
 
     /** Freezes the broker until {@link #resume}. The controller fences it, as it does one that is cut off. */

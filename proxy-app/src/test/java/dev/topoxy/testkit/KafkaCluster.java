@@ -125,6 +125,14 @@ public final class KafkaCluster implements AutoCloseable {
         awaitReady();
     }
 
+    /** Replaces the cluster with an empty one that has the same addresses and another id. Waits until that is ready. */
+    public void replace() {
+        String clusterId = Uuid.randomUuid().toString();
+        brokers.forEach(broker -> broker.erase(clusterId));
+        brokers.forEach(KafkaBroker::start);
+        awaitReady();
+    }
+
     /** Returns an admin client that connects directly to the brokers, with all permissions and without a login. */
     public Admin admin() {
         return Admin.create(Map.of("bootstrap.servers", bootstrap(KafkaBroker.INTERNAL)));

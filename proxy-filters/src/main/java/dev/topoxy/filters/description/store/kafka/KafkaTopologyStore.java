@@ -112,7 +112,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
     public void configure(Map<String, ?> configs) {
         super.configure(configs);
         TopicSettings settings = TopicSettings.of(configs, cluster.access());
-        settings.clusterId().ifPresent(cluster::setId);
+        settings.clusterId().ifPresent(cluster::fixId);
         var keys = new KeyOwnership(cluster, settings.isInProxiedCluster());
         ownership = keys;
         var lookup = new RecordLookup(settings);
@@ -213,7 +213,12 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
                 .thenCompose(
                         document -> document.map(this::put).orElseGet(() -> CompletableFuture.completedFuture(null)))
                 .exceptionally(failure -> {
-                    log.debug("Cannot write a merged document. Retrying.", failure);
+                    warnings.warn(
+                            "merged",
+                            "Cannot write the merged history of group {} to topic {}. Retrying: {}",
+                            LogText.quoted(groupId),
+                            topic().name(),
+                            String.valueOf(failure.getMessage()));
                     writeLater(groupId);
                     return null;
                 });

@@ -25,6 +25,7 @@ public final class ProxiedCluster {
     private final KafkaAccess access;
     private volatile String id = "";
     private volatile boolean hasAsked;
+    private boolean isIdFixed;
 
     /** Creates a cluster whose id is not known yet. */
     public ProxiedCluster(KafkaAccess access) {
@@ -40,13 +41,15 @@ public final class ProxiedCluster {
         return id;
     }
 
-    synchronized void setId(String id) {
-        this.id = id;
+    /** Sets the id that the user has configured, which never changes. */
+    synchronized void fixId(String configured) {
+        id = configured;
+        isIdFixed = true;
     }
 
-    /** Sets the id that a broker has reported, unless the id is known. Does not block. */
+    /** Sets the id that a broker has reported, unless it is fixed. It changes if the cluster is replaced. Does not block. */
     public synchronized void learnId(String reported) {
-        if (id.isEmpty()) {
+        if (!isIdFixed) {
             id = reported;
         }
     }

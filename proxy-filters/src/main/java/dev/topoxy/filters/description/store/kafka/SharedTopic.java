@@ -1,6 +1,7 @@
 package dev.topoxy.filters.description.store.kafka;
 
 import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.filters.description.store.DescriptionStoreException;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.support.Backoff;
 import java.util.Optional;
@@ -28,6 +29,9 @@ import org.slf4j.LoggerFactory;
 /**
  * A topic that this process shares with other proxies. A dedicated thread sets up the topic, reads it and follows it.
  * The thread retries after every failure until {@link #close}. Thread-safe.
+ *
+ * <p>Only that thread creates the topic. What it has read is void if the topic has lost records, or if its {@link Origin}
+ * changes. It then starts over, and the topic is not {@link #ready} until it has been read again.
  */
 public final class SharedTopic implements AutoCloseable {
 
@@ -63,13 +67,16 @@ public final class SharedTopic implements AutoCloseable {
     });
     private final RateLimitedLog warnings;
     private final CompletableFuture<Void> usable = new CompletableFuture<>();
-    private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread;
 
+    private volatile CompletableFuture<Void> ready = new CompletableFuture<>();
     private volatile @Nullable Reader reader;
     private volatile boolean failed;
     private volatile Optional<String> refusal = Optional.empty();
+
+    /** The topic that is read, and the proxied cluster for which it is read. Either can be replaced under its old name. */
+    private record Origin(Uuid topicId, String clusterId) {}
 
     /** Receives the records of the topic. */
     public interface Sink {
@@ -93,7 +100,7 @@ public final class SharedTopic implements AutoCloseable {
             return false;
         }
 
-        /** Called when the topic was deleted or has lost records. Those that still exist are read again. */
+        /** Called when the records that were read are void. Those that still exist are read again. */
         default void startOver() {}
     }
 
@@ -149,8 +156,8 @@ public final class SharedTopic implements AutoCloseable {
     }
 
     /**
-     * Completes when all records that were in the topic at the start have been passed to the sink. Fails if this object
-     * is closed first.
+     * Completes when all records that were in the topic at the last start have been passed to the sink. Fails if this
+     * object is closed first.
      */
     public CompletableFuture<Void> ready() {
         return ready;
@@ -162,9 +169,13 @@ public final class SharedTopic implements AutoCloseable {
      * that case it is passed to the sink directly.
      *
      * @return the written record. Completes on a thread of this class, which may block for a short time. Fails like
-     *     {@link TopicWriter#write}
+     *     {@link TopicWriter#write}, and while there is a {@link #refusal}
      */
     CompletableFuture<TopicRecord> write(ProducerRecord<String, byte[]> record) {
+        if (refusal.isPresent()) {
+            // For example, somebody has created the topic again without compaction. No proxy would read the record.
+            return CompletableFuture.failedFuture(DescriptionStoreException.unavailable());
+        }
         return writer.write(record)
                 .whenComplete((written, failure) -> {
                     if (failure != null && !(failure instanceof RecordTooLargeException)) {
@@ -219,21 +230,24 @@ public final class SharedTopic implements AutoCloseable {
     private void run() {
         var retries = new Retries(SETUP_BACKOFF, System::nanoTime);
         var refusals = new Retries(UNUSABLE_BACKOFF, System::nanoTime);
-        Optional<Uuid> before = Optional.empty();
+        Optional<Origin> before = Optional.empty();
         boolean truncated = false;
         while (!isClosed()) {
             try (setup) {
-                Uuid id = setup.ensure(cluster);
+                Uuid id = setup.ensure();
+                if (before.filter(known -> known.topicId.equals(id)).isEmpty()) {
+                    setup.proxiedClusterId().ifPresent(cluster::learnId);
+                }
                 refusal = Optional.empty();
                 usable.complete(null);
                 awaitClusterId();
-                if (truncated || (before.isPresent() && !before.get().equals(id))) {
-                    positions.startOver();
-                    sink.startOver();
+                var origin = new Origin(id, cluster.id());
+                if (truncated || (before.isPresent() && !before.get().equals(origin))) {
+                    startOver();
                 }
                 truncated = false;
-                before = Optional.of(id);
-                follow(id);
+                before = Optional.of(origin);
+                follow(origin);
             } catch (TopicUnusableException e) {
                 refusal = Optional.ofNullable(e.getMessage());
                 usable.completeExceptionally(e);
@@ -250,6 +264,22 @@ public final class SharedTopic implements AutoCloseable {
                 return;
             }
             pause(retries.failed());
+        }
+    }
+
+    private void startOver() {
+        // A write must not take a key for free whose record has only not been read again.
+        if (ready.isDone()) {
+            ready = new CompletableFuture<>();
+        }
+        failReadyIfClosed();
+        positions.startOver();
+        sink.startOver();
+    }
+
+    private void failReadyIfClosed() {
+        if (isClosed()) {
+            ready.completeExceptionally(new IllegalStateException("closed"));
         }
     }
 
@@ -275,13 +305,13 @@ public final class SharedTopic implements AutoCloseable {
     }
 
     /**
-     * Reads until this object is closed or the topic with the given id no longer exists.
+     * Reads until this object is closed, or the topic or the proxied cluster is no longer that of the origin.
      *
      * @throws OffsetOutOfRangeException if the topic has lost records
      * @throws AuthenticationException if a broker or its certificate was rejected; only a new client reads changed key
      *     files
      */
-    private void follow(Uuid id) throws InterruptedException {
+    private void follow(Origin origin) throws InterruptedException {
         long start = System.nanoTime();
         long checkedAt = start;
         var checks = new Retries(SETUP_BACKOFF, System::nanoTime);
@@ -290,11 +320,11 @@ public final class SharedTopic implements AutoCloseable {
         releaseAdminUnlessWatching();
         try (Reader opened = readers.get()) {
             reader = opened;
-            while (!isClosed()) {
+            while (!isClosed() && cluster.id().equals(origin.clusterId)) {
                 if ((failed && checks.isDue()) || (isWatching() && System.nanoTime() - checkedAt > CHECK_NANOS)) {
                     boolean afterFailure = failed;
                     failed = false;
-                    if (isGone(id)) {
+                    if (isGone(origin.topicId)) {
                         return;
                     }
                     if (afterFailure) {
@@ -398,7 +428,7 @@ public final class SharedTopic implements AutoCloseable {
     @Override
     public void close() {
         closed.countDown();
-        ready.completeExceptionally(new IllegalStateException("closed"));
+        failReadyIfClosed();
         Reader open = reader;
         if (open != null) {
             open.wakeUp();

@@ -199,8 +199,8 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
     @Override
     public void startOver() {
         log.error(
-                "Topic {} was deleted or has lost records. Reading it again. Topoxy will request missing topology"
-                        + " descriptions from running applications.",
+                "Topic {} was deleted or has lost records, or the cluster was replaced. Reading it again. Topoxy will"
+                        + " request missing topology descriptions from running applications.",
                 topic);
         clear();
     }

@@ -84,16 +84,19 @@ public final class TopicSetup implements AutoCloseable {
     /**
      * Creates the topic if it does not exist. Blocks up to the timeouts of the admin client.
      *
-     * @param cluster gets its id if it has the topic, and if the settings do not name one
      * @return the id of the topic, which changes if the topic is deleted and created again
      * @throws ExecutionException if the cluster currently cannot be reached; a retry may succeed
      */
-    Uuid ensure(ProxiedCluster cluster) throws TopicUnusableException, ExecutionException, InterruptedException {
-        Uuid topicId = ensure();
-        if (settings.isInProxiedCluster() && settings.clusterId().isEmpty()) {
-            Optional.ofNullable(admin().describeCluster().clusterId().get()).ifPresent(cluster::setId);
-        }
-        return topicId;
+    Uuid ensure() throws TopicUnusableException, ExecutionException, InterruptedException {
+        Optional<Uuid> existing = findUsable();
+        return existing.isPresent() ? existing.get() : create();
+    }
+
+    /** Returns the id of the proxied cluster if that has the topic, and the settings name none. Blocks like {@link #ensure}. */
+    Optional<String> proxiedClusterId() throws ExecutionException, InterruptedException {
+        return settings.isInProxiedCluster() && settings.clusterId().isEmpty()
+                ? Optional.ofNullable(admin().describeCluster().clusterId().get())
+                : Optional.empty();
     }
 
     /** Does what {@link #ensure} does, but only validates a creation. Returns what it found, for the user. */
@@ -152,11 +155,6 @@ public final class TopicSetup implements AutoCloseable {
                         .sorted()
                         .toList())
                 .whenCompleteAsync((brokers, failure) -> admin.close(CLOSE_TIMEOUT));
-    }
-
-    Uuid ensure() throws TopicUnusableException, ExecutionException, InterruptedException {
-        Optional<Uuid> existing = findUsable();
-        return existing.isPresent() ? existing.get() : create();
     }
 
     /** Returns the id of the topic, or empty if it does not exist. */

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -75,7 +74,7 @@ final class TopicWriter implements AutoCloseable {
             if (rejection != null && !retries.isDue()) {
                 throw rejection;
             }
-            current = settings.access().create(settings.producer(), KafkaProducer::new);
+            current = settings.access().create(settings.producer(), ExistingTopicsProducer::create);
         }
         return current;
     }
