@@ -50,6 +50,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.annotation.InterfaceAudience;
 import org.slf4j.LoggerFactory;
 
 /** Checks the allowed dependencies between packages. The compiler checks those between modules. */
@@ -75,6 +76,22 @@ class ArchitectureTest {
             "java.util.concurrent.(Executors|ForkJoinPool|\\w*ThreadPoolExecutor)\\..*",
             "java.util.concurrent.CompletableFuture.(\\w+Async\\([^,]*\\)|(orTimeout|completeOnTimeout|delayedExecutor)\\(.*)",
             ".*\\.(ModelClock|TaskRunner).SYSTEM");
+
+    /** What to compare with the source of a new kafka-clients, by purpose. Add a class only if no public API will do. */
+    private static final List<String> USERS_OF_KAFKA_INTERNALS = Stream.of(
+                    // Schemas, error responses and enums of the protocol
+                    "FieldLayout FilterCall DescriptionCodec PushErrorMapping PushOutcomes",
+                    "InitialRebalanceDelay WaitingResponses ResultObserver TrainingScript",
+                    // Logins and certificates, which must work as in Kafka's clients and brokers
+                    "ClientSecurity PasswordCredentials TokenCredentials SaslProperties ServerTls TlsSection",
+                    // Clients that do what the public ones cannot
+                    "ExistingTopicsProducer BrokerClient Brokers ClusterQueries",
+                    // Client metrics, with the shaded Protobuf
+                    "OtlpForwarder ResourceAttributes ReportReceiver",
+                    // Utilities
+                    "FleetLayout LegalTopicNames RateLimitedLog")
+            .flatMap(names -> Stream.of(names.split(" ")))
+            .toList();
 
     @ArchTest
     static final ArchRule loggers_of_the_monitor_are_named_after_their_feature = noClasses()
@@ -200,6 +217,28 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("org.apache.kafka..", "dev.topoxy.filters..", MONITOR);
+
+    /**
+     * Any release of kafka-clients may change what it does not mark as public. The exceptions are the generated messages
+     * and the classes that read and write them, which are used everywhere. Constants are compiled in, and not seen here.
+     */
+    @ArchTest
+    static void only_the_listed_classes_use_internal_classes_of_kafka(JavaClasses classes) {
+        Set<String> users = classes.stream()
+                .filter(type -> type.getDirectDependenciesFromSelf().stream()
+                        .anyMatch(dependency ->
+                                isInternalToKafka(dependency.getTargetClass().getBaseComponentType())))
+                .map(type -> type.getName().replaceAll(".*\\.|\\$.*", ""))
+                .collect(Collectors.toCollection(TreeSet::new));
+
+        assertThat(users).containsExactlyInAnyOrderElementsOf(USERS_OF_KAFKA_INTERNALS);
+    }
+
+    private static boolean isInternalToKafka(JavaClass type) {
+        return type.getName().startsWith("org.apache.kafka.")
+                && !type.getPackageName().matches("org.apache.kafka.common.(message|protocol)")
+                && !type.reflect().getNestHost().isAnnotationPresent(InterfaceAudience.Public.class);
+    }
 
     @ArchTest
     static final ArchRule only_the_program_divides_the_heap = noClasses()
