@@ -72,7 +72,7 @@ class MaxBytesIT {
     }
 
     @Test
-    void no_push_is_requested_again_from_a_group_whose_description_was_too_large() throws Exception {
+    void only_a_new_instance_is_asked_again_for_a_description_that_was_too_large() throws Exception {
         try (RawClient client = RawClient.connect(proxy.bootstrap())) {
             RawMember large = RawMember.of(client, "too-large", "member");
             RawMember small = RawMember.of(client, "small-enough", "member");
@@ -87,7 +87,7 @@ class MaxBytesIT {
             assertThat(RawMember.of(client, "too-large", "second")
                             .join(FastHeartbeatBroker.INPUT)
                             .topologyDescriptionRequired())
-                    .isFalse();
+                    .isTrue();
         }
     }
 

@@ -86,11 +86,16 @@ final class GroupPush {
     }
 
     /** Records a heartbeat. Returns whether the caller must read the stored digest, and pass it to {@link #lookedUp}. */
-    synchronized boolean heartbeat(PushNeed need, Rules rules, long now) {
+    synchronized boolean heartbeat(String memberId, PushNeed need, Rules rules, long now) {
         boolean isMissing = need == PushNeed.NEEDED && !rules.pluginDecides;
         if (hasJoin) {
             hasJoin = false;
             afterJoin(isMissing, rules, now);
+        }
+        boolean isSettled = state.phase() == Phase.STORED || state.phase() == Phase.REJECTED;
+        if (isSettled && newcomer != null && isOfNewcomer(memberId)) {
+            // It was the push of an earlier instance that has ended.
+            awaitNewcomer(newcomer);
         }
         if (rules.pluginDecides) {
             pluginWaits |= need == PushNeed.NEEDED;
@@ -181,13 +186,13 @@ final class GroupPush {
         settle(isOfNewcomer(memberId) ? newcomer : null, Phase.REJECTED);
     }
 
-    /** Ends the request, unless a newer instance than the sender has joined. That one is asked next, if it has not been. */
+    /** Ends the request, unless the newcomer has been asked since. */
     private void settle(@Nullable Instance sender, Phase result) {
-        if (newcomer == null || newcomer.equals(sender)) {
+        if (sender != null && sender.equals(newcomer)) {
             newcomer = null;
+        }
+        if (newcomer == null || !newcomer.hasMember(askedMember)) {
             state.enter(result);
-        } else if (!newcomer.hasMember(askedMember)) {
-            awaitNewcomer(newcomer);
         }
     }
 }

@@ -70,7 +70,7 @@ public final class PushRequests {
         GroupPush.Rules rules = rules();
         groups.pluginDecided(topology.groupId(), rules.pluginDecides() && need == PushNeed.UNKNOWN);
         GroupPush group = stateOf(topology);
-        if (group.heartbeat(need, rules, now())) {
+        if (group.heartbeat(memberId, need, rules, now())) {
             // If this fails, it is repeated after the backoff.
             CompletableFuture<Void> unused = service.lookUp(client, topology).thenAccept(group::lookedUp);
         }

@@ -97,6 +97,15 @@ class PushRequestsTest {
     }
 
     @Test
+    void a_rejected_instance_is_not_asked_again_while_a_newer_one_is_silent() {
+        members.join(TOPOLOGY, "v1");
+        members.join(TOPOLOGY, "v2");
+        members.requests.tooLarge(TOPOLOGY, "v1");
+        assertThat(members.asks(TOPOLOGY, "v1")).isFalse();
+        assertThat(members.asks(TOPOLOGY, "v2")).isTrue();
+    }
+
+    @Test
     void a_description_that_was_too_large_is_requested_in_a_new_group_with_the_same_id() {
         members.requests.tooLarge(TOPOLOGY, "v1");
         members.requests.forget("g");
