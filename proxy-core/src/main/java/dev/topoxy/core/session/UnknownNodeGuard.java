@@ -9,7 +9,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /**
  * Prevents a bootstrap server from serving requests that are meant for a specific node. While a node's address is
  * unknown, its clients are connected to a bootstrap server. It also checks the cluster of a bootstrap server, before
- * the proxy learns addresses from a response that has no cluster id. Runs on the connection's event loop.
+ * the proxy or the client relies on a response that has no cluster id. Runs on the connection's event loop.
  */
 final class UnknownNodeGuard {
 
@@ -52,7 +52,7 @@ final class UnknownNodeGuard {
         if (passed) {
             return true;
         }
-        if (!clusterChecked && hasAddressesWithoutClusterId(apiKey, version)) {
+        if (!clusterChecked && needsClusterCheck(apiKey, version)) {
             clusterChecked = true;
             if (!isOfKnownCluster(connection)) {
                 connection.checkCluster();
@@ -75,8 +75,13 @@ final class UnknownNodeGuard {
         return atNode;
     }
 
-    private static boolean hasAddressesWithoutClusterId(short apiKey, short version) {
+    /**
+     * Returns whether the response has no cluster id, but something that is only valid in its cluster: addresses, or a
+     * producer id. With the id of another producer, records would be dropped as duplicates.
+     */
+    private static boolean needsClusterCheck(short apiKey, short version) {
         return apiKey == ApiKeys.FIND_COORDINATOR.id
+                || apiKey == ApiKeys.INIT_PRODUCER_ID.id
                 || (apiKey == ApiKeys.METADATA.id && version < FIRST_METADATA_WITH_CLUSTER_ID);
     }
 

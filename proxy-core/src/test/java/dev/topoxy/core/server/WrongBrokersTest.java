@@ -48,6 +48,7 @@ class WrongBrokersTest {
     private static final byte[] METADATA = Frames.request(12, 2, new MetadataRequestData());
     private static final byte[] FIND_COORDINATOR = Frames.request(3, 3, new FindCoordinatorRequestData());
     private static final byte[] OLD_METADATA = Frames.request(1, 4, new MetadataRequestData());
+    private static final byte[] INIT_PRODUCER_ID = Frames.opaqueRequest(ApiKeys.INIT_PRODUCER_ID.id, 4, 5, 20);
 
     /** A cluster, and the address of its node 0. */
     private record Cluster(String id, HostPort node) {}
@@ -108,7 +109,7 @@ class WrongBrokersTest {
 
     @Test
     void no_response_of_another_cluster_reaches_a_client_even_if_it_has_no_cluster_id() throws Exception {
-        for (byte[] request : List.of(METADATA, FIND_COORDINATOR, OLD_METADATA)) {
+        for (byte[] request : List.of(METADATA, FIND_COORDINATOR, OLD_METADATA, INIT_PRODUCER_ID)) {
             AtomicReference<Cluster> known = new AtomicReference<>();
             AtomicReference<Cluster> behindBootstrap = new AtomicReference<>();
             try (ScriptedBroker node = brokerOf(known);
