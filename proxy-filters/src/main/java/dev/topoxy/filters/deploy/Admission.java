@@ -104,7 +104,7 @@ final class Admission {
     }
 
     private CompletableFuture<Void> withoutStore(Candidate candidate) {
-        candidate.storeUnavailable(reviewer.isStoreLoading(), deployments.nanoTime());
+        candidate.storeUnavailable(reviewer.isStoreLoading(), deployments.now(), deployments.nanoTime());
         boolean isChanged = candidate.isChanged();
         log.warn(
                 candidate.groupId() + isChanged,

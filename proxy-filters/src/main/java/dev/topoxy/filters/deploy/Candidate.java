@@ -75,6 +75,7 @@ final class Candidate {
 
     private Phase phase = new Unasked();
     private long reviewStartedAt;
+    private Arrival timeoutStart;
     private Optional<NewVersion> version = Optional.empty();
     private Missing missing = Missing.NOTHING;
     private OptionalLong foundOthersAt = OptionalLong.empty();
@@ -97,6 +98,7 @@ final class Candidate {
         this.arrival = arrival;
         this.canDescribe = canDescribe;
         this.reviewStartedAt = arrival.nanoTime();
+        this.timeoutStart = arrival;
     }
 
     String groupId() {
@@ -109,6 +111,11 @@ final class Candidate {
 
     Arrival arrival() {
         return arrival;
+    }
+
+    /** Returns the start of the time limit for a handover, which does not include a wait for the store. */
+    synchronized Arrival timeoutStart() {
+        return timeoutStart;
     }
 
     ByteBuffer serializedTopology() {
@@ -178,8 +185,9 @@ final class Candidate {
      * Records that the push could not be reviewed without the store. A version that is known to differ waits for it. So
      * does any instance at first while the store is loading, because a sidecar starts together with its application.
      */
-    synchronized void storeUnavailable(boolean isLoading, long now) {
+    synchronized void storeUnavailable(boolean isLoading, Instant time, long now) {
         missing = Missing.STORE;
+        timeoutStart = new Arrival(time, now);
         if (isChanged() || (isLoading && now - arrival.nanoTime() <= DESCRIPTION_NANOS)) {
             postponeReview(now);
         } else {

@@ -68,12 +68,12 @@ final class WaitingRoom {
         versions.removeIf(
                 each -> !each.key().equals(key) && membersOf(each, now).isEmpty());
         if (versions.stream().noneMatch(each -> each.key().equals(key)) && versions.size() < MAX_VERSIONS) {
-            versions.add(new NewVersion(candidate.groupId(), key, candidate.arrival(), timeout));
+            versions.add(new NewVersion(candidate.groupId(), key, candidate.timeoutStart(), timeout));
         }
         Optional<NewVersion> version =
                 versions.stream().filter(each -> each.key().equals(key)).findFirst();
         version.filter(each -> membersOf(each, now).isEmpty())
-                .ifPresent(each -> each.startAttempt(candidate.arrival(), timeout));
+                .ifPresent(each -> each.startAttempt(candidate.timeoutStart(), timeout));
         return version;
     }
 

@@ -186,4 +186,13 @@ class StoreOutageTest extends DeploymentFixture {
 
         assertThat(coordinator.members).contains("new");
     }
+
+    @Test
+    void an_outage_does_not_count_towards_the_timeout_of_a_deployment() {
+        join(CHANGED, "new");
+        run(TIMEOUT.plusMinutes(1), CHANGED, "new");
+        isDown = false;
+
+        assertThat(run(Duration.ofMinutes(1), CHANGED, "new").errorMessage()).isNull();
+    }
 }
