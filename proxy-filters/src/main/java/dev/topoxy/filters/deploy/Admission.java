@@ -85,6 +85,9 @@ final class Admission {
      */
     CompletableFuture<Void> described(Candidate candidate, StreamsGroupTopologyDescription description, Call call) {
         String digest = DescriptionDigest.of(description);
+        if (!reviewer.comparesDescriptions()) {
+            candidate.expectNoDescription();
+        }
         return reviewer.storedDigest(candidate.groupId(), candidate.topology(), call)
                 .thenCompose(stored -> candidate.screen(digest, stored)
                         ? review(candidate, Optional.of(description), call).thenCompose(ruling -> {

@@ -81,6 +81,11 @@ final class ChangeReviewer {
         return !service.isLoaded();
     }
 
+    /** Returns whether reviews compare descriptions, and not only topics. */
+    boolean comparesDescriptions() {
+        return descriptions.allowsReviewOfDescriptions();
+    }
+
     /** Returns whether descriptions that other proxies store arrive here. Only such a store can lag. */
     boolean isStoreShared() {
         return service.history().map(history -> history.lag().isPresent()).orElse(true);

@@ -188,6 +188,17 @@ class StoreOutageTest extends DeploymentFixture {
     }
 
     @Test
+    void no_instance_waits_for_a_description_that_would_not_be_compared() {
+        isDown = false;
+        results = Map.of("decidesPushes", true, "refreshes", false);
+        join(CHANGED, "new");
+        leave("old");
+        coordinator.afterJoin = () -> coordinator.members.add("at-another-proxy");
+
+        assertThat(beat("new").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
+    }
+
+    @Test
     void an_outage_does_not_count_towards_the_timeout_of_a_deployment() {
         join(CHANGED, "new");
         run(TIMEOUT.plusMinutes(1), CHANGED, "new");
