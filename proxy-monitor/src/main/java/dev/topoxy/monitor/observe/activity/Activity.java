@@ -1,6 +1,6 @@
 package dev.topoxy.monitor.observe.activity;
 
-/** What a stream thread or a consumer does, according to the requests of its clients. */
+/** What a stream thread or a consumer is doing, as inferred from the Kafka requests that it sends through the proxy. */
 public enum Activity {
     /** It asks for records, and there are none. */
     IDLE,

@@ -25,7 +25,11 @@ import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Measures what the connections of applications at this proxy wait for. Only {@link #waits} is thread-safe. */
+/**
+ * Measures what the threads of each application wait for, such as new records, a broker or a quota. It times the
+ * requests on their connections to this proxy, and sums them up by thread and by broker every five seconds. Only
+ * {@link #waits} is thread-safe.
+ */
 public final class ActivityTracker implements ObservingFeature {
 
     /** The samples of about a minute make up a {@link BrokerTime}. */

@@ -3,8 +3,8 @@ package dev.topoxy.monitor.observe.activity;
 import java.time.Duration;
 
 /**
- * How long one broker has taken to respond to one application in the last minute. The wait that a fetch asks for, the wait
- * for a rebalance, and the delay of a quota do not count.
+ * The response times of one broker for one application in the last minute. Intended delays do not count: the wait that
+ * a Fetch request allows, the wait for a rebalance, and throttling by a quota.
  *
  * @param broker its node id
  * @param address its own host and port, which are not those that the client connects to

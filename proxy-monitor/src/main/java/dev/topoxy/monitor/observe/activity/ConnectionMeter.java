@@ -9,8 +9,15 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * Adds up the time of one connection by {@link Wait}. A broker serves the requests of a connection in order, so the oldest
- * open one decides. All times are those of {@code nanoTime}. Not thread-safe.
+ * Divides the time of one client connection into the causes in {@link Wait}, such as a long poll or an overdue
+ * response. A broker serves the requests of a connection in order, so the oldest unanswered request decides the cause.
+ * All times are those of {@code nanoTime}. Not thread-safe.
+ *
+ * <p>A response is due when the wait that the client has allowed is over. Each moment is counted for one cause only,
+ * and throttling comes first. The exception is {@link Wait#REFETCH}, which overlaps with the other causes.
+ *
+ * <p>For example, a Fetch allows 500 ms and is answered after 800 ms, and the next Fetch follows 200 ms later. That
+ * second is 50 % {@code POLL}, 30 % {@code FETCH} and 20 % {@code BETWEEN_FETCHES}.
  */
 @SuppressWarnings("EnumOrdinal") // Times are in an array, because an EnumMap would box one for each request.
 final class ConnectionMeter {
@@ -28,7 +35,10 @@ final class ConnectionMeter {
     /** The default of {@code retry.backoff.max.ms}. A client that stays away for longer has turned to another broker. */
     private static final long MAX_BACKOFF = SECONDS.toNanos(1);
 
-    /** A consumer says nothing when it has lost its partitions at a broker, so a longer silence means nothing. */
+    /**
+     * The time after a response is attributed to its request for at most this long. A consumer that has no more
+     * partitions at a broker just stops fetching there, so a longer silence does not show that it is busy.
+     */
     private static final long MAX_SILENCE = SECONDS.toNanos(5);
 
     private static final Wait[] WAITS = Wait.values();

@@ -11,8 +11,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Also follows the offsets of fetches, which show two things. A fetch for records that are known to exist is no long poll,
- * so its response is due at once. And a consumer that goes back to the same offset twice in a row fetches in a loop.
+ * Times the Fetch requests of a connection like any {@link RequestObserver}, and also follows their offsets, which show
+ * two things. A fetch for records that are known to exist is not a long poll, so its response is due at once. And a
+ * consumer that goes back to the same offset twice in a row is fetching the same records in a loop.
  */
 final class FetchOffsetObserver extends RequestObserver {
     private static final FieldSelection.Builder FETCH = FieldSelection.builder(ApiKeys.FETCH);

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where the time of one application goes.
+ * What the threads of one application have been doing in the last minutes, and how fast its brokers respond.
  *
  * @param threads sorted by instance and thread
  * @param brokers sorted by node id

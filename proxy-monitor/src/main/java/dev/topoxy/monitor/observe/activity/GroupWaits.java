@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** What proxies have last measured of one application. They share these records, so their names must stay. */
+/**
+ * The latest measurement of one application: what each of its threads waits for, and the response times of its brokers.
+ * Proxies exchange this record, so do not rename its components.
+ */
 public record GroupWaits(List<ThreadWaits> threads, List<BrokerTime> brokers) {
 
     public GroupWaits {

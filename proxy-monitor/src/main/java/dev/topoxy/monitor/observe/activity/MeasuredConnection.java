@@ -9,7 +9,10 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Gives a connection its {@link ConnectionMeter} once it belongs to an application. */
+/**
+ * Decides whether the requests of one client connection are timed. As soon as the application of the client is known,
+ * it creates the connection's {@link ConnectionMeter} and registers that with the {@link ActivityTracker}.
+ */
 final class MeasuredConnection {
 
     /** Whose time a meter measures, and at which broker. */

@@ -3,7 +3,11 @@ package dev.topoxy.monitor.observe.activity;
 import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** The requests that a thread may wait for, and what the time around them means. Heartbeats have their own thread. */
+/**
+ * The kinds of Kafka requests that a consumer or stream thread may wait for. Each kind says which {@link Wait} the time
+ * counts as before the response is due, while it is overdue, and after it has arrived. Heartbeats are not listed,
+ * because clients send them from a separate thread.
+ */
 enum RequestKind {
     FETCH(Wait.POLL, Wait.FETCH, Wait.BETWEEN_FETCHES, ApiKeys.FETCH, ApiKeys.SHARE_FETCH),
     PRODUCE(Wait.OTHER, Wait.PRODUCE, Wait.OTHER, ApiKeys.PRODUCE),

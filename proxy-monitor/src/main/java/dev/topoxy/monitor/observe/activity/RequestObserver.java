@@ -16,7 +16,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Reports the requests of one API, and their responses, to the meter of a connection. */
+/**
+ * Times the requests of one Kafka API on one client connection. It tells the {@link ConnectionMeter} when a request is
+ * sent, when its response starts, and whether the response has an error or a throttle time.
+ */
 class RequestObserver implements FieldObserver {
     private static final Field ACKS = Field.inRequest(ApiKeys.PRODUCE, "acks");
 
@@ -65,7 +68,7 @@ class RequestObserver implements FieldObserver {
     final MeasuredConnection connection;
     private final Api api;
 
-    /** What follows the errors in the response that passes. */
+    /** How the client will back off after the errors in the current response; null if there are none. */
     private @Nullable Wait backoff;
 
     RequestObserver(Api api, MeasuredConnection connection) {

@@ -11,8 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds brokers that owe a response and send none on any connection, because they are frozen or their packets are lost. Their
- * clients may wait for minutes before they connect again. Only the thread that reads the meters uses this class.
+ * Detects brokers that have stopped responding although their connections stay open, because they are frozen or their
+ * packets are lost. A broker is reported as unreachable if a response is 15 seconds overdue and it has answered on no
+ * measured connection since the last sample. Failed connection attempts would show this too late, because clients may
+ * wait for minutes before they reconnect. Only the thread that reads the meters uses this class.
  */
 final class SilentBrokers {
 

@@ -12,8 +12,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the connections of one thread have spent the last few seconds on. Proxies share these records, so their names must
- * stay.
+ * How one stream thread or consumer has spent the last few seconds, as percentages of time for each {@link Wait} on its
+ * connections. {@link #judge} derives the thread's main activity from them. Proxies exchange this record, so do not
+ * rename its components.
  *
  * @param clientId that of the thread's consumer
  * @param instance the name of its process, as in a {@link Failure.Source}
@@ -74,9 +75,10 @@ public record ThreadWaits(
     }
 
     /**
-     * Returns what has taken most of the time. The thread's own code has what nothing else explains.
+     * Returns the activity that has taken most of the time. Time that no wait explains counts as processing.
      *
-     * @param isBehind whether records in its partitions are overdue. It is then not idle, even if its library fetches ahead.
+     * @param isBehind whether records in its partitions are overdue. It is then not idle, even if its library fetches
+     *     ahead.
      */
     public Verdict judge(boolean isBehind) {
         int held = percent(Wait.FETCH, Wait.RETRY, Wait.QUOTA, Wait.JOIN);

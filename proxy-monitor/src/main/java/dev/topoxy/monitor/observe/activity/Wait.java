@@ -1,6 +1,9 @@
 package dev.topoxy.monitor.observe.activity;
 
-/** What the time of a connection is spent on. Proxies share these names, so they must stay. */
+/**
+ * What a client connection is waiting for at a given moment. Proxies exchange the names of the constants, so do not
+ * rename them.
+ */
 enum Wait {
     /** A fetch waits for new records, as its client has asked it to. */
     POLL,

@@ -22,12 +22,14 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Follows the outages of one cluster's brokers, and the stalls of this proxy. Thread-safe; no method blocks.
+ * Tracks which brokers of one cluster are unreachable or down, and which applications need them. It also records the
+ * stalls of this proxy's event loops, which look the same to a client. Thread-safe; no method blocks.
  *
  * <ol>
- *   <li>A broker is unreachable from a failed attempt to reach it, until it responds or the attempts end. A request that it
- *       does not answer is such an attempt, too.
- *   <li>It is down if the cluster does not list it, although it is unreachable or has replicas, until it is listed again.
+ *   <li>A broker is unreachable after this proxy has failed to connect to it, or a request has stayed unanswered. That
+ *       ends when the broker responds, or when no attempt has failed for a minute.
+ *   <li>A broker is down if Metadata responses no longer list it, and it is unreachable or holds offline replicas. That
+ *       ends when it is listed again.
  * </ol>
  */
 public final class BrokerTracker implements ObservingFeature {
@@ -227,7 +229,10 @@ public final class BrokerTracker implements ObservingFeature {
         }
     }
 
-    /** A blackout hits each application that ran until it began. */
+    /**
+     * An application needs a broker that it was recently referred to. While no broker responds, nobody refers clients,
+     * so every application counts that was active until then.
+     */
     private boolean needs(String groupId, Instant active, Outage outage) {
         Instant referred = referrals.get(new Referral(groupId, outage.broker()));
         return (referred != null && isWithin(RETRY, referred, outage.last()))

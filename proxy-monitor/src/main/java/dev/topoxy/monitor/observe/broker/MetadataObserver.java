@@ -9,7 +9,10 @@ import java.util.HashSet;
 import java.util.Set;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Reads which brokers the cluster lists, and which ones hold offline replicas. Also reports the end of its connection. */
+/**
+ * Reads from the Metadata responses on one connection which brokers the cluster lists, and which brokers hold offline
+ * replicas. It passes both to the {@link BrokerTracker}, and also tells it when the connection closes.
+ */
 final class MetadataObserver implements FieldObserver {
 
     private static final Field BROKERS = Field.inResponse(ApiKeys.METADATA, "brokers");

@@ -8,7 +8,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * What keeps one application from its brokers. Proxies share this record.
+ * The broker outages and proxy stalls that keep one application from reaching its brokers. Proxies exchange this
+ * record, so do not rename its components.
  *
  * @param outages the brokers that are down, and the unreachable ones that the application needs, sorted by node id
  * @param lastReturn when an outage of any broker last ended

@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * A broker that serves no clients.
+ * The outage of one broker: either the cluster no longer lists the broker, or the proxy cannot reach it.
  *
  * @param broker its node id
  * @param address its own host and port; empty if it was down before the proxy had connected to it

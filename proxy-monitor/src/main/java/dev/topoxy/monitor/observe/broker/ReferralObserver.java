@@ -11,8 +11,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads which leaders and coordinators a client is referred to, while a broker is unreachable. A failed attempt to connect
- * does not show who the client is, but the client asks for its leader or coordinator again.
+ * Finds out which applications need an unreachable broker. A failed connection attempt does not show who the client is,
+ * but the client then asks another broker for its partition leaders or its coordinator. So during an outage, this
+ * observer reads which brokers the Metadata and FindCoordinator responses refer the client to.
  */
 record ReferralObserver(Fields fields, BrokerTracker tracker, ClientConnection connection, Attribution.Link client)
         implements FieldObserver {

@@ -6,7 +6,10 @@ import java.util.Deque;
 import java.util.LongSummaryStatistics;
 import java.util.function.LongSupplier;
 
-/** The recent stalls of this proxy's event loops. Those that overlap count as one. Thread-safe. */
+/**
+ * Records the stalls of the last minute, in which an event loop of this proxy stood still and relayed nothing. Stalls
+ * that overlap count as one. Thread-safe.
+ */
 final class StallLog {
 
     private static final long WINDOW_NANOS = Duration.ofMinutes(1).toNanos();

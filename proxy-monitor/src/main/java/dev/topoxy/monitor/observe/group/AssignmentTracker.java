@@ -19,7 +19,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Follows how the work of a group moves between its members, and logs which of it pauses. Not thread-safe. */
+/**
+ * Follows how the tasks or partitions of one group move between its members. It records in the {@link RebalanceLog}
+ * which members come and go, and since when each moved task or partition is not being processed. Not thread-safe.
+ */
 final class AssignmentTracker {
 
     /** Longer than the usual heartbeat interval of the classic protocol, and shorter than its session timeouts. */

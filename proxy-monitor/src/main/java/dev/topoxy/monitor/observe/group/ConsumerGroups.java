@@ -43,7 +43,8 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the plain consumers that use {@code group.protocol=consumer}, and those of share groups.
+ * Observes the heartbeats of consumer groups with {@code group.protocol=consumer} and of share groups, and reports
+ * their members and assignments to the {@link GroupRegistry}.
  *
  * @param topicNames is needed because these protocols only send the ids of topics
  */

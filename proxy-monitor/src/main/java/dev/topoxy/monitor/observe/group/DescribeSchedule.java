@@ -7,7 +7,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 
-/** Decides when to ask the broker for all members of a group, and keeps the number of processes. Not thread-safe. */
+/**
+ * Decides when the proxy asks the broker to describe a group: ten seconds after the group's epoch has changed, or
+ * sooner if the assignment of a member is unknown. The answer includes members that use other proxies. This class also
+ * keeps the number of processes from the last answer. Not thread-safe.
+ */
 final class DescribeSchedule {
 
     /** Time after a change of the group until it is described, so that one request covers many changes. */

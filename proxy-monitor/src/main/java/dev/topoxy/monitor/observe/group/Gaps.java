@@ -8,7 +8,11 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Remembers the groups of which this proxy has relayed traffic without observing it. Thread-safe. */
+/**
+ * Remembers for which groups this proxy has relayed requests without observing them, because its backlog was full or it
+ * could not read their API version. For a minute after such a gap, the observations of those groups count as
+ * incomplete. Thread-safe.
+ */
 public final class Gaps {
     /** Within this time, heartbeats, commits and queries make up for what was missed. */
     private static final Duration RECOVERY = Duration.ofMinutes(1);
@@ -64,7 +68,7 @@ public final class Gaps {
         return own != null && own.end.isAfter(lastForAll.end) ? own : lastForAll;
     }
 
-    /** Returns why facts about a group may be missing, as sentences for the user. */
+    /** Returns why observations of a group may be missing, as sentences for the user. */
     public Optional<String> whyIncomplete(String groupId, Instant now) {
         return last(groupId).reasonAt(now);
     }

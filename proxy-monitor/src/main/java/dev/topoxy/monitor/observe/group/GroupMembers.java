@@ -28,8 +28,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of one group and their work, as learned from events. Clients and brokers only send what has changed, so
- * the work of a member may be unknown for a while after the proxy has started. Thread-safe.
+ * The live state of one group at this proxy: its members, their tasks or partitions, and its recent rebalances. It is
+ * learned from the joins, heartbeats and assignments that pass. Clients and brokers only send what has changed, so the
+ * assignment of a member may be unknown for a while after the proxy has started. Thread-safe.
+ *
+ * <p>Only a member that the broker's group coordinator has accepted is tracked. The broker does not announce that it
+ * has removed a member, so that is inferred: the member's session timeout has passed, the broker rejects it, it joins
+ * as a new member, or its work goes to another member although it has not released it.
+ *
+ * <p>For example, a member with a session timeout of 45 s sends its last heartbeat at 12:00:00. The first check after
+ * 12:00:45 records that it has timed out, and its tasks count as interrupted since 12:00:00.
  */
 public final class GroupMembers {
 

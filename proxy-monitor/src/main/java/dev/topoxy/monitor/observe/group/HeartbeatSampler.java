@@ -23,8 +23,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * Turns some heartbeats of the classic, consumer or share protocol into events that show that a member is alive. After
- * the broker has accepted one, the connection's heartbeats are not decoded for an interval.
+ * Samples the heartbeats of the classic, consumer or share protocol on one connection, and tells a listener that their
+ * member is alive. After the broker has accepted a heartbeat, the following ones are not decoded for an interval.
  */
 public final class HeartbeatSampler implements MessageObserver<ApiMessage, ApiMessage> {
     /** The APIs that this class can observe. */

@@ -8,8 +8,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * When a member was last seen, and how long it may be silent. It only has primitive fields, so that a heartbeat does not
- * change its size. Times are epoch milliseconds. Not thread-safe.
+ * The proxy's view of the session of one group member: when its last heartbeat passed, its timeouts, and whether it
+ * waits for a JoinGroup response. From these, it tells when the member has expired. All fields are primitive, so that a
+ * heartbeat does not change the object's size in the heap. Times are epoch milliseconds. Not thread-safe.
  */
 final class MemberSession {
 

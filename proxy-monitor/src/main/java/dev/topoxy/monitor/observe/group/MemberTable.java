@@ -10,7 +10,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The current members of one group. Only {@link #peek} is thread-safe. */
+/**
+ * The current members of one group by member id, each with its {@link MemberSession}. Only {@link #peek} is
+ * thread-safe.
+ */
 final class MemberTable {
 
     private static final int MAX_MEMBERS = 1_000;

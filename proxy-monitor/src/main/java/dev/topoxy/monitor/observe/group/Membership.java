@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The members of a group that send heartbeats through one or more proxies, and the last rebalances.
+ * An immutable snapshot of a group: its members and its last rebalances, as seen by one proxy or merged from several.
  *
  * @param members members in the order of their last heartbeats
  * @param rebalances rebalances, newest first
@@ -72,7 +72,7 @@ public record Membership(
         return kind.equals(Optional.of(GroupKind.CONSUMER));
     }
 
-    /** Returns what still holds when it is unknown what has become of the members. */
+    /** Returns this snapshot with its rebalances, but without its members, whose fate is unknown. */
     public Membership withoutMembers() {
         return new Membership(List.of(), rebalances, processes, protocol, kind, Optional.empty());
     }

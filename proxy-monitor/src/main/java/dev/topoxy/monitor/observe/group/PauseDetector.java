@@ -5,7 +5,11 @@ import java.time.Instant;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
-/** Notices that this process was paused, or that its clock has jumped. Thread-safe. */
+/**
+ * Notices that the proxy's own process was paused for more than 20 seconds, or that its wall clock has jumped. The
+ * proxy has seen no heartbeats during a pause, so their absence must not be taken for a failure of the clients.
+ * Thread-safe.
+ */
 public final class PauseDetector {
 
     /** More time between two signs of life is a pause. */
@@ -42,7 +46,8 @@ public final class PauseDetector {
     /** Returns the end of the last pause, even if no tick has followed it yet, or the epoch if there was none. */
     public Instant resumedAt() {
         Instant before = lastAwake;
-        // An observer lives slightly in the past, so a small step back is no jump here.
+        // While an observer runs, the clock shows the time of its frame, which is slightly in the past. So a small step
+        // back is not a jump here.
         if (before != null && Duration.between(before, clock.instant()).abs().compareTo(MAX_GAP) > 0) {
             tick();
         }

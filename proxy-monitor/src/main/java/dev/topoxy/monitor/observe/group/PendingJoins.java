@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The new members of a classic group that wait for the answer to their first join. That takes a whole session if the
- * coordinator waits for a predecessor that has not left. Not thread-safe.
+ * The new members of a classic group that wait for the response to their first JoinGroup request. That can take as long
+ * as the session timeout, if the broker waits for a former member that has crashed without leaving. Not thread-safe.
  */
 final class PendingJoins {
 

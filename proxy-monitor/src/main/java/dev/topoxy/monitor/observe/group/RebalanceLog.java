@@ -21,8 +21,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last rebalances of one group. It is measured after each join and assignment, so members and tasks are in maps that
- * know their size. Not thread-safe.
+ * The last 20 rebalances of one group: what caused each, which members were involved, and for how long which tasks were
+ * interrupted. Not thread-safe.
+ *
+ * <p>A rebalance here is what a user would call one, not one generation or epoch. Members that join or leave for the
+ * same reason, each within 10 seconds of the last, share an entry. Tasks that move within 30 seconds of the entry's
+ * last change belong to it too. A task is not added while it has an open interruption.
+ *
+ * <p>For example, the four threads of a new instance join within two seconds, and three tasks are revoked for them five
+ * seconds later. That is one rebalance with four members and three interrupted tasks.
+ *
+ * <p>The heap size of the log is measured after each join and assignment, so members and tasks are in maps that know
+ * their size.
  */
 final class RebalanceLog {
 

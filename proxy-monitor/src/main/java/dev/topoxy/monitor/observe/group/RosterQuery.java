@@ -8,8 +8,9 @@ import java.util.function.IntFunction;
 import org.slf4j.Logger;
 
 /**
- * Asks the broker for a whole group on the connection of one of its members: after the group has changed, because members
- * may use other proxies, and if something about a member is unknown.
+ * Asks the broker to describe a group, on the connection of one of its members. The answer is the roster: the list of
+ * all members, including those that use other proxies. The query is sent after the group has changed, or if something
+ * about a member at this proxy is unknown.
  */
 public final class RosterQuery {
     private static final Logger log = FeatureLoggers.of(RosterQuery.class);

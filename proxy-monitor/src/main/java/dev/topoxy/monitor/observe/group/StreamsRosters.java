@@ -13,7 +13,11 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Runs a {@link RosterQuery} for the members of streams groups. It must come after the registry. */
+/**
+ * Sends StreamsGroupDescribe on the connection of a member of a streams group, whenever its {@link RosterQuery} says
+ * that the list of all members is due. Its observers must run after those of the {@link GroupRegistry}, which record
+ * the heartbeat first.
+ */
 public record StreamsRosters(GroupRegistry groups) implements ObservingFeature {
 
     @Override

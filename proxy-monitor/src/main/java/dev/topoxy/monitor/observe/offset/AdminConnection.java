@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * The admin client for {@link BrokerQueries}. It is created when it is first needed, and closed when it is idle or has
- * failed, because an open one reconnects all the time. Thread-safe.
+ * Manages the Kafka admin client that sends Topoxy's own {@link BrokerQueries}. The client is created when it is first
+ * needed. It is closed when it is idle or has failed, because an open admin client keeps reconnecting. Thread-safe.
  */
 public final class AdminConnection implements AutoCloseable {
 

@@ -37,7 +37,7 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
-/** Asks the brokers with Kafka's admin client. */
+/** Implements Topoxy's own queries about offsets, groups and transactions with Kafka's admin client. */
 public final class AdminQueries implements BrokerQueries {
 
     /** A broker searches its logs for a time one partition after another, and must answer within the time limit. */

@@ -25,7 +25,7 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Asks about topics with Kafka's admin client. */
+/** Implements Topoxy's own queries about the settings, replicas and sizes of topics with Kafka's admin client. */
 @NullMarked
 record AdminTopicQueries(AdminQueries queries) implements TopicQueries {
 

@@ -13,8 +13,14 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the timestamp at an offset without reading the record. Brokers only answer the opposite question, so it asks for
- * ever earlier times, and then halves the interval. That takes fewer than twenty questions. In doubt, the result is late.
+ * Finds the timestamp of the record at an offset, without reading the record. ListOffsets only answers the opposite
+ * question: which is the first offset at or after a time? So the search asks for ever earlier times until it gets an
+ * earlier offset, and then halves the interval. That takes fewer than twenty requests. If the result is not exact, it
+ * is slightly too late, so that the age of the record is not overstated.
+ *
+ * <p>For example, for a record that is ten minutes old, the search goes back 30 seconds, 4 minutes and 32 minutes. It
+ * then halves the interval between the last two, until the broker returns the very offset or the interval is at most
+ * 0.5 % of the age, here 3 seconds.
  */
 final class ArrivalSearch {
 

@@ -14,7 +14,11 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
-/** Asks the brokers when records arrived that already waited when this proxy started. One thread asks, while any may use it. */
+/**
+ * Looks up when unprocessed records were written, if they were already waiting when this proxy started, so that it has
+ * not seen them arrive. Any thread may request the timestamps at some offsets of a group, and collect them later. One
+ * thread asks the brokers.
+ */
 public final class Arrivals {
 
     private static final Duration EXPIRY = Duration.ofMinutes(10);

@@ -9,8 +9,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
- * Topoxy's own questions to the brokers. They change nothing. Each call is one batch, blocks for a few seconds at most,
- * and returns no answers while the brokers cannot be asked.
+ * The read-only requests that Topoxy itself sends to the brokers, to learn offsets, group states and open transactions
+ * that the relayed traffic does not show. Each call is one batch, blocks for a few seconds at most, and returns no
+ * answers while the brokers cannot be asked.
  */
 public interface BrokerQueries {
 

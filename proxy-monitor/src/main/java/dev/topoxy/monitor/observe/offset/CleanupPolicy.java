@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings that decide which records a topic keeps. Proxies share these records, so their names must stay.
+ * The compaction and retention settings of a topic. Proxies exchange this record, so do not rename its components.
  *
  * @param retention empty unless records are deleted because of their age
  * @param retentionBytes empty unless records are deleted because of the size of their partition

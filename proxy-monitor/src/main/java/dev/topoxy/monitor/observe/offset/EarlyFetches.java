@@ -9,9 +9,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What consumers have fetched before their groups or topics were known, by connection. After a restart of the proxy, a
- * consumer fetches before its first heartbeat, and behind a load balancer another proxy gets its heartbeats. Its session
- * never mentions a quiet partition again. Only observers use it.
+ * Keeps the fetch offsets and partition ends of a connection until its consumer's group and topic names are known. That
+ * is needed after a restart of the proxy, when a consumer fetches before its first heartbeat, and behind a load
+ * balancer, where another proxy gets the heartbeats. The data would not come again, because an incremental fetch
+ * session does not repeat a partition without new records. Only observers use this class.
  */
 final class EarlyFetches {
     /** Time from the first fetch of a connection within which its member is known, also from another proxy. */

@@ -17,8 +17,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a consumer's position from its Fetch requests, and the bounds of its partitions from the responses. Allocates
- * nothing for partitions that are known.
+ * Reads a consumer's position in each partition from its Fetch requests, and the log start offset, last stable offset
+ * and high watermark from the responses. It records them in the {@link OffsetTracker}, and allocates nothing for
+ * partitions that are known.
  */
 final class FetchObserver implements FieldObserver {
 

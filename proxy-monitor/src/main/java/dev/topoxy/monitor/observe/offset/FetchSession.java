@@ -1,8 +1,9 @@
 package dev.topoxy.monitor.observe.offset;
 
 /**
- * The partitions that one connection fetches, from one full request to the next. A broker leaves a partition out of a
- * response if nothing has changed, so each response confirms the bounds of all of them.
+ * Remembers when the broker last answered in one incremental fetch session (KIP-227), which lasts from one full Fetch
+ * request to the next. The broker leaves unchanged partitions out of a response, so each response confirms the start
+ * and end offsets of all partitions in the session.
  */
 final class FetchSession {
 

@@ -13,9 +13,9 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Asks the brokers how far groups have got. A share group commits nothing, so the end of a partition minus the group's lag
- * takes the place of its committed offset. Its start offset would not do: the brokers store that one acknowledgement
- * late, so an idle group would never reach the end.
+ * Asks the brokers for the committed offsets of groups, and derives an equivalent for share groups. A share group
+ * commits nothing, so the end of a partition minus the group's lag takes the place of its committed offset. The group's
+ * start offset would not do: the brokers store it one acknowledgement late, so an idle group would never reach the end.
  */
 record GroupPositions(OffsetTracker tracker, BrokerQueries brokers) {
 

@@ -14,9 +14,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 
 /**
- * Chooses which of the stopped groups that only the brokers name are worth following. A cluster may have thousands that
- * never used the proxy, so they share a small number of partitions. Half of it is kept for groups that stopped shortly
- * before the proxy started. Not thread-safe.
+ * Chooses which stopped groups the proxy monitors, among those that it only knows from ListGroups. A cluster may have
+ * thousands of such groups that never used the proxy, so together they get a budget of at most 2,000 partitions. Half
+ * of the budget is reserved for groups that stopped shortly before the proxy started. Not thread-safe.
  */
 final class ListedGroups {
     private static final Logger log = FeatureLoggers.of(ListedGroups.class);

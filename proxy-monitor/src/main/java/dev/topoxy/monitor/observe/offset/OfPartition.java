@@ -4,7 +4,10 @@ import dev.topoxy.filters.support.LegalTopicNames;
 import java.util.Comparator;
 import org.apache.kafka.common.TopicPartition;
 
-/** A record about one partition. Shared and stored records cannot contain a {@link TopicPartition}. */
+/**
+ * Implemented by Java records that describe one partition. They have the topic and the partition number as separate
+ * components, because records that proxies exchange or store cannot contain a {@link TopicPartition}.
+ */
 public interface OfPartition {
 
     Comparator<OfPartition> BY_NAME = Comparator.comparing(OfPartition::topic).thenComparingInt(OfPartition::partition);

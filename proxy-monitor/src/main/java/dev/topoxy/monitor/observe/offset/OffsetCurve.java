@@ -5,8 +5,9 @@ import java.util.OptionalDouble;
 import java.util.stream.IntStream;
 
 /**
- * An offset over time, as a line through a few points. When it is full, it drops the point that changes its shape least,
- * so it keeps the corners of bursts and covers any time. Times are in milliseconds. Not thread-safe.
+ * The growth of an offset over time, approximated by a line through a fixed number of points. When all points are used,
+ * the one that changes the shape least is dropped, so the line keeps the corners of bursts and can cover any length of
+ * time. Times are in milliseconds. Not thread-safe.
  */
 public final class OffsetCurve {
 

@@ -19,7 +19,10 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/** Feeds the {@link OffsetTracker} of a cluster from the traffic and from Topoxy's own queries. Thread-safe. */
+/**
+ * Sets up the tracking of offsets for one cluster. It gives each connection the observers of commits, fetches and
+ * writes, and regularly starts Topoxy's own queries to the brokers. Both fill the {@link OffsetTracker}. Thread-safe.
+ */
 public final class OffsetFeature implements ObservingFeature, AutoCloseable {
 
     private static final RateLimitedLog log =

@@ -43,7 +43,9 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * Watches the small requests of one connection that set, return or delete offsets. Only what succeeded counts.
+ * Observes the requests of one connection that commit, look up or delete offsets, such as OffsetCommit, OffsetFetch,
+ * ListOffsets and DeleteGroups. Their results go to the {@link OffsetTracker}, if the broker has returned no error.
+ * Offsets in a transaction only count as committed when the transaction commits.
  *
  * @param protocols gets the security protocol of each answered request
  */

@@ -7,10 +7,12 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What the traffic has not shown about a group, so that the brokers must be asked.
+ * The offsets and other values of one group that Topoxy must ask the brokers for, because the relayed traffic has not
+ * shown them.
  *
  * @param allCommits whether to ask for all committed offsets, because no partition is known
- * @param starts is only asked where the committed offset stands, because only such a partition can lose records
+ * @param starts partitions whose log start offset is wanted. It is only asked for if the committed offset has not
+ *     moved, because only such a partition can lose records.
  * @param transactions the first offsets of open transactions whose producers are unknown
  * @param members whether to ask if the group has members
  * @param readsCommitted whether the last stable offsets belong to the ends

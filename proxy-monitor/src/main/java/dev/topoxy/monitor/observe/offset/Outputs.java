@@ -7,7 +7,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The growth of the partitions that one group writes to, from the offsets that its records get. Not thread-safe. */
+/**
+ * Measures how fast the partitions grow that one group writes to, from the base offsets in Produce responses. Not
+ * thread-safe.
+ */
 final class Outputs {
 
     /** Records may be written in one go at each commit. */

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What proxies have seen of one group in one partition, and when. Proxies share these records, so their names must stay.
+ * A snapshot of the offsets that proxies have observed for one group in one partition: its commit, its last fetch and
+ * the bounds of the log, each with its time. Proxies exchange this record, so do not rename its components.
  *
  * @param commit empty until a broker has accepted or named the committed offset
  * @param committer the last commit that passed a proxy
@@ -155,7 +156,7 @@ public record PartitionFacts(
                                         Collections.max(List.of(one.confirmedAt, other.confirmedAt)))));
     }
 
-    /** A proxy that has just started has seen no records yet. */
+    /** Takes the latest fetch, with the latest known records. A proxy that has just started has seen none yet. */
     private static Optional<Fetch> mergeFetches(List<Fetch> fetches) {
         return latest(fetches, Fetch::at).map(last -> {
             Fetch withRecords = latest(
@@ -174,7 +175,10 @@ public record PartitionFacts(
         });
     }
 
-    /** Queries only ask for the start when it matters. */
+    /**
+     * Takes the latest end, with the latest known start. They may come from different proxies, because queries do not
+     * always ask for the start.
+     */
     private static Optional<Log> mergeLogs(List<Log> logs) {
         return furthest(logs, Log::knownAt, Log::end).map(last -> {
             Log withStart = latest(
@@ -203,7 +207,7 @@ public record PartitionFacts(
         return facts.stream().max(byTime(time));
     }
 
-    /** Returns the latest fact, or one with a higher offset that was seen at the same time. */
+    /** Returns the latest observation, or one with a higher offset that was seen at the same time. */
     private static <T> Optional<T> furthest(List<T> facts, Function<T, Instant> time, ToLongFunction<T> offset) {
         return latest(facts, time)
                 .flatMap(last -> facts.stream()

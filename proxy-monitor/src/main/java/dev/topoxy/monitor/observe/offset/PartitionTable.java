@@ -11,7 +11,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** The partitions of one group by topic and number, up to a maximum. Not thread-safe. */
+/**
+ * Looks up the {@link TrackedPartition}s of one group by topic and partition number, without allocating. It holds a
+ * limited number of partitions, and remembers if one did not fit. Not thread-safe.
+ */
 final class PartitionTable implements Iterable<TrackedPartition> {
 
     /** The partitions of each topic, sorted by number. */

@@ -10,7 +10,10 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
-/** The offsets of open transactions. They only count when their transaction commits. Thread-safe. */
+/**
+ * Holds the offsets that producers have sent with TxnOffsetCommit until their transaction ends, because they only count
+ * as committed if the transaction commits. Thread-safe.
+ */
 final class PendingCommits {
 
     /** The default of {@code transaction.max.timeout.ms}. */

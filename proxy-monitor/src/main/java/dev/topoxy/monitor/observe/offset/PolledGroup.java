@@ -9,7 +9,10 @@ import java.util.Set;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** What polls have shown of one group in {@link PolledOffsets}. Thread-safe. */
+/**
+ * The committed offsets and partition bounds of one group that uses no proxy, as {@link PolledOffsets} has last queried
+ * them from the brokers. Thread-safe.
+ */
 final class PolledGroup {
     private final Map<TopicPartition, TrackedPartition> partitions = new HashMap<>();
 

@@ -25,8 +25,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 
 /**
- * The offsets of groups whose traffic no proxy sees, so that all of them come from queries. One thread polls; {@link
- * #find} is thread-safe and does not block.
+ * Polls the brokers for the committed offsets and partition ends of groups that use no proxy, so that their lag is
+ * known although their traffic is not seen. One thread polls; {@link #find} is thread-safe and does not block.
  */
 public final class PolledOffsets {
 

@@ -11,7 +11,10 @@ import dev.topoxy.monitor.observe.traffic.TopicNames;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Takes the growth of an application's output topics from the offsets that its records get. */
+/**
+ * Reads the base offsets in the Produce responses of a Streams application. They show how fast its output topics grow,
+ * and how far it has written its changelogs.
+ */
 final class ProduceObserver implements FieldObserver {
 
     private static final FieldSelection.Builder PRODUCE = FieldSelection.builder(ApiKeys.PRODUCE);
@@ -41,7 +44,10 @@ final class ProduceObserver implements FieldObserver {
         return FIELDS;
     }
 
-    /** Other producers share nothing with a consumer but a default client id. */
+    /**
+     * Only the producers of Kafka Streams count. Any other producer may match a consumer only because both have the
+     * same default client id.
+     */
     @Override
     public boolean isInterested() {
         return link.role() == ClientRole.PRODUCER && link.groupId() != null;

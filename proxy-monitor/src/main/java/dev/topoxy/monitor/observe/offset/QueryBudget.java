@@ -3,9 +3,10 @@ package dev.topoxy.monitor.observe.offset;
 import java.util.function.LongSupplier;
 
 /**
- * Limits Topoxy's own queries to a cluster. A query is one batch of questions to the brokers that it concerns. All
- * queries are charged, and work that can wait only starts while enough is left. The lag of the proxy's applications never
- * waits, because a {@link QueryRound} needs less than the budget grows between two rounds. Thread-safe.
+ * Limits the rate of Topoxy's own queries to a cluster, as a token bucket. A query is one batch of questions to the
+ * brokers that it concerns. Every query is charged, but only work that can wait checks the budget before it starts.
+ * Queries for the lag of the proxy's applications are never delayed, because a {@link QueryRound} uses less than the
+ * budget grows between two rounds. Thread-safe.
  */
 public final class QueryBudget {
     /** The average number of queries. */

@@ -5,7 +5,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.errors.AuthorizationException;
 
-/** How the brokers have answered this proxy's questions about one group. Not thread-safe. */
+/**
+ * Remembers this proxy's own queries about one group: when the brokers were last asked, whether they reported members,
+ * and which queries were denied or have failed. Those are only repeated after a pause. Not thread-safe.
+ */
 final class QueryHistory {
     /** Brokers log each request that they deny. */
     private static final long AFTER_DENIAL_MS = 300_000;

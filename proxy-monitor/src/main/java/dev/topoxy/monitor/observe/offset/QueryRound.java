@@ -18,8 +18,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 
 /**
- * One round of questions about what the traffic has not shown. It sends each broker a few batches at most. With more to
- * ask than fits into a round, groups take turns. Those that have not used a proxy come last.
+ * One round of Topoxy's own queries for the commits, partition bounds, open transactions and members that the relayed
+ * traffic has not shown. It sends each broker a few batches at most. If there is more to ask than fits into a round,
+ * groups take turns, and groups that have not used a proxy come last.
  */
 final class QueryRound {
     private static final int MAX_GROUPS = 500;

@@ -6,9 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The groups that the client of one connection may belong to. There are several if consumers on one host share a client
- * id, as those of librdkafka do by default; then the topic decides. Takes no shared lock and allocates nothing, except
- * every few seconds. Not thread-safe.
+ * Finds the group to which the fetches or writes of one connection belong. There are several candidates if consumers of
+ * different groups on one host share a client id, as those of librdkafka do by default; then the fetched topic decides.
+ * Takes no shared lock and allocates nothing, except every few seconds. Not thread-safe.
  */
 final class ReaderGroups {
 

@@ -5,7 +5,8 @@ import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The topics in the topology of a group with the streams protocol that hold state, or pass records on.
+ * The changelog and repartition topics that the topology of a streams group declares, as StreamsGroupDescribe returns
+ * them.
  *
  * @param changelogs with the settings that the application has asked for. A source topic may serve as a changelog.
  */

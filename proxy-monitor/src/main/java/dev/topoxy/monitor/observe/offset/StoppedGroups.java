@@ -23,8 +23,9 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for the groups that had stopped before this proxy started. The tracker gets those that still have offsets, but no
- * members. One thread asks, while any may add.
+ * Finds the groups that had stopped before this proxy started, so that their lag is monitored although they send no
+ * traffic. Candidates that still have committed offsets but no members are added to the {@link OffsetTracker}. Any
+ * thread may add candidates, and one thread asks the brokers.
  */
 public final class StoppedGroups {
 

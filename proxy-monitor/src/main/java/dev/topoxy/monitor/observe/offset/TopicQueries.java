@@ -8,8 +8,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Topoxy's questions about the settings and sizes of topics. They change nothing, block, and return no answers while the
- * brokers cannot be asked.
+ * The read-only requests that Topoxy itself sends to the brokers about the settings and sizes of topics. The methods
+ * block, and return no answers while the brokers cannot be asked.
  */
 @NullMarked
 public interface TopicQueries {

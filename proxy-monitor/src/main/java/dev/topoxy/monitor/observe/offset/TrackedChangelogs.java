@@ -9,7 +9,10 @@ import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** The changelog partitions that one group has recently written or restored, up to a maximum. Not thread-safe. */
+/**
+ * Tracks, for each changelog partition that one group has recently used, how far it was written and between which
+ * offsets a state store was restored from it. It holds a limited number of partitions. Not thread-safe.
+ */
 final class TrackedChangelogs {
     private final Map<String, IntObjectHashMap<TrackedTrail>> topics = new HashMap<>();
     private final int capacity;

@@ -3,7 +3,10 @@ package dev.topoxy.monitor.observe.offset;
 import java.time.Instant;
 import java.util.Optional;
 
-/** What this proxy has seen of the commits of a group in one partition. Not thread-safe. */
+/**
+ * The committed offset of one group in one partition as this proxy knows it, with the member that committed it and the
+ * times at which it was seen. Not thread-safe.
+ */
 final class TrackedCommit {
     private long offset = -1;
     private long streamTime = -1;
@@ -29,7 +32,10 @@ final class TrackedCommit {
         return true;
     }
 
-    /** Records the offset that a broker has named, unless a commit may have overtaken the question. */
+    /**
+     * Records the offset from an OffsetFetch response. A lower offset than the known one is ignored if a commit has
+     * passed at about the time of the request, because the response may be older than that commit.
+     */
     void named(CommittedOffset commit, long askedAt) {
         if (commit.offset() >= offset || askedAt - passedAt >= PartitionFacts.SAME_TIME.toMillis()) {
             confirm(commit, Math.max(askedAt, confirmedAt));

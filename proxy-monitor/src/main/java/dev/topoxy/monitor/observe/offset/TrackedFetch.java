@@ -4,7 +4,11 @@ import dev.topoxy.core.wire.Batches;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What this proxy has seen of the fetches of a group in one partition. Allocates nothing for them. Not thread-safe. */
+/**
+ * The fetch position of one group in one partition as this proxy has seen it: which client fetches from which offset,
+ * where it began, and whether the returned batches held records or only transaction markers and aborted records.
+ * Recording a fetch allocates nothing. Not thread-safe.
+ */
 final class TrackedFetch {
     /** Weight that the counts of offsets keep from one tick to the next. */
     private static final float DECAY = 0.9f;

@@ -6,8 +6,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this proxy has seen of one group in one partition. Unknown offsets are negative. Guarded by the monitor of its
- * {@link TrackedOffsets}.
+ * The mutable offsets of one group in one partition at this proxy: its commit, its fetch position, and the start and
+ * end of the log. Unknown offsets are negative. Guarded by the lock of its {@link TrackedOffsets}.
  */
 final class TrackedPartition {
     private static final int MAX_ID_CHARS = 320;

@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import org.apache.kafka.common.TopicPartition;
 
-/** What this proxy has seen of a {@link Trail}. Only a beginning allocates. Not thread-safe. */
+/**
+ * Records where a group has begun to read or restore one partition in the last three minutes, and how far it has got.
+ * {@link Trail} is its immutable snapshot. Recording progress allocates nothing. Not thread-safe.
+ */
 final class TrackedTrail {
     /** Long enough to reach all proxies, also one that is cut off or restarts. */
     private static final long KEPT_MS = 180_000;

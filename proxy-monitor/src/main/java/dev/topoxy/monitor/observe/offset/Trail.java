@@ -8,8 +8,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Where a group has recently begun in a partition, and how far it has got. The partition is an input, or the changelog of
- * one of its stores. Proxies share these records, so their names must stay.
+ * The offsets at which a group has recently begun to read a partition, and how far it has got. Comparing them with its
+ * earlier position shows whether records were skipped or read again. The partition is an input, or the changelog of a
+ * state store. Proxies exchange this record, so do not rename its components.
  *
  * @param reached how far an input was fetched since its last commit, or how far a changelog was written at least
  * @param noCommitAt when a broker last told a member that the group has no committed offset
@@ -51,7 +52,7 @@ public record Trail(
      */
     public record Beginning(long id, long offset, Instant at, long rejected, Point previous) {}
 
-    /** Returns the trail of a partition in which nothing was seen. */
+    /** Returns the empty reads of a partition in which nothing was seen. */
     public static Trail none(TopicPartition name) {
         return new Trail(name.topic(), name.partition(), Point.NONE, Optional.empty(), List.of());
     }

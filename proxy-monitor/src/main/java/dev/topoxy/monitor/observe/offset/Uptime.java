@@ -4,8 +4,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * One moment on two clocks. Offsets are tracked with times in milliseconds of a clock that never jumps, which are converted
- * only for a snapshot. So a change of the wall clock changes no duration.
+ * One moment, read from both the monotonic clock and the wall clock, which converts times between them. Offsets are
+ * tracked with milliseconds of the monotonic clock, and converted only for a snapshot. So a change of the wall clock
+ * changes no duration.
  *
  * @param millis the time on the steady clock
  */

@@ -1,7 +1,8 @@
 /**
- * What this proxy sees of how far each group has read. Observers take commits and the ends of partitions from the
- * traffic, and {@link BrokerQueries} asks for what no client asks. {@link OffsetTracker} keeps the result, {@link
- * GroupFacts}, which can be merged with those of other proxies. Nothing here judges them.
+ * Tracks how far each group has read. Observers take commits and the ends of partitions from the relayed traffic, and
+ * {@link BrokerQueries} asks the brokers for the values that the traffic does not show. {@link OffsetTracker} keeps the
+ * result. Its snapshots are {@link GroupFacts}, which can be merged with those of other proxies. Lag and problems are
+ * derived in other packages.
  */
 @NullMarked
 package dev.topoxy.monitor.observe.offset;

@@ -20,8 +20,8 @@ import java.util.OptionalLong;
 import java.util.function.LongFunction;
 
 /**
- * Combines the reports of a group. If a task or partition has moved from one member to another, the later report
- * replaces the earlier one.
+ * Combines the latest client metrics of a group's members and processes into one {@link ApplicationMetrics}. If a task
+ * or partition has moved from one member to another, the later report replaces the earlier one.
  */
 final class ApplicationMetricsBuilder {
 

@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The client metrics that live metrics are made of. Clients record all of them by default. */
+/**
+ * The metrics that Topoxy asks Kafka clients to push (KIP-714), and from which it builds the live metrics of an
+ * application. Clients record all of them by default.
+ */
 public enum ClientMetric {
     RECORDS_CONSUMED("stream.topic.records.consumed.total"),
     BYTES_CONSUMED("stream.topic.bytes.consumed.total"),

@@ -13,8 +13,9 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The latest reports of one group, with their totals and history. A report expires if no other one follows. Expired
- * reports are only used to continue the totals of members and processes that report again. Not thread-safe.
+ * The client metrics (KIP-714) of one group: the latest report of each member and process, the totals of all of them,
+ * and an hour of history. A report expires if its client pushes no newer one. An expired report is only used to
+ * continue the totals if that client reports again. Not thread-safe.
  */
 final class GroupMetrics {
 

@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the members of one group have processed since it was first seen, including former members. The tasks of a node
- * are added up. Not thread-safe.
+ * Counts the records and bytes that the members of one group, including former members, have consumed and produced
+ * since the group first pushed metrics. There is one total for each topic and topology node, summed over all tasks. Not
+ * thread-safe.
  */
 final class GroupTotals {
 

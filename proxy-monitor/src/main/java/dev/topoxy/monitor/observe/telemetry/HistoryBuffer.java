@@ -17,7 +17,10 @@ import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
-/** The metrics of one group during the last hour. Has its full size from the start. Not thread-safe. */
+/**
+ * Records the throughput, lag and latency of one group for the last hour, with one value every ten seconds. It takes
+ * its full memory from the start. Not thread-safe.
+ */
 final class HistoryBuffer {
 
     /** Time between two values. */

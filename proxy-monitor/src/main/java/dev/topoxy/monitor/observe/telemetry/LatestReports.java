@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest report of each member, or of each process, of one group. Each report is measured alone, so the cost of a
- * push does not depend on the size of its group.
+ * The latest metrics that each member, or each process, of one group has pushed. The heap size of each report is
+ * measured separately, so the cost of a push does not depend on the size of its group.
  */
 final class LatestReports<R extends Report> {
 

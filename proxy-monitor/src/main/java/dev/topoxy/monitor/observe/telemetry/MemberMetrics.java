@@ -9,7 +9,8 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest report of one member, and how it differs from the previous one.
+ * The metrics that one group member has last pushed (KIP-714), with the rates and the restore progress that follow from
+ * its earlier pushes.
  *
  * @param restores progress of the tasks that restore their state, by task id
  * @param drops the tasks that have dropped records recently; only known to the proxy that received the reports

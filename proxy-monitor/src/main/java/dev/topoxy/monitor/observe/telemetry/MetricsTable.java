@@ -19,12 +19,12 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The metrics of all groups of a cluster, within a heap share. Thread-safe.
+ * Holds the metrics that clients have pushed (KIP-714) for all groups of a cluster, within a heap share. Thread-safe.
  *
  * <p>A sum without some members would be wrong, so a group has all its metrics or none. When the share gets crowded,
- * whole groups are dropped in the order of their {@link Rank}. An established group is only dropped if it grows
- * beyond the share itself. A dropped group returns with the next push. It is not shown until all its members have
- * had time to report, so it stays hidden for as long as it does not fit.
+ * whole groups are dropped in the order of their {@link Rank}. An established group is only dropped if it grows beyond
+ * the share itself. A dropped group returns with the next push. It is not shown until all its members have had time to
+ * report, so it stays hidden for as long as it does not fit.
  */
 public final class MetricsTable implements LiveMetrics {
 

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.zip.GZIPInputStream;
 
-/** The metrics of one push as the client sent them. */
+/** The undecoded metrics in one PushTelemetry request, which may be compressed with gzip. */
 @SuppressWarnings("ArrayRecordComponent") // Payloads are not compared.
 record Payload(byte[] bytes, boolean compressed) {
 

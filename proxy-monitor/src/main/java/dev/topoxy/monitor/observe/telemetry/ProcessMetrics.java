@@ -7,11 +7,12 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The report of a Streams application's admin client about its process.
+ * The state of one Kafka Streams process and its numbers of live and failed threads, from the metrics that its admin
+ * client has last pushed (KIP-714).
  *
  * @param failedThreads threads that have failed while a proxy knew the process
- * @param failedBefore difference between this number and that of the client, which counts since its start; negative
- *     if the process has restarted with the same id
+ * @param failedBefore difference between this number and that of the client, which counts since its start; negative if
+ *     the process has restarted with the same id
  * @param failedNanos time of the last report in which the number of failed threads had grown
  */
 public record ProcessMetrics(

@@ -12,7 +12,10 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
-/** Reads the metrics that a Java client pushes, to this proxy or to a broker that collects them itself. */
+/**
+ * Observes the PushTelemetry requests (KIP-714) of a Java client, and passes their metrics to the
+ * {@link ReportReceiver}. It does so whether this proxy answers the request, or a broker that collects metrics itself.
+ */
 record PushObserver(ClientConnection connection, ReportReceiver receiver)
         implements MessageObserver<PushTelemetryRequestData, PushTelemetryResponseData> {
 

@@ -13,9 +13,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Answers pushes for {@link PushObserver}. Responds immediately, because a client that loses its connection before the response
- * sends no metrics for five minutes. Ignores metrics that it cannot use, because most errors stop a client from sending
- * metrics until it restarts.
+ * Answers PushTelemetry requests (KIP-714) in place of a broker that does not collect client metrics.
+ * {@link PushObserver} reads the metrics. The filter responds immediately, because a client that loses its connection
+ * before the response sends no metrics for five minutes. It reports no error for unusable metrics, because most errors
+ * stop a client from sending metrics until it restarts.
  */
 final class PushTelemetryFilter extends TelemetryFilter<PushTelemetryRequestData, PushTelemetryResponseData> {
 

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The decoded metrics of one push.
+ * The decoded metrics of one PushTelemetry request (KIP-714).
  *
  * @param processId process id of a Streams application; empty if the client is not its admin client
  * @param values values that were reported, without those that are not a number

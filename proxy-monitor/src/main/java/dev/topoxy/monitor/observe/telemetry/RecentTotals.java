@@ -4,8 +4,9 @@ import java.time.Duration;
 import java.util.Arrays;
 
 /**
- * The values of a total during the last minute. An application with caches writes most records when it commits, so the
- * rate between two reports would jump. Immutable.
+ * The values of a cumulative client metric during the last minute, from which its average rate is calculated. The rate
+ * between two pushes would jump, because a Streams application with caches writes most records when it commits.
+ * Immutable.
  */
 final class RecentTotals {
 

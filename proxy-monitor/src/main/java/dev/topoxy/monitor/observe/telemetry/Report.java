@@ -2,7 +2,10 @@ package dev.topoxy.monitor.observe.telemetry;
 
 import org.apache.kafka.common.Uuid;
 
-/** What is known of a member or a process since its latest push. */
+/**
+ * The latest metrics that one group member or one Streams process has pushed (KIP-714), with the proxy that received
+ * them and the time.
+ */
 public sealed interface Report permits MemberMetrics, ProcessMetrics {
 
     /** Stands for this proxy in {@link #proxy}. */

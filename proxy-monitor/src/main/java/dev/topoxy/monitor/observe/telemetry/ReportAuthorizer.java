@@ -12,16 +12,17 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * Decides whether a client may report metrics for a group. The client must have READ on the group, and be one of the
- * {@link VerifiedClients} when it first reports.
+ * Decides whether a client may push metrics (KIP-714) in the name of a group. The client must have READ on the group,
+ * and be one of the {@link VerifiedClients} when it first reports.
  *
  * <p>From then on, it is recognized by its instance id, which is random and which Kafka does not reveal to other
  * clients. So a thread that is blocked and a process whose threads have died can continue to report without heartbeats,
  * and no other client can report for the same member.
  *
- * <p>This cannot be stricter than the coordinator, which accepts any classic heartbeat while it is loading. If the
- * brokers collect metrics themselves, the heartbeats of the same user prove READ. With Amazon's IAM, the user is an
- * access key, so a member that joins while its key is renewed cannot report until all its connections use the new one.
+ * <p>This check cannot be stricter than the broker's group coordinator, which accepts any classic heartbeat while it is
+ * loading. If the brokers collect metrics themselves, the heartbeats of the same user prove READ. With Amazon's IAM,
+ * the user is an access key, so a member that joins while its key is renewed cannot report until all its connections
+ * use the new one.
  */
 final class ReportAuthorizer {
 

@@ -11,7 +11,11 @@ import org.apache.kafka.common.message.PushTelemetryRequestData;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
-/** Finds the sender of a push, and passes the push to the collector and the forwarder. */
+/**
+ * Handles the metrics in a PushTelemetry request. It finds the group and member that sent them, has the sender
+ * authorized, and passes the metrics to the {@link MetricsCollector} for decoding and to the {@link OtlpForwarder}.
+ * Metrics of clients without a group are only forwarded.
+ */
 record ReportReceiver(
         String clusterName,
         ReportAuthorizer authorizer,

@@ -2,7 +2,7 @@ package dev.topoxy.monitor.observe.telemetry;
 
 import java.util.Map;
 
-/** Reports of one group, by the ids of members and processes. */
+/** The latest metrics that the clients of one group have pushed, by member id and by process id. */
 public record Reports(Map<String, MemberMetrics> members, Map<String, ProcessMetrics> processes) {
 
     public static final Reports NONE = new Reports(Map.of(), Map.of());

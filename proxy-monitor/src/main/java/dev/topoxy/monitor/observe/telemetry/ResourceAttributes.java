@@ -13,8 +13,9 @@ import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.KeyValue;
 import org.apache.kafka.shaded.io.opentelemetry.proto.resource.v1.Resource;
 
 /**
- * Sets attributes of all resources in the metrics of a client, so that the client cannot choose their values. Copies
- * everything else without decoding it, so the memory does not depend on the size of the metrics.
+ * Overwrites the OpenTelemetry resource attributes that identify a client, such as its group, before its metrics are
+ * forwarded to a collector. So the client cannot choose their values. Everything else is copied without decoding it, so
+ * the memory does not depend on the size of the metrics.
  */
 final class ResourceAttributes {
 

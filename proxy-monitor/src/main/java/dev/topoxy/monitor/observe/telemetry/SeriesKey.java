@@ -1,7 +1,8 @@
 package dev.topoxy.monitor.observe.telemetry;
 
 /**
- * Identifies one of the values that a client reports. Parts that do not apply are empty, or -1 for the partition.
+ * Identifies one time series in the metrics that a client pushes: the metric and its labels. Labels that do not apply
+ * are empty, or -1 for the partition.
  *
  * @param name name of the node or the state store
  */

@@ -12,8 +12,9 @@ import org.apache.kafka.common.message.GetTelemetrySubscriptionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Requests metrics from a client that asks which ones to send. If the broker collects metrics itself, its subscription
- * applies. The only change is that Java clients prefer gzip among the compressions that the broker accepts.
+ * Answers GetTelemetrySubscriptions (KIP-714) with the metrics that Topoxy wants the client to push. If the broker
+ * collects metrics itself, the broker's subscription applies instead. The filter then only moves gzip to the front of
+ * the accepted compression types for Java clients, because Topoxy decodes no other.
  */
 final class SubscriptionFilter
         extends TelemetryFilter<GetTelemetrySubscriptionsRequestData, GetTelemetrySubscriptionsResponseData> {

@@ -9,8 +9,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Offers an API for client metrics if the broker does not collect them. Brokers advertise these APIs only with a plugin
- * that receives the metrics.
+ * The base of the filters for the two APIs of client metrics (KIP-714). It advertises the API to clients if the broker
+ * does not. Brokers advertise these APIs only if they have a plugin that receives the metrics.
  *
  * <p>Only Java clients are offered the APIs. librdkafka aborts the process if it has none of the requested metrics.
  */

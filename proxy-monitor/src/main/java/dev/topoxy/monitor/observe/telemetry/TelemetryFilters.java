@@ -16,7 +16,10 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 
-/** Creates the filters that collect client metrics for one cluster. Owns the metrics. */
+/**
+ * Sets up the collection of client metrics (KIP-714) for one cluster. It creates the filters and observers of each
+ * connection, and owns the collected metrics and their forwarding to an OpenTelemetry collector.
+ */
 public final class TelemetryFilters implements AutoCloseable {
 
     /** Maximum size of the pushes that wait to be decoded. It is lower with a small heap. */

@@ -22,8 +22,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * The clients whose heartbeats a coordinator has recently accepted, at this proxy or another one. Clients push their
- * metrics to any broker, and only the coordinator knows the members, so the broker of a push cannot verify it.
+ * The clients whose heartbeats a broker's group coordinator has recently accepted, through this proxy or another one.
+ * This is how Topoxy checks that pushed metrics come from the member that they name. Clients push their metrics to any
+ * broker, and only the group coordinator knows the members, so the broker that gets a push cannot check that.
  *
  * <p>Each client is stored as a fingerprint of its group, member id, user and client id. Its address is left out,
  * because a load balancer may use a different one for each connection. Thread-safe.

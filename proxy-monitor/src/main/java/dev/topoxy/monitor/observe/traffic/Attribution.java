@@ -13,9 +13,17 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the application that a client belongs to. Only a member that a coordinator has accepted is evidence, or a
- * consumer without a member whose commit it has accepted. A client belongs to the group of such a member if it has the member's user, and the client id of the same process. Unless that
- * id is random, it must also have the member's address. If that fits several groups, it belongs to none.
+ * Finds the group, and so the application, that a client connection belongs to. Most requests, such as Fetch and
+ * Produce, name no group, so the client is compared with the known members. A member is known once the broker's group
+ * coordinator has accepted it. A consumer that assigns its partitions itself is known once its commit was accepted.
+ *
+ * <p>A client belongs to a member's group if it has the same user, and a client id of the same process. Unless that id
+ * contains a random process id, the client must also have the member's address. A client that matches several groups
+ * belongs to none.
+ *
+ * <p>For example, {@code shop-StreamThread-1-consumer} at 10.0.0.5 is a member of the group {@code orders}. Then
+ * {@code shop-StreamThread-2-producer} of the same user belongs to {@code orders} if it connects from 10.0.0.5, but not
+ * from 10.0.0.6.
  *
  * <p>Members are remembered after they have gone, because the errors that matter most end a membership. Thread-safe; no
  * method blocks.

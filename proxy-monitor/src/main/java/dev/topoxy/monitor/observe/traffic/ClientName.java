@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a client id says about its client. Kafka Streams derives the ids of all its clients from one name per process:
- * {@code client.id}, or by default the application id and a random process id.
+ * A client id, parsed into the role of the client and the name of its process. Kafka Streams derives the ids of all its
+ * clients from one name per process: {@code client.id}, or by default the application id and a random process id.
  *
  * @param process that name, or the whole id of another client
  * @param stem the name without the process id, which may change at a restart

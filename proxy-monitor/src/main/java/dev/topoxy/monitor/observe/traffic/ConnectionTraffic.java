@@ -17,8 +17,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the observers of one connection report to. It remembers the objects that they need for every Fetch and Produce.
- * It refers to them weakly, because an idle connection must not keep what the heap share has evicted. Not thread-safe.
+ * Records the errors, used topics, throttling and transactions that the observers of one connection find, for the
+ * application of its client. It caches the objects that every Fetch and Produce needs. The references are weak, because
+ * an idle connection must not keep objects in memory that were evicted from their heap share. Not thread-safe.
  */
 final class ConnectionTraffic {
     /** What a producer gets after the coordinator has aborted its transaction, and when another one has fenced it. */
@@ -64,7 +65,10 @@ final class ConnectionTraffic {
         return connection.client().principal().getName();
     }
 
-    /** Returns the traffic of the client's application, or its own as a stranger. Null if there is none. */
+    /**
+     * Returns the traffic of the client's application, or the client's own if its application is unknown. Null if there
+     * is none.
+     */
     @SuppressWarnings("ReferenceEquality")
     @Nullable
     GroupTraffic traffic() {

@@ -5,7 +5,8 @@ import java.time.Instant;
 import java.util.OptionalInt;
 
 /**
- * One error that brokers have returned for one operation, once or repeatedly. Names and messages are untrusted text.
+ * An error that brokers have returned to a client for one operation, once or repeatedly, such as
+ * TOPIC_AUTHORIZATION_FAILED for a write to a topic. Names and messages are untrusted text.
  *
  * @param error the name of Kafka's error, or of the status for {@link Operation#ASSIGNMENT}
  * @param message the broker's explanation, or empty

@@ -10,8 +10,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The latest failures of one application. {@link #isFailing} runs for every Fetch and Produce, so it takes no lock. The
- * owner calls the other methods under its monitor.
+ * The latest errors that brokers have returned to one application, and whether each failed operation has succeeded
+ * since. {@link #isFailing} runs for every Fetch and Produce, so it takes no lock. {@link GroupTraffic} calls the other
+ * methods under its lock.
  */
 final class FailureLog {
     /** Stands for any partition, or for none. */

@@ -9,7 +9,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * What brokers have told the clients of one application.
+ * A snapshot of the errors, throttling and transaction results that brokers have returned to the clients of one
+ * application. It also has the heartbeats and assignments that show whether the application has recovered. The
+ * snapshots of several proxies can be merged.
  *
  * @param failures errors and statuses, including those that are over
  * @param instances the instances that have been members
@@ -65,7 +67,10 @@ public record GroupErrors(
                 successes);
     }
 
-    /** Returns the facts of all proxies, oldest first. Their texts break ties, so that all proxies have the same order. */
+    /**
+     * Returns the observations of all proxies, oldest first. Their texts break ties, so that all proxies have the same
+     * order.
+     */
     private static <T> List<T> union(
             List<GroupErrors> all, Function<GroupErrors, List<T>> facts, Function<T, Instant> time) {
         return all.stream()

@@ -20,8 +20,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this proxy has seen of one application's traffic, or of a client that belongs to none yet. Thread-safe. The
- * methods that run for every Fetch and Produce take no lock and allocate nothing, unless they have news.
+ * Collects the used topics, errors, throttling, transactions and heartbeats of one application at this proxy, or those
+ * of a client whose application is not known yet. Thread-safe. The methods that run for every Fetch and Produce take no
+ * lock and allocate nothing, unless they record something new.
  */
 final class GroupTraffic {
     private static final int MAX_INSTANCES = 100;

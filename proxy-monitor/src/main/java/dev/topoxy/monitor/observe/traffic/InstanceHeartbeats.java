@@ -6,8 +6,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The heartbeats of an instance that the coordinator has accepted. They show whether an application has gone on running
- * after an error. Only the state of a member says whether it is alive now.
+ * When one instance of an application last joined its group and last sent a heartbeat that the broker accepted. These
+ * times show whether the application has kept running after an error. They do not say whether the instance is alive
+ * now; the state of its members does.
  *
  * @param clientId the client id of one of its members
  * @param name its name in the list of members. That of its source only identifies it.
@@ -52,7 +53,7 @@ public record InstanceHeartbeats(
         return new InstanceHeartbeats(source, clientId, other, joined, seen, steady, resumed);
     }
 
-    /** Returns whether a member is one of this instance. */
+    /** Returns whether a member belongs to this instance. */
     public boolean includes(Member member) {
         ClientName own = ClientName.of(clientId);
         // The list of members cuts off long client ids.

@@ -1,6 +1,9 @@
 package dev.topoxy.monitor.observe.traffic;
 
-/** What a client asks of a broker, whichever API it uses for that. */
+/**
+ * What a client tries to do at a broker, such as read or commit, whichever Kafka API it uses for that. Errors are
+ * recorded by operation.
+ */
 public enum Operation {
     LOGIN,
     /** Finding the coordinator of a group. */

@@ -8,7 +8,10 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Tells the errors that keep a client out from those that it gets in passing. */
+/**
+ * Classifies the errors that brokers return: errors that a client overcomes by retrying or rejoining, and errors that
+ * keep it out, such as a denied authorization or a failed login.
+ */
 final class Refusals {
     private static final Set<String> RETRIABLE = names(error -> error.exception() instanceof RetriableException);
     private static final Set<String> DENIED = names(error -> error.exception() instanceof AuthorizationException);

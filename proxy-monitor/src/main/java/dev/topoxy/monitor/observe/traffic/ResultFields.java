@@ -10,8 +10,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the responses of one API have their error codes. They have up to three levels: the whole request, or each of
- * the groups in it, then topics, then partitions. Fields that an API does not have are null. Immutable once it is listed.
+ * Describes where the responses of one Kafka API have their error codes, for {@link ResultObserver}. There are up to
+ * three levels: the whole request or each group in it, then topics, then partitions. Fields that an API does not have
+ * are null. An instance does not change once it is in {@link #ALL}.
  */
 public final class ResultFields {
     static final Field COORDINATOR_TYPE = Field.inRequest(ApiKeys.FIND_COORDINATOR, "key_type");

@@ -13,8 +13,9 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the error codes in the responses of one API on one connection. An error becomes a failure. A success ends earlier
- * failures, and shows that the client uses the topic. A partition without news costs one comparison.
+ * Reads the error codes in the responses of one Kafka API on one connection. An error is recorded as a {@link Failure}
+ * of the client's application. A success ends earlier failures of the same operation, and shows that the client uses
+ * the topic. A partition without a current or earlier error costs one comparison.
  */
 final class ResultObserver implements FieldObserver {
     /** A response may have any number of errors, and this thread observes other connections too. */

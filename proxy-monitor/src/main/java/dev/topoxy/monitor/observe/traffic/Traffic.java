@@ -21,7 +21,11 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Watches what the clients of one cluster do, and what brokers tell them. Thread-safe; no method blocks. */
+/**
+ * Tracks which application each client of a cluster belongs to, which topics it uses, and which errors, throttling and
+ * transaction results it gets from the brokers. This is the entry point of the package: it creates the observers of
+ * each connection, and returns their findings by group. Thread-safe; no method blocks.
+ */
 public final class Traffic implements ObservingFeature {
     /** A member's claim to its name is renewed once in this time, and not with every heartbeat. */
     private static final long RENEWAL_SECONDS = 30;

@@ -8,7 +8,10 @@ import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
-/** Follow the transactions of the producer on one connection. */
+/**
+ * Creates the observers that follow the transactions of the producer on one connection, through its InitProducerId,
+ * Produce, TxnOffsetCommit and EndTxn requests.
+ */
 final class TransactionObservers {
     private TransactionObservers() {}
 

@@ -14,8 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The topics that one application uses. Times are milliseconds since the epoch. {@link #renew} runs for every Fetch and
- * Produce, so it takes no lock. The owner calls the other methods under its monitor.
+ * Records when one application last used each of its topics, and how, for the snapshot {@link TopicUse}. Times are
+ * milliseconds since the epoch. {@link #renew} runs for every Fetch and Produce, so it takes no lock.
+ * {@link GroupTraffic} calls the methods that add topics or take a snapshot under its lock.
  */
 @SuppressWarnings("EnumOrdinal") // Times are in an array, because an EnumMap would box one for each request.
 final class UsedTopics {

@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where messages about problems go, and what they link to.
+ * The settings for alerts: which webhook is told about the problems of which applications, and the address of the web
+ * page that the messages link to.
  *
  * @param page empty if the admin port is off
  * @param routes an application belongs to the first one that matches its name

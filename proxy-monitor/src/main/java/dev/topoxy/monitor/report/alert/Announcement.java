@@ -7,7 +7,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The content of one message: what has happened to one application, or to several at once.
+ * The content of one webhook message: a problem has started, changed or ended, in one application or in several at
+ * once.
  *
  * @param incidents the most urgent one first; empty only in a test
  */

@@ -27,13 +27,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides what one receiver is told, by comparing the applications with what it already knows. Not thread-safe.
+ * Decides which messages one webhook gets, by comparing the current problems of the applications with those that the
+ * webhook has already been told about. Not thread-safe.
  *
  * <ol>
- *   <li>Only warnings and critical problems count. A problem has only ended when its application is known to be healthy.
+ *   <li>Only warnings and critical problems count. A problem has only ended when its application is known to be
+ *       healthy.
  *   <li>A change is announced when it has lasted, together with the changes of the same kind in other applications.
- *   <li>The applications that an outage or a delay of brokers or of Topoxy hits share one start and one end.
- *   <li>A problem that is older than this object is never announced as started.
+ *   <li>If an outage or a delay of the brokers or of Topoxy hits several applications, they share one message for its
+ *       start and one for its end.
+ *   <li>A problem that began before this object was created is at most announced as ongoing, never as started.
  * </ol>
  */
 public final class Announcer {
@@ -115,7 +118,10 @@ public final class Announcer {
         topics.values().forEach(changes -> announce(changes, send));
     }
 
-    /** Makes the next update send all problems at once. The next process would take them for sent. */
+    /**
+     * Makes the next update send all waiting problems without delay, before the proxy stops. After a restart, the proxy
+     * would assume that they have been sent.
+     */
     void endSoon() {
         isEnding = true;
     }
@@ -251,7 +257,10 @@ public final class Announcer {
                 .filter(told -> told.incident.isOutage());
     }
 
-    /** The previous process may have ended before it could announce a problem. But many groups have been abandoned. */
+    /**
+     * Returns whether to announce a problem that began before this object was created. The previous process may have
+     * ended before it could do so. Groups that stopped long before are left out, because many of them are abandoned.
+     */
     private boolean isNews(Problem old, Verdict verdict) {
         boolean isAbandoned = old.kind() == Kind.STOPPED && Patience.BEFORE_START.hasPassed(old.since(), start);
         return !isAbandoned && !verdict.inherited.test(old);

@@ -1,6 +1,6 @@
 package dev.topoxy.monitor.report.alert;
 
-/** What has become of a message. */
+/** The result of sending one message to a webhook. */
 public enum Delivery {
     SENT,
     /** The receiver has responded with an error that a retry does not fix. */

@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /**
- * Delivers messages to one receiver, in order and on a separate thread. While the receiver is unavailable or limits the
- * rate, the latest messages wait. Thread-safe.
+ * Posts alert messages to one webhook URL, in order and on a separate thread. While the receiver is unavailable or
+ * limits the rate, the latest messages wait in a queue. Thread-safe.
  */
 public final class Webhook implements AutoCloseable {
 

@@ -4,10 +4,10 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The timeline of an application, as it is shown.
+ * The events and the lag of one application during the last day, as they are shown to a user.
  *
  * @param open the events of the problems that are reported now
- * @param durable whether a store keeps the timeline across restarts
+ * @param durable whether the description store keeps the timeline across restarts
  * @param loaded false while events may be missing, because that store cannot be read
  */
 public record ApplicationTimeline(

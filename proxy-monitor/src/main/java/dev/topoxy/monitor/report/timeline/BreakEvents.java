@@ -18,7 +18,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Describes the breaks of offsets that are no problems. Those with one cause at about one time are one event. */
+/**
+ * Creates the timeline events for jumps in an application's offsets that are not reported as problems, such as a reset
+ * of its offsets or records that are read again after a crash. Jumps with the same cause at about the same time become
+ * one event.
+ */
 final class BreakEvents {
 
     private BreakEvents() {}

@@ -6,7 +6,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** The highest lag of an application in each five minutes of a day. Unknown values are NaN. Immutable. */
+/**
+ * The lag of an application during the last day, as the highest value in each five minutes. Unknown values are NaN.
+ * Immutable.
+ */
 public final class DayOfLag {
 
     public static final Duration STEP = Duration.ofMinutes(5);

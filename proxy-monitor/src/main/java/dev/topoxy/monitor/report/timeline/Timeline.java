@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * What has happened to one application during the last day. Adding an event that it already has changes nothing, so the
- * timelines of several proxies can be merged any number of times.
+ * The events of one application during the last day, such as rebalances, errors and problems. Adding an event that the
+ * timeline already has changes nothing, so the timelines of several proxies can be merged any number of times.
  *
  * @param events oldest first
  * @param omittedUntil time of the latest event that was dropped for lack of room, or {@link Instant#EPOCH}

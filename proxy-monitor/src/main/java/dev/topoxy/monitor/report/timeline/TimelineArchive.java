@@ -19,8 +19,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Keeps {@link Timelines} in a store, so that they survive a restart. A proxy merges what others have written, and only
- * writes what the store lacks. Thread-safe.
+ * Saves the {@link Timelines} of applications in the description store, so that they survive a restart. A proxy merges
+ * what other proxies have written there, and writes when the stored timeline lacks some of its events. Thread-safe.
  */
 final class TimelineArchive {
 
@@ -31,7 +31,7 @@ final class TimelineArchive {
     private static final RateLimitedLog log =
             new RateLimitedLog(FeatureLoggers.of(TimelineArchive.class), Duration.ofHours(1));
 
-    /** What the store has for an application. The names of the components are its format. */
+    /** What the store has for an application. The component names are the stored format, so do not rename them. */
     record Document(Timeline timeline, Instant time, List<Float> lag) {
 
         private static final Document NONE = new Document(Timeline.EMPTY, Instant.EPOCH, List.of());

@@ -12,7 +12,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Something that has happened to an application, once or repeatedly. Stores keep the components by their names.
+ * One entry in the timeline of an application, such as a rebalance, an error or a problem, which has happened once or
+ * repeatedly. The component names are the stored format, so do not rename them.
  *
  * @param kind the kind of a problem, the name of an error, or the trigger of a rebalance; may be empty
  * @param subject distinguishes events of the same kind that are no repetitions of each other

@@ -21,7 +21,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
-/** Finds the events in a snapshot of an application. All proxies that share their summaries find the same ones. */
+/**
+ * Converts the rebalances, errors, aborted transactions, topology versions and problems of an application into timeline
+ * events with a text for the user. Proxies that exchange their observations derive the same events.
+ */
 final class TimelineEvents {
 
     private TimelineEvents() {}

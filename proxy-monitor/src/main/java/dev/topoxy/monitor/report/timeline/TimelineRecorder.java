@@ -19,7 +19,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Writes the results of diagnoses into the timelines of one cluster, and returns them for display. Thread-safe. */
+/**
+ * Adds the events and problems of each application to its timeline after every diagnosis, has the timelines saved, and
+ * returns them for display. There is one recorder for each cluster. Thread-safe.
+ */
 public final class TimelineRecorder {
 
     /** The time of a snapshot is rounded down to seconds, so its newest events seem to be in its future. */

@@ -11,7 +11,11 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/** The format of a checkpoint: a header, and one record for each feature. Unknown and unreadable sections are skipped. */
+/**
+ * Builds, encodes and decodes a checkpoint, which is the state of one application that the monitor saves across a
+ * restart. A checkpoint has a header, and one named section for each feature that has registered. Unknown and
+ * unreadable sections are skipped.
+ */
 final class CheckpointSections {
 
     private static final String HEADER = "";

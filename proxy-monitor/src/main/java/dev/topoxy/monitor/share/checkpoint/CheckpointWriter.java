@@ -21,7 +21,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/** Decides when the checkpoint of an application is written, and writes it. Only the diagnosis may start writes. */
+/**
+ * Writes the checkpoint of each application, the monitor's saved state of it, to the description store. A checkpoint
+ * that has changed is written every five minutes, sooner on request, and when the proxy stops. Only the thread of the
+ * diagnosis may start writes.
+ */
 final class CheckpointWriter {
 
     private static final Duration INTERVAL = Duration.ofMinutes(5);

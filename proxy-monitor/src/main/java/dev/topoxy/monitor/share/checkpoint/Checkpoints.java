@@ -22,9 +22,10 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Keeps what features know about each application in the description store, and gives it back to them after a restart.
- * After a crash, a checkpoint may be five minutes old. Of several proxies, the last one to write wins. Only the thread of
- * the diagnosis may restore and save.
+ * Saves the monitor's state of each application as a checkpoint in the description store, and restores it after a
+ * restart. Each feature registers its own section. After a crash, a checkpoint may be five minutes old. If several
+ * proxies write the checkpoint of an application, the last write wins. Only the thread of the diagnosis may restore and
+ * save.
  */
 public final class Checkpoints {
 
@@ -83,8 +84,9 @@ public final class Checkpoints {
     }
 
     /**
-     * Sets whether the checkpoint of an application includes the last summaries of all proxies. That only suits one that is
-     * down. Running clients show their facts again, and their saved members and offsets would be outdated.
+     * Sets whether the checkpoint of an application includes the last summaries of all proxies. That only suits an
+     * application that is down. Running clients are observed again after a restart, and their saved members and offsets
+     * would be outdated.
      */
     public void includeSummaries(String application, boolean include) {
         if (!include) {

@@ -9,8 +9,16 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Which summaries a proxy wants to read, and whether it has them all. It has them once it has read without a gap for as
- * long as other proxies wait between two summaries. Thread-safe.
+ * Tracks whether this proxy has received the latest summaries, in which other proxies report what they see of each
+ * group. It also decides for which groups summaries are read: a sidecar only reads those of its own groups, unless
+ * somebody asks for all. Thread-safe.
+ *
+ * <p>A missing summary only shows that its proxy is gone if this proxy could have received it. So the summaries count
+ * as complete once they have been read without a gap for one round, the time within which every proxy sends its next
+ * one. During a gap and for a round after it, {@link #completeUntil} stands still, so that no summary expires.
+ *
+ * <p>For example, with an interval of 10 s, a round at a gateway takes 12 s. If its reader confirms nothing for more
+ * than 13 s, that is a gap, and the summaries are incomplete until 12 s after the reader is back.
  */
 final class Coverage {
 

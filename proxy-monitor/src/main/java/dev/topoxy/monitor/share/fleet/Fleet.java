@@ -29,9 +29,16 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The groups of a cluster, as this proxy and others see them. {@link FleetExchange} delivers the summaries of the others.
- * A summary replaces the previous one of the same proxy, and becomes old if no other follows although it could. The members of an old
- * summary stay until their sessions end. Thread-safe.
+ * Merges this proxy's view of each group with the views of the other proxies in its fleet, which are those that share a
+ * {@code kafka} description store. Each proxy regularly sends a summary of every group that it relays, and
+ * {@link FleetExchange} delivers them. Thread-safe.
+ *
+ * <p>A summary replaces the previous one of the same proxy and group. It becomes old if no other follows within three
+ * intervals, provided that this proxy could have received one (see {@link Coverage}). The members in an old summary
+ * stay in the group until their session timeouts have passed, because they may have moved to another proxy.
+ *
+ * <p>For example, with an interval of 10 s, a sidecar crashes after its summary at 12:00:00. From 12:00:30, that
+ * summary is old. It is forgotten an hour after it arrived.
  */
 public final class Fleet {
 
@@ -160,7 +167,8 @@ public final class Fleet {
                 .filter(this::isCurrent)
                 .map(Summary::membership)
                 .forEach(parts::add);
-        // Not beside members, who would have ended the interruptions that a proxy has left open.
+        // The rebalances in old summaries only count while the group has no members. Members would have taken over the
+        // tasks that those summaries still show as interrupted.
         if (parts.stream().allMatch(part -> part.members().isEmpty())) {
             summaries.of(groupId).stream()
                     .filter(summary -> !isCurrent(summary))
@@ -169,7 +177,7 @@ public final class Fleet {
         return parts.size() == 1 ? here : Membership.of(parts);
     }
 
-    /** Returns the time for which this proxy has the facts of all proxies that carry a group. */
+    /** Returns the time for which this proxy has the observations of all proxies that relay a group. */
     public ObservedPeriod observed(String groupId) {
         Instant from = pauses.all(groupId).stream()
                 .map(Pause::resumedAt)

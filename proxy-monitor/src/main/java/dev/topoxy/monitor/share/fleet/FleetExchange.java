@@ -30,15 +30,15 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The messages between proxies with the same {@code kafka} store. They regularly send each other a summary of each
- * group: its members, tasks and rebalances, and the metrics of its clients. They also send their {@link
- * VerifiedClients}. Messages may contain anything, because others can write to the topic as well.
+ * Encodes, sends and decodes the messages between the proxies that share a {@code kafka} description store. These
+ * proxies regularly send each other a summary of each group: its members, tasks and rebalances, and the metrics of its
+ * clients. They also send their {@link VerifiedClients}. A received message may contain anything, because others can
+ * write to the topic as well.
  *
  * <p>A message starts with its version and the id of its proxy. A summary continues with its deflated fields. All
- * releases ignore what follows the fields that they know, so a summary gains a field at its end, or one of its {@link Sections}.
- * Any message can gain a
- * record header. Only a change of existing fields needs a new version, which hides the sender from older proxies.
- * Thread-safe.
+ * releases ignore what follows the fields that they know, so a summary gains a field at its end, or one of its
+ * {@link Sections}. Any message can gain a record header. Only a change of existing fields needs a new version, which
+ * hides the sender from older proxies. Thread-safe.
  */
 public final class FleetExchange implements FleetTransport.Receiver, AutoCloseable {
 

@@ -17,8 +17,8 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * Writes and reads what a proxy knows about the members of a group, so that other proxies can show it. The times of a
- * member's heartbeats are relative, because they are compared between proxies and their clocks may differ.
+ * Encodes and decodes the members and rebalances of a group, in the summary that a proxy sends to other proxies. The
+ * times of a member's heartbeats are sent as ages, because they are compared between proxies whose clocks may differ.
  *
  * <p>This format is fixed. Newer fields reach other proxies in the section {@link Sections#MEMBERSHIP}.
  */

@@ -15,8 +15,8 @@ import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a summary, which anyone may have written. Its size and the number of its elements are limited, and equal
- * strings become one object.
+ * Inflates and reads the binary format in which proxies exchange their summaries of groups and store records. The bytes
+ * are untrusted, so their inflated size and the number of their elements are limited. Equal strings become one object.
  */
 final class MessageInput extends DataInputStream {
 

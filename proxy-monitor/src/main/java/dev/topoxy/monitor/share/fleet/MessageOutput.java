@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.zip.DeflaterOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Writes a summary for {@link MessageInput}, and deflates it. */
+/**
+ * Writes and deflates the binary format in which proxies exchange their summaries of groups and store records.
+ * {@link MessageInput} reads it.
+ */
 final class MessageOutput extends DataOutputStream {
 
     // The first byte of a value.

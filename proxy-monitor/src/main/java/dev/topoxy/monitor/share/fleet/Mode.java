@@ -1,6 +1,9 @@
 package dev.topoxy.monitor.share.fleet;
 
-/** The part that a process plays in a fleet. */
+/**
+ * The role of a Topoxy process among the proxies of a cluster. It decides for which groups the process reads the
+ * summaries that the other proxies send.
+ */
 public enum Mode {
     /** Relays the clients of any application, and reads all summaries. */
     GATEWAY,

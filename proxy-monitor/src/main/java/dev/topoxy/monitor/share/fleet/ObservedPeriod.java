@@ -5,12 +5,12 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The time for which this proxy has the facts of all proxies that carry a group. Only within it does the absence of a
- * heartbeat or a commit mean anything.
+ * The period for which this proxy has the observations of all proxies that relay a group. Only within this period does
+ * a missing heartbeat or commit show that the application did not send it.
  *
  * @param from when one of these proxies last resumed after a pause
  * @param to the time of the oldest summary that is still to be followed by another; the present without other proxies
- * @param whyIncomplete why this proxy may have missed facts, as sentences for the user
+ * @param whyIncomplete why this proxy may have missed observations, as sentences for the user
  */
 public record ObservedPeriod(Instant from, Instant to, Optional<String> whyIncomplete) {
 
@@ -23,7 +23,7 @@ public record ObservedPeriod(Instant from, Instant to, Optional<String> whyIncom
         return whyIncomplete.isEmpty();
     }
 
-    /** Returns whether the facts of all proxies up to a time have arrived. */
+    /** Returns whether the observations of all proxies up to a time have arrived. */
     public boolean includes(Instant time) {
         return !time.isAfter(to);
     }

@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Converts a record to bytes that other proxies and later releases can read, by the rules of {@link Fleet#share}. */
+/**
+ * Serializes Java records to compressed bytes that other proxies and later releases can read, and reads them back.
+ * {@link Fleet#share} lists the types that such a record may contain.
+ */
 public final class RecordBytes {
 
     private static final int MAX_INFLATED_BYTES = 1 << 20;

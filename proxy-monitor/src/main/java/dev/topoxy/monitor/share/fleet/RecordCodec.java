@@ -27,8 +27,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes records, and creates them from the values of {@link MessageInput#readValue}. Fields and enum constants are
- * identified by their names, so records can change between releases:
+ * Serializes the Java records that proxies exchange or store, by reflection, and creates them again from the values of
+ * {@link MessageInput#readValue}. Fields and enum constants are identified by their names, so records can change
+ * between releases:
  *
  * <ul>
  *   <li>An unknown field is skipped. A missing one is empty, zero or false.

@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.OptionalLong;
 import org.apache.kafka.common.Uuid;
 
-/** Writes and reads the metrics that a proxy has received. Times are relative, because the clocks of proxies differ. */
+/**
+ * Encodes and decodes the metrics that the clients of a group have pushed to a proxy, in the summary that it sends to
+ * other proxies. Times are sent as ages, because the clocks of proxies differ.
+ */
 final class ReportsCodec {
 
     private ReportsCodec() {}

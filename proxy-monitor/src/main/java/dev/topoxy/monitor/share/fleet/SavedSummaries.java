@@ -12,8 +12,9 @@ import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The last summaries of a group in its checkpoint, newest first. After a restart, they count as those of proxies that have
- * gone. A proxy that still runs replaces its own, so nothing counts twice. The names of the components are the format.
+ * The last summary that each proxy made of a group, newest first, as saved across a restart in the group's checkpoint.
+ * After the restart, they count as summaries of proxies that have gone. A proxy that still runs replaces its own, so
+ * nothing counts twice. The component names are the stored format, so do not rename them.
  */
 public record SavedSummaries(List<Saved> summaries) {
 

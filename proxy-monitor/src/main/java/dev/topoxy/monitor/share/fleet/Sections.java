@@ -13,8 +13,9 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The named records at the end of a summary, and the features that provide them. They follow the time of the sender's
- * clock, by which the receiver corrects their times. Thread-safe.
+ * Registers, writes and reads the named sections that features add to a summary, the message about a group that a proxy
+ * sends to other proxies. Each section is one Java record. The sections are preceded by the time on the sender's clock,
+ * so that the receiver can convert their times to its own clock. Thread-safe.
  */
 final class Sections {
 
@@ -24,7 +25,10 @@ final class Sections {
     /** Limit for times in the future, such as deadlines. */
     private static final Duration MAX_FUTURE = Duration.ofDays(365);
 
-    /** A section. One with a successor is only sent beside that, and only read without it. */
+    /**
+     * A section. If a newer section has replaced it, that is its successor. It is then only sent together with the
+     * successor, and only read from summaries that lack the successor.
+     */
     record Section(Class<? extends Record> type, Shared.Source<? extends Record> source, Optional<String> successor) {}
 
     private final Map<String, Section> sections = new ConcurrentHashMap<>();

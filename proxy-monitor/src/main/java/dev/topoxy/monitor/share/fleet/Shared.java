@@ -10,8 +10,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The snapshots that other proxies have sent for one feature, which has registered with {@link Fleet#share}. Their times
- * are those of this proxy's clock. Thread-safe; no method blocks.
+ * Gives a feature the snapshots of a group that the same feature has sent from other proxies. The feature gets this
+ * object when it registers with {@link Fleet#share}. Times in the snapshots are converted to this proxy's clock.
+ * Thread-safe; no method blocks.
  *
  * @param <T> what one proxy knows about one group
  */

@@ -16,7 +16,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
-/** The last summary of each other proxy for each group, within a heap share. Thread-safe. */
+/**
+ * Holds the last summary that each other proxy has sent about each group, with the members and other observations of
+ * that proxy. Its memory is limited by a heap share. Thread-safe.
+ */
 final class Summaries {
 
     record Source(String groupId, Uuid proxy) {}

@@ -12,8 +12,9 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Where the records of the fleet topic are. All messages go to partition 0. The other partitions are an index: for each
- * message, the partition of its group gets a pointer, which is a record with the offset of the message and no value.
+ * Decides which partition gets each record in the fleet topic, through which proxies exchange messages about groups.
+ * All messages go to partition 0. The other partitions are an index: for each message, the partition of its group gets
+ * a pointer, which is a record with the offset of the message and no value.
  *
  * <p>A sidecar follows the index partitions of its groups, and fetches single messages. So other groups in the same
  * partition cost it a pointer instead of a message, and few partitions suffice for many applications.

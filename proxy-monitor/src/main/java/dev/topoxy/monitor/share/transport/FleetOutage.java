@@ -14,8 +14,10 @@ import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a fleet topic that accepts no writes from one to which nobody writes. Reading works in both cases, so a proxy goes
- * by its own writes. One that may not write goes by the replicas that are out of sync. Thread-safe.
+ * Detects that the fleet topic, through which proxies exchange messages, accepts no writes. To a reader, that looks the
+ * same as a topic to which nobody writes. So a proxy checks whether its own writes are acknowledged. A proxy that is
+ * not authorized to write checks instead whether the topic is silent and has replicas that are out of sync.
+ * Thread-safe.
  */
 final class FleetOutage {
 

@@ -24,7 +24,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
 
-/** Reads the new messages of the fleet topic: all of them, or those of some groups with the help of the index. */
+/**
+ * Consumes the new messages that proxies send each other through the fleet topic. It reads either all messages, or only
+ * those of some groups, which it finds through the index partitions of {@link FleetLayout}.
+ */
 final class FleetReader implements Reader {
 
     private static final Logger log = FeatureLoggers.of(FleetReader.class);

@@ -20,10 +20,9 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * Messages between the proxies that use the same {@code kafka} store. They go through a topic that keeps them only for
- * a short time, and whose partitions {@link FleetLayout} explains. A proxy receives the messages that are sent while it
- * has an interest in their group, unless they name another cluster. It may also receive its own. Only one thread may
- * send.
+ * Carries messages between the proxies that share a {@code kafka} description store, through a Kafka topic with a short
+ * retention. {@link FleetLayout} explains its partitions. A proxy receives the messages that are sent while it
+ * subscribes to their group, unless they name another cluster. It may also receive its own. Only one thread may send.
  */
 public final class FleetTopic implements FleetTransport {
 
@@ -80,8 +79,8 @@ public final class FleetTopic implements FleetTransport {
     }
 
     /**
-     * Returns how long a fetch waits. A proxy that starts with an interest in all groups gets a message at once. Others
-     * get the messages of this time together.
+     * Returns how long a fetch waits. A proxy that starts with a subscription to all groups gets a message at once.
+     * Others get the messages of this time together.
      */
     public static Duration fetchWait(Duration interval) {
         return Collections.min(List.of(MAX_FETCH_WAIT, interval.dividedBy(2)));

@@ -3,7 +3,10 @@ package dev.topoxy.monitor.share.transport;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Carries messages between the proxies of a cluster. They may get lost. Only one thread at a time may send. */
+/**
+ * Carries the messages in which the proxies of a cluster tell each other what they see of each group. Messages may get
+ * lost. Only one thread at a time may send.
+ */
 public interface FleetTransport extends AutoCloseable {
 
     /** The way to the other proxies. */

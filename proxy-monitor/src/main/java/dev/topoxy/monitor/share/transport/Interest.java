@@ -3,7 +3,7 @@ package dev.topoxy.monitor.share.transport;
 import java.util.Set;
 
 /**
- * The groups whose messages a proxy reads from the fleet topic.
+ * The groups for which a proxy reads the messages of other proxies: either all groups, or a given set.
  *
  * @param groupIds empty if it reads all messages
  */

@@ -7,7 +7,10 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
 import java.util.List;
 
-/** Follows the consumers and Streams applications that use the classic group protocol. */
+/**
+ * Creates the observers of JoinGroup, SyncGroup, Heartbeat and LeaveGroup for each connection. They report the
+ * consumers and Streams applications that use the classic group protocol to the {@link GroupRegistry}.
+ */
 public final class ClassicGroups implements ObservingFeature {
 
     private final GroupRegistry groups;

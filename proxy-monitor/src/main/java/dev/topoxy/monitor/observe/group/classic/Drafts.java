@@ -16,8 +16,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * What the observers have read of the rebalance in progress on each connection. It is kept here rather than with the
- * connections, so that its memory is bounded. If a draft is evicted, DescribeGroups fills the gap. Thread-safe.
+ * Holds the subscriptions and assignments that have been read so far from the JoinGroup and SyncGroup messages of a
+ * rebalance in progress, as one draft for each connection. Drafts are kept here rather than with the connections, so
+ * that their memory is bounded. If a draft is evicted, DescribeGroups provides the missing data. Thread-safe.
  */
 final class Drafts {
 

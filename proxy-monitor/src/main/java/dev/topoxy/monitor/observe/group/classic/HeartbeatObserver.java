@@ -7,7 +7,10 @@ import dev.topoxy.core.wire.FieldSelection;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Reads the heartbeats on one connection. */
+/**
+ * Reads the Heartbeat requests of the classic group protocol on one connection, and reports whether the broker has
+ * accepted or rejected the member.
+ */
 record HeartbeatObserver(MemberConnection connection) implements FieldObserver {
     private static final Field GROUP = Field.inRequest(ApiKeys.HEARTBEAT, "group_id");
     private static final Field GENERATION = Field.inRequest(ApiKeys.HEARTBEAT, "generation_id");

@@ -21,7 +21,11 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Reads the joins on one connection: the member's subscription, and those of all members if it becomes their leader. */
+/**
+ * Reads the JoinGroup requests and responses on one connection, and reports that the member has joined, why, and with
+ * which subscription. If the member becomes the group's leader, the response has the subscriptions of all members,
+ * which are read too.
+ */
 final class JoinObserver implements FieldObserver {
     private static final FieldSelection.Builder JOIN_GROUP = FieldSelection.builder(ApiKeys.JOIN_GROUP);
     private static final Field GROUP = JOIN_GROUP.request("group_id");

@@ -19,7 +19,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
-/** Reads which members leave their group, or are removed from it by an admin client. */
+/**
+ * Reads from LeaveGroup requests which members leave their classic group, or are removed from it by an admin client.
+ */
 record LeaveObserver(ConnectionId connection, GroupRegistry groups)
         implements MessageObserver<LeaveGroupRequestData, LeaveGroupResponseData> {
 

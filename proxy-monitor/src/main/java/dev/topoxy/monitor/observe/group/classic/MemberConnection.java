@@ -28,7 +28,11 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** The member on one client connection, as the observers of the four APIs know it. */
+/**
+ * The state that the observers of JoinGroup, SyncGroup and Heartbeat share on one client connection: which member of a
+ * classic group the broker has last accepted there, and what its last assignment says about the next rebalance. It also
+ * sends DescribeGroups on this connection when the group's list of members is due.
+ */
 final class MemberConnection {
 
     /** Field observers only get the beginning of a longer text. */
@@ -37,7 +41,10 @@ final class MemberConnection {
     /** The clocks of the leader, the member and the proxy may differ by this much. */
     private static final Duration CLOCK_SKEW = Duration.ofSeconds(5);
 
-    /** A description has the assignments of all members. For each of these bytes in its own, a member waits up to 1 s. */
+    /**
+     * A DescribeGroups response has the assignments of all members, so large groups are described after a random delay.
+     * Each 200 bytes of the member's own assignment add up to one second.
+     */
     private static final int BYTES_PER_SECOND_OF_DELAY = 200;
 
     private final ClientConnection connection;

@@ -4,7 +4,10 @@ import dev.topoxy.filters.group.Trigger;
 import java.util.List;
 import java.util.Map;
 
-/** Understands the reasons that Java clients give for a join or leave, from release 3.2 on. */
+/**
+ * Maps the free-text {@code reason} of a JoinGroup or LeaveGroup request to the trigger of a rebalance. Java clients
+ * send this text from release 3.2 on.
+ */
 final class Reasons {
 
     /** Parts of the texts. The first match counts. */

@@ -20,7 +20,10 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Reads the assignments on one connection: the member's own, and those that it sends to all members as their leader. */
+/**
+ * Reads the SyncGroup requests and responses on one connection, and reports the member's assignment. If the member
+ * leads a Streams application, its request has the assignments of all members, which are read too.
+ */
 final class SyncObserver implements FieldObserver {
     private static final Field GROUP = Field.inRequest(ApiKeys.SYNC_GROUP, "group_id");
     private static final Field GENERATION = Field.inRequest(ApiKeys.SYNC_GROUP, "generation_id");

@@ -5,9 +5,10 @@
  *
  * <ol>
  *   <li>{@code JoinObserver} and {@code SyncObserver} read one member's subscription or assignment at a time, and
- *       produce {@code MemberEvent}s. A {@code Survey} sums up the leader's frames as a {@code ClassicLayout}.
- *   <li>After a restart of the proxy, or if the leader uses another one, {@code RosterQuery} sends DescribeGroups
- *       on a member's connection.
+ *       produce {@code MemberEvent}s. The subscriptions and assignments in the leader's frames are summed up as a
+ *       {@code ClassicLayout}.
+ *   <li>After a restart of the proxy, or if the leader uses another one, {@code RosterQuery} sends DescribeGroups on a
+ *       member's connection.
  * </ol>
  */
 @NullMarked
