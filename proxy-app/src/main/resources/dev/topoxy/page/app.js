@@ -6,7 +6,7 @@ import {encode, readable} from './lib/names.js';
 import {currentRoute, useRoute} from './lib/router.js';
 import {lazy} from './components/lazy.js';
 import {Main} from './components/main.js';
-import {MonitoringOffBanner, NotLoaded, ShortageBanner, StaleBanner} from './components/messages.js';
+import {NotLoaded, ShortageBanner, StaleBanner} from './components/messages.js';
 import {TopBar} from './components/top-bar.js';
 import {Login} from './views/login.js';
 import {Overview} from './views/overview.js';
@@ -68,7 +68,6 @@ function Page() {
       }}>Skip to content</a>
       <${TopBar} clusters=${clusters} cluster=${cluster} route=${route} live=${live} />
       ${stale && html`<${StaleBanner} live=${live} />`}
-      ${live.data?.monitoringOff && html`<${MonitoringOffBanner} />`}
       ${live.data?.shortages && html`<${ShortageBanner} shortages=${live.data.shortages} />`}
       ${cluster === undefined
         ? html`

@@ -129,7 +129,7 @@ class MonitoringOffIT {
 
     @Test
     void commands_and_metrics_show_what_remains() throws Exception {
-        assertThat(run("groups")).contains("'" + APPLICATION + "'  stored");
+        assertThat(run("groups")).containsPattern("(?m)^" + APPLICATION + " +stored$");
         assertThat(run("top", "--once")).contains("Monitoring is off", APPLICATION);
         assertThat(run("explain", APPLICATION)).contains("Status: unknown", "Monitoring is off", "Topology: version 1");
         Scrape metrics = Scrape.of(admin);
@@ -144,7 +144,7 @@ class MonitoringOffIT {
         try (Browser browser = started.get()) {
             browser.emulateScreen(1440, 900, false);
             browser.open("http://" + admin + "/");
-            String link = ".items a[href$=" + APPLICATION + "]";
+            String link = ".application-table a[href$=" + APPLICATION + "]";
             browser.await("document.querySelector('" + link + "')");
             browser.screenshot(directory.resolve("overview.png"));
             browser.click(link);

@@ -250,7 +250,7 @@ class CommandsIT {
         startProxy("bin/topoxy --config topoxy.yaml");
 
         try (StreamsApp orders = startApplication(proxy, "orders", Example.properties(shell.resolve(client)))) {
-            shell.expect(Example.find("docs/security.md", "topoxy groups"), "'orders' +stored");
+            shell.expect(Example.find("docs/security.md", "topoxy groups"), "orders +stored");
             assertThat(ExampleKind.TLS_QUERY.texts().stream().map(shell::run).collect(joining()))
                     .contains("totals-sink");
             for (String workflow : ExampleKind.WORKFLOW.texts()) {

@@ -61,13 +61,21 @@ class RejectedPushIT {
 
             assertThat(member.push(input).errorCode()).isEqualTo(Errors.INVALID_REQUEST.code());
 
-            assertThat(run("groups")).contains("refused  " + REASON);
+            assertThat(run("groups")).containsPattern(group + " +refused +" + REASON);
+            assertThat(run("top", "--once")).contains("1 failed description", REASON);
             assertThat(run("explain", group)).contains(REASON);
             Scrape metrics = Scrape.of(admin);
             assertThat(metrics.sum("topoxy_pushes_refused_total", "invalid_request"))
                     .isOne();
             assertThat(metrics.sum("topoxy_groups", "refused")).isOne();
             browser.emulateScreen(1440, 900, false);
+            browser.open("http://" + admin + "/");
+            browser.await("document.querySelector('.failed-descriptions')?.innerText.includes('" + REASON + "')");
+            assertThat(browser.evaluate("document.querySelector('h1').textContent")
+                            .textValue())
+                    .contains("description has failed");
+            browser.screenshot(PageCases.PICTURES.resolve(group + "-overview.png"));
+            browser.open("about:blank");
             browser.open("http://" + admin + "/#/main/applications/" + group);
             browser.await("document.body?.innerText.includes('" + REASON + "')");
             browser.screenshot(PageCases.PICTURES.resolve(group + ".png"));

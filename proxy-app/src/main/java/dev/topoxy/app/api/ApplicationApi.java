@@ -5,6 +5,7 @@ import dev.topoxy.app.http.AdminResponse;
 import dev.topoxy.app.http.HttpException;
 import dev.topoxy.app.http.Route;
 import dev.topoxy.app.json.Records;
+import dev.topoxy.filters.coordinator.version.Group;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.monitor.Applications;
 import dev.topoxy.monitor.Applications.Status;
@@ -17,13 +18,16 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -79,16 +83,24 @@ record ApplicationApi(Clusters clusters, Supplier<List<String>> shortages) {
         Map<String, Integer> counts = new LinkedHashMap<>();
         Arrays.stream(Status.values()).forEach(status -> counts.put(Records.word(status), 0));
         all.forEach(verdict -> counts.merge(Records.word(verdict.status()), 1, Integer::sum));
-        SummaryReader summaries = new SummaryReader(cluster.groups());
+        GroupCatalog groups = cluster.groups();
+        Set<String> failed = all.stream()
+                .map(Verdict::name)
+                .filter(name -> groups.group(name).filter(Group::failed).isPresent())
+                .collect(Collectors.toSet());
+        // Within a status, those with a failed description come before those that have nothing to report.
+        Comparator<Verdict> order = Comparator.comparing(Verdict::status)
+                .thenComparing(verdict -> verdict.problems().isEmpty() && !failed.contains(verdict.name()));
+        SummaryReader summaries = new SummaryReader(groups);
         List<Verdict> found = all.stream()
                 .filter(verdict -> summaries.matches(verdict.name(), search))
+                .sorted(order)
                 .toList();
         List<ApplicationList.Item> page = found.stream()
                 .skip(offset)
                 .limit(limit)
                 .map(verdict -> ApplicationList.Item.of(cluster, verdict))
                 .toList();
-        GroupCatalog groups = cluster.groups();
         return new ApplicationList(
                 time(),
                 groups.cluster(),
@@ -96,6 +108,7 @@ record ApplicationApi(Clusters clusters, Supplier<List<String>> shortages) {
                 groups.isLoaded() && gaps.isEmpty(),
                 !cluster.isMonitored(),
                 counts,
+                failed.size(),
                 page,
                 SharedProblem.in(all).stream().map(ApplicationList.Shared::of).toList(),
                 cluster.rejectedClients().stream()

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param complete whether the description store has been read, and there are no shortages
  * @param monitoringOff whether only topologies and deployments are known
  * @param counts number of applications with each status
+ * @param failedDescriptions number of applications whose topology description has failed, on any page
  * @param sharedProblems problems of the brokers or of Topoxy that lead in several applications, on any page
  * @param rejectedClients clients that the brokers keep out, and that are not known to be members
  * @param shortages reasons why the numbers may be incomplete, such as a bound on memory
@@ -36,6 +37,7 @@ public record ApplicationList(
         boolean complete,
         @JsonInclude(Include.NON_DEFAULT) boolean monitoringOff,
         Map<String, Integer> counts,
+        @JsonInclude(Include.NON_DEFAULT) int failedDescriptions,
         List<Item> applications,
         @JsonInclude(Include.NON_EMPTY) List<Shared> sharedProblems,
         @JsonInclude(Include.NON_EMPTY) List<Rejected> rejectedClients,

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param caughtUpInMs present while it is behind and catches up
  * @param ignoredProblems those that the configuration declares normal
  * @param partitionStates number of partitions in each state that occurs
+ * @param topologyDescription null unless the coordinator knows it as a Streams group
  */
 public record ApplicationSummary(
         String application,
@@ -64,6 +65,7 @@ public record ApplicationSummary(
         @Nullable Discovered discovered,
         @Nullable String noMetrics,
         @Nullable Version version,
+        @Nullable DescriptionStatus topologyDescription,
         @Nullable List<@Nullable Long> lagHistory) {
 
     /** Returns the status for people. That of a stopped application without a problem is "unknown" for programs. */
@@ -215,6 +217,10 @@ public record ApplicationSummary(
                         .current(application.name())
                         .map(stored ->
                                 new Version(stored.number(), stored.storedAt(), GroupHistory.word(stored.origin())))
+                        .orElse(null),
+                cluster.groups()
+                        .group(application.name())
+                        .map(DescriptionStatus::of)
                         .orElse(null),
                 application
                         .history()

@@ -1,6 +1,7 @@
 package dev.topoxy.app.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.topoxy.app.api.DescriptionStatus;
 import dev.topoxy.app.api.GroupList;
 import dev.topoxy.app.api.GroupState;
 import dev.topoxy.core.log.LogText;
@@ -13,6 +14,9 @@ import org.apache.commons.cli.Options;
 final class GroupsCommand extends Command {
 
     private static final List<String> FORMATS = List.of("text", "json");
+
+    /** A longer name only shifts its own line. */
+    private static final int MAX_ALIGNED_NAME = 60;
 
     GroupsCommand() {
         super("groups", "List the Streams groups and the state of their topology descriptions.");
@@ -47,15 +51,27 @@ final class GroupsCommand extends Command {
         return json ? AdminClient.text(list) : table(client.read(list, GroupList.class));
     }
 
-    /** Returns one line per group. Names are escaped, because clients choose them. */
+    /** Returns a heading and one line per group. Names are escaped, because clients choose them. */
     private static String table(GroupList list) {
-        StringBuilder table = new StringBuilder(list.groups().isEmpty() ? "No Streams groups yet.\n" : "");
+        int nameWidth = list.groups().stream()
+                .mapToInt(group -> LogText.escape(group.group()).length())
+                .filter(width -> width <= MAX_ALIGNED_NAME)
+                .reduce("GROUP".length(), Math::max);
+        StringBuilder table = new StringBuilder(
+                list.groups().isEmpty()
+                        ? "No Streams groups yet.\n"
+                        : row(nameWidth, "GROUP", "DESCRIPTION", "REASON"));
         for (GroupState group : list.groups()) {
-            table.append(LogText.quoted(group.group()) + "  " + group.state() + "  " + LogText.escape(group.reason())
-                    + "\n");
+            table.append(row(nameWidth, group.group(), group.state(), DescriptionStatus.unlessObvious(group.reason())));
         }
         list.shortages()
                 .forEach(shortage -> table.append(LogText.escape(shortage)).append('\n'));
         return table.toString();
+    }
+
+    private static String row(int nameWidth, String name, String state, String reason) {
+        String format = "%-" + nameWidth + "s  %-13s  %s";
+        return format.formatted(LogText.escapeName(name), LogText.escape(state), LogText.escape(reason))
+                        .stripTrailing() + "\n";
     }
 }

@@ -5,9 +5,9 @@ import dev.topoxy.app.api.ApplicationList;
 import dev.topoxy.app.api.ApplicationSummary;
 import dev.topoxy.app.api.ApplicationSummary.Finding;
 import dev.topoxy.app.api.ApplicationSummary.TaskCount;
+import dev.topoxy.app.api.DescriptionStatus;
 import dev.topoxy.app.api.MemberDetails;
 import dev.topoxy.filters.support.HumanReadable;
-import dev.topoxy.monitor.Applications;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,9 +27,15 @@ final class TopScreen {
     /** Long names leave this much of a line for the other columns. */
     private static final int RESERVED_WIDTH = 60;
 
-    private static final String ROW = "%s %s %7s %7s %7s  %s";
+    /** Width of the column for the state of descriptions, which a narrow terminal only gets without monitoring. */
+    private static final int STATE_WIDTH = 15;
+
+    private static final String ROW = "%s %s %7s %7s %7s  %7$s";
+    private static final String WIDE_ROW = "%s %s %7s %7s %7s  %-" + STATE_WIDTH + "s%s";
+    private static final String UNMONITORED_ROW = "%s %s %7s  %-" + STATE_WIDTH + "s%s";
     private static final String MEMBER_ROW = "  %s %6s %5s  %s";
     private static final int MAX_REBALANCES = 5;
+    private static final DescriptionStatus NO_DESCRIPTION = new DescriptionStatus("-", "", false);
 
     private TopScreen() {}
 
@@ -37,39 +43,78 @@ final class TopScreen {
     static List<String> applications(ApplicationList list, int width) {
         List<ApplicationSummary> applications =
                 list.applications().stream().map(ApplicationList.Item::summary).toList();
-        String counts = Stream.of("critical", "warning", "restoring", "unknown")
-                .filter(status -> list.counts().getOrDefault(status, 0) > 0)
-                .map(status -> ", " + list.counts().get(status) + " " + status)
-                .collect(Collectors.joining());
         int nameWidth = nameWidth(applications.stream().map(ApplicationSummary::application), width);
-        List<String> lines = new ArrayList<>();
-        lines.add(list.cluster() + ": " + list.total() + " application" + (list.total() == 1 ? "" : "s") + counts);
-        lines.add(notice(list));
-        lines.add(ROW.formatted(" ", column("APPLICATION", nameWidth), "IN/S", "BEHIND", "TASKS", "PROBLEM"));
-        applications.forEach(application -> lines.add(row(application, nameWidth)));
+        String heading = column("APPLICATION", nameWidth);
+        List<String> lines = new ArrayList<>(List.of(headline(list), notice(list)));
+        if (list.monitoringOff()) {
+            lines.add(UNMONITORED_ROW.formatted(" ", heading, "VERSION", "DESCRIPTION", "REASON"));
+            applications.forEach(application -> lines.add(unmonitoredRow(application, nameWidth)));
+        } else {
+            boolean hasRoom = width - nameWidth >= RESERVED_WIDTH + STATE_WIDTH;
+            String format = hasRoom && applications.stream().anyMatch(each -> each.topologyDescription() != null)
+                    ? WIDE_ROW
+                    : ROW;
+            lines.add(format.formatted(" ", heading, "IN/S", "BEHIND", "TASKS", "DESCRIPTION", "PROBLEM"));
+            applications.forEach(application -> lines.add(row(format, application, nameWidth)));
+        }
         return fitted(lines, width);
     }
 
-    private static String notice(ApplicationList list) {
-        if (list.monitoringOff()) {
-            return Applications.MONITORING_OFF;
-        }
-        return list.shortages().isEmpty() ? "" : "Numbers may be incomplete. " + String.join(" ", list.shortages());
+    private static String headline(ApplicationList list) {
+        String statuses = Stream.of("critical", "warning", "restoring", "unknown")
+                .filter(status -> !list.monitoringOff() && list.counts().getOrDefault(status, 0) > 0)
+                .map(status -> ", " + list.counts().get(status) + " " + status)
+                .collect(Collectors.joining());
+        int failed = list.failedDescriptions();
+        return list.cluster() + ": " + list.total() + " application" + (list.total() == 1 ? "" : "s") + statuses
+                + (failed == 0 ? "" : ", " + HumanReadable.plural(failed, "failed description"));
     }
 
-    private static String row(ApplicationSummary application, int nameWidth) {
+    private static String notice(ApplicationList list) {
+        if (!list.shortages().isEmpty()) {
+            return "Numbers may be incomplete. " + String.join(" ", list.shortages());
+        }
+        return list.monitoringOff() ? "Monitoring is off, so lag and problems are not shown." : "";
+    }
+
+    private static String row(String format, ApplicationSummary application, int nameWidth) {
         List<Finding> problems = application.problems();
         long causes = problems.stream().filter(problem -> !problem.effect()).count();
-        String title = problems.isEmpty()
-                ? note(application)
-                : problems.get(0).title() + (causes > 1 ? " (+" + (causes - 1) + ")" : "");
-        return ROW.formatted(
-                mark(application.status()),
+        DescriptionStatus description = description(application);
+        List<String> texts = new ArrayList<>();
+        if (!problems.isEmpty()) {
+            texts.add(problems.get(0).title() + (causes > 1 ? " (+" + (causes - 1) + ")" : ""));
+        }
+        if (description.failed()) {
+            texts.add(failure(description));
+        }
+        return format.formatted(
+                mark(description.failed() && problems.isEmpty() ? "warning" : application.status()),
                 column(application.application(), nameWidth),
                 count(application, "recordsInPerSecond", application.recordsInPerSecond()),
                 lag(application),
                 tasks(application.tasks()),
-                title);
+                description.state(),
+                texts.isEmpty() ? note(application) : String.join(". ", texts));
+    }
+
+    private static String unmonitoredRow(ApplicationSummary application, int nameWidth) {
+        DescriptionStatus description = description(application);
+        ApplicationSummary.Version version = application.version();
+        return UNMONITORED_ROW.formatted(
+                description.failed() ? mark("warning") : " ",
+                column(application.application(), nameWidth),
+                version == null ? "-" : version.number(),
+                description.state(),
+                description.reason());
+    }
+
+    private static DescriptionStatus description(ApplicationSummary application) {
+        return Objects.requireNonNullElse(application.topologyDescription(), NO_DESCRIPTION);
+    }
+
+    private static String failure(DescriptionStatus description) {
+        return "Description failed: " + description.reason();
     }
 
     private static String mark(String status) {
@@ -155,8 +200,10 @@ final class TopScreen {
                     .filter(command -> !command.isEmpty())
                     .forEach(command -> lines.addAll(continued(command, width)));
         }
+        DescriptionStatus description = description(application);
         Stream.concat(
                         Stream.of(
+                                description.failed() ? failure(description) : "",
                                 note(application),
                                 application.partialText(),
                                 Objects.toString(application.noMetrics(), "")),

@@ -3,6 +3,7 @@ import {age, clock, problemTitle, titleAndRest} from '../lib/format.js';
 import {placeOf} from '../lib/problems.js';
 import {href} from '../lib/router.js';
 import {Command} from './command.js';
+import {reasonOf} from './descriptions.js';
 import {Icon, Mark} from './icons.js';
 import {IfIntended} from './intended.js';
 import {Name, Sentence} from './text.js';
@@ -110,10 +111,10 @@ function Status({app}) {
   return html`<${Remark} label="Status" state=${app.status} title=${title} text=${text} />`;
 }
 
-export function RejectedDescription({app}) {
-  return app.descriptionRejected !== undefined && html`
-    <${Remark} label="Topology description" state="warning" title="The latest topology description was rejected"
-        text=${app.descriptionRejected} />`;
+export function FailedDescription({app: {topologyDescription}}) {
+  return topologyDescription?.failed && html`
+    <${Remark} label="Topology description" state="warning" title="The topology description has failed"
+        text=${reasonOf(topologyDescription)} />`;
 }
 
 /** The state of an application: its leading problem with the fix, then the effects, then other problems. */

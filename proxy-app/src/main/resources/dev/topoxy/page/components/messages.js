@@ -60,13 +60,3 @@ export function ShortageBanner({shortages}) {
       <span><b>Numbers may be incomplete.</b> <${Sentence} text=${shortages.join(' ')} /></span>
     </div>`;
 }
-
-export function MonitoringOffBanner() {
-  return html`
-    <div class="shortage-banner" role="status">
-      <span>
-        <b>Monitoring is off.</b> Topoxy only shows topologies and deployments. For lag and problems,
-        set <code>monitor.applications</code> to <code>true</code>.
-      </span>
-    </div>`;
-}

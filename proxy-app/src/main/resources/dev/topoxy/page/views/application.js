@@ -85,7 +85,8 @@ export function Application({cluster, route, live}) {
           <a href=${href({cluster, application, tab: name === 'summary' ? undefined : name})}
               aria-current=${name === tab ? 'page' : undefined}>${label}</a>`)}
       </nav>
-      ${live.data !== undefined && !live.data.monitoringOff && html`<${Figures} app=${live.data} />`}
+      ${live.data !== undefined && (live.data.monitoringOff
+        ? html`<p class="monitoring-off quiet">Monitoring is off</p>` : html`<${Figures} app=${live.data} />`)}
     </section>
     ${live.data === undefined
       ? html`<${Main} class="page"><${NotLoaded} what="application" source=${live} /></${Main}>`

@@ -4,6 +4,7 @@ import {readable} from '../lib/names.js';
 import {href, setParams} from '../lib/router.js';
 import {useShortcut} from '../lib/shortcuts.js';
 import {Estimate, Missing, unknownSince} from '../components/amount.js';
+import {DescriptionState, FailedDescriptions, failureCount} from '../components/descriptions.js';
 import {Icon, Mark} from '../components/icons.js';
 import {LastDeployment} from '../components/last-deployment.js';
 import {Main} from '../components/main.js';
@@ -195,6 +196,7 @@ function Row({cluster, app, cause, now}) {
       <${Numbers} app=${app} cause=${cause} />
       <td class="number">${app.tasks ? html`<${Tasks} ...${app.tasks} />` : html`<${Missing} text="none" />`}</td>
       <td class="number">${app.instances && html`<${Instances} ...${app.instances} />`}</td>
+      <td class="description"><${DescriptionState} of=${app.topologyDescription} /></td>
       <td class="deployed"><${LastDeployment} cluster=${cluster} app=${app} now=${now} /></td>
     </tr>`;
 }
@@ -209,12 +211,13 @@ function Table({cluster, applications, causes, order, now}) {
         <thead>
           <tr>
             <${Column} order="name" current=${order}>Application</${Column}>
-            <${Column} order="lag" current=${order} colspan="2">Records behind, last hour</${Column}>
+            <${Column} order="lag" current=${order} colspan="2">Records behind<span class="trend-heading">, last hour</span></${Column}>
             <${Column} order="oldest" current=${order} class="number">Time behind</${Column}>
             <${Column} order="in" current=${order} class="number">In /s</${Column}>
             <${Column} order="out" current=${order} class="number">Out /s</${Column}>
             <${Column} order="tasks" current=${order} class="number">Tasks</${Column}>
             <${Column} order="instances" current=${order} class="number">Instances</${Column}>
+            <th>Description</th>
             <${Column} order="deployed" current=${order}>Last deployment</${Column}>
           </tr>
         </thead>
@@ -248,15 +251,16 @@ function Empty({complete}) {
     </div>`;
 }
 
-function headline(need, {total, counts: {healthy}, applications}) {
+function headline(need, {total, counts: {healthy}, applications, failedDescriptions = 0}) {
+  const failures = failedDescriptions > 0 ? [failureCount(failedDescriptions)] : [];
   const inDoubt = applications.filter(isInDoubt).length;
-  if (need === 0 && inDoubt > 0) {
-    return `The status of ${plural(inDoubt, 'application')} is unknown`;
+  if (need > 0) {
+    return [`${need} of ${total} applications ${need === 1 ? 'needs' : 'need'} attention`, ...failures].join(', and ');
   }
-  if (need === 0) {
-    return total === 1 && healthy === 1 ? 'The application is healthy' : 'No application needs attention';
+  if (inDoubt > 0) {
+    return [`The status of ${plural(inDoubt, 'application')} is unknown`, ...failures].join(', and ');
   }
-  return `${need} of ${total} applications ${need === 1 ? 'needs' : 'need'} attention`;
+  return failures[0] ?? (total === 1 && healthy === 1 ? 'The application is healthy' : 'No application needs attention');
 }
 
 /** All applications of a cluster, problems first. */
@@ -300,6 +304,7 @@ export function Overview({cluster, route, live}) {
         </div>
       </div>
       ${urgent.length > 0 && html`<${Problems} cluster=${cluster} applications=${urgent} shared=${data.sharedProblems} now=${now} />`}
+      <${FailedDescriptions} cluster=${cluster} applications=${applications} />
       <div class="list-head">
         <h2>${filter === undefined ? 'All applications' : STATUS[filter]} <span
             class="quiet number">${applications.length}</span></h2>

@@ -2,7 +2,7 @@ import {html} from '../lib/preact.js';
 import {age, amount, rate} from '../lib/format.js';
 import {href} from '../lib/router.js';
 import {Estimate, Missing, unknownSince} from '../components/amount.js';
-import {Diagnosis, RejectedDescription} from '../components/diagnosis.js';
+import {Diagnosis, FailedDescription} from '../components/diagnosis.js';
 import {Discovered} from '../components/discovered.js';
 import {Events, useTimeline} from '../components/events.js';
 import {Icon} from '../components/icons.js';
@@ -93,7 +93,7 @@ export function Summary({cluster, app}) {
   return html`
     <${Main} class="page glance">
       <${Diagnosis} app=${app} cluster=${cluster} />
-      <${RejectedDescription} app=${app} />
+      <${FailedDescription} app=${app} />
       <${Risks} app=${app} />
       <${Discovered} app=${app} />
       <div>

@@ -1,27 +1,42 @@
 import {html} from '../lib/preact.js';
 import {plural} from '../lib/format.js';
 import {href} from '../lib/router.js';
-import {Icon} from '../components/icons.js';
+import {DescriptionState, FailedDescriptions, failureCount, reasonOf} from '../components/descriptions.js';
 import {LastDeployment} from '../components/last-deployment.js';
 import {Main} from '../components/main.js';
-import {Name} from '../components/text.js';
+import {Name, Sentence} from '../components/text.js';
 
-/** The applications of a cluster without monitoring, with their versions. */
+/** The reason for a failure stands above the table. */
+function Row({cluster, app, now}) {
+  const description = app.topologyDescription;
+  return html`
+    <tr>
+      <th scope="row"><a href=${href({cluster, application: app.application})}><${Name} of=${app.application} /></a></th>
+      <td class="description"><${DescriptionState} of=${description} /></td>
+      <td class="why">${!description?.failed && html`<${Sentence} text=${reasonOf(description)} />`}</td>
+      <td class="deployed"><${LastDeployment} cluster=${cluster} app=${app} now=${now} /></td>
+    </tr>`;
+}
+
+/** The applications of a cluster without monitoring, with their descriptions and versions. */
 export function Unmonitored({cluster, data}) {
+  const now = Date.parse(data.time);
   return html`
     <${Main} class="page overview">
-      <div class="summary"><h1>${plural(data.total, 'application')}</h1></div>
+      <div class="summary">
+        <h1>${data.failedDescriptions > 0 ? failureCount(data.failedDescriptions) : plural(data.total, 'application')}</h1>
+      </div>
+      <${FailedDescriptions} cluster=${cluster} applications=${data.applications} />
       ${data.total > 0 && html`
-        <section class="card panel" aria-label="Applications and their last deployment">
-          <ul class="items">
-            ${data.applications.map(app => html`
-              <li key=${app.application}>
-                <${Icon} name="drawing" />
-                <a href=${href({cluster, application: app.application})}><${Name} of=${app.application} /></a>
-                <span class="number"><${LastDeployment} cluster=${cluster} app=${app} now=${Date.parse(data.time)} /></span>
-              </li>`)}
-          </ul>
-        </section>`}
+        <div class="card application-table unmonitored">
+          <table>
+            <thead><tr><th>Application</th><th>Description</th><td /><th>Last deployment</th></tr></thead>
+            <tbody>
+              ${data.applications.map(app => html`<${Row} key=${app.application} cluster=${cluster} app=${app} now=${now} />`)}
+            </tbody>
+          </table>
+        </div>`}
+      <p class="footnote">Monitoring is off (<code>monitor.applications</code>), so lag and problems are not shown.</p>
       <p class="footnote">
         An application appears when it joins with <code>group.protocol=streams</code>, or when its topology is published.
         ${!data.complete && ' The list is not complete yet.'}

@@ -32,7 +32,7 @@ class ApiCommandsTest extends AbstractApiTest {
         push("g", new Uuid(1, 1), Described.small("in", "p", "kept", "out"));
         push("g", new Uuid(1, 2), Described.small("in", "p", "renamed", "out"));
         push("\u001b[31mred", new Uuid(1, 3), Described.small("in", "\u001b[31m", "kept", "out"));
-        assertThat(run("groups")).contains("'g'  stored").doesNotContain("\u001b");
+        assertThat(run("groups")).containsPattern("(?m)^g +stored$").doesNotContain("\u001b");
         assertThat(run("describe", "--group", "g"))
                 .isEqualTo(get(groupPath("g") + "/topology.txt").body());
         assertThat(run("describe", "--group", "\u001b[31mred")).doesNotContain("\u001b");

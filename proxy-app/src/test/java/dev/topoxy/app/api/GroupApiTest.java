@@ -127,6 +127,25 @@ class GroupApiTest extends AbstractApiTest {
     }
 
     @Test
+    void the_list_of_applications_has_failed_descriptions_first_and_counts_them_on_every_page() throws Exception {
+        push("fine", new Uuid(1, 2), Described.small("in", "p", "kept", "out"));
+        streams.learn(new TopologyVersion("rejected", 0, new Uuid(7, 7)));
+        streams.pushed("rejected", Optional.of("It is too large."));
+
+        JsonNode first = json("/api/v1/clusters/main/applications?limit=1").at("/applications/0");
+        assertThat(first.get("problems")).isEmpty();
+        assertThat(first.get("topologyDescription")).isEqualTo(MAPPER.readTree("""
+                {"state": "refused", "reason": "It is too large.", "failed": true}"""));
+        JsonNode rest = json("/api/v1/clusters/main/applications?search=fine");
+        assertThat(rest.get("failedDescriptions").intValue()).isOne();
+        assertThat(rest.at("/applications/0/topologyDescription")).hasToString("{\"state\":\"stored\"}");
+
+        streams.pushed("rejected", Optional.empty());
+        assertThat(json("/api/v1/clusters/main/applications").has("failedDescriptions"))
+                .isFalse();
+    }
+
+    @Test
     void a_group_with_another_topology_than_the_stored_one_is_not_shown_as_stored() throws Exception {
         pushOrders();
         streams.learn(new TopologyVersion("orders", 0, new Uuid(7, 7)));

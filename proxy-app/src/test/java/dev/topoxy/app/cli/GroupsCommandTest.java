@@ -56,14 +56,32 @@ class GroupsCommandTest {
 
     @Test
     void all_pages_of_groups_are_listed() throws Exception {
-        assertThat(groups("text").lines())
-                .hasSize(GROUPS)
-                .allMatch(line -> line.startsWith("'g") && line.matches("\\P{Cntrl}*"));
+        assertThat(groups("text").lines()).hasSize(1 + GROUPS).allMatch(line -> line.matches("\\P{Cntrl}*"));
     }
 
     @Test
     void reasons_are_escaped_but_not_quoted() throws Exception {
-        assertThat(groups("text").lines()).startsWith("'g0'  available  \\u009b2J\\u202e\\u001b[2J");
+        assertThat(groups("text").lines()).contains("g0     available      \\u009b2J\\u202e\\u001b[2J");
+    }
+
+    @Test
+    void the_table_has_headings_escapes_names_and_does_not_repeat_a_state() throws Exception {
+        byte[] body = """
+                {"total": 2, "groups": [{"group": "good", "state": "stored", "reason": "its description is stored"},
+                  {"group": "a\\u001b[2J", "state": "refused", "reason": "It is too large."}]}
+                """.getBytes(StandardCharsets.UTF_8);
+        server.removeContext("/api/v1/clusters/main/groups");
+        server.createContext("/", exchange -> {
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+
+        assertThat(groups("text").lines())
+                .containsExactly(
+                        "GROUP       DESCRIPTION    REASON",
+                        "good        stored",
+                        "a\\u001b[2J  refused        It is too large.");
     }
 
     @Test

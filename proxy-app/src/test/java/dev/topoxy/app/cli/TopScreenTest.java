@@ -60,6 +60,42 @@ class TopScreenTest {
     }
 
     @Test
+    void a_failed_description_has_its_reason_at_any_width() throws Exception {
+        ApplicationList list = json(ApplicationList.class, """
+            {'cluster':'main','total':2,'failedDescriptions':1,'applications':[
+              {'application':'big','status':'healthy',
+               'topologyDescription':{'state':'refused','reason':'Too large.','failed':true}},
+              {'application':'good','status':'healthy','topologyDescription':{'state':'stored'}}]}
+            """);
+        assertThat(TopScreen.applications(list, 120))
+                .containsExactly(
+                        "main: 2 applications, 1 failed description",
+                        "",
+                        "  APPLICATION             IN/S  BEHIND   TASKS  DESCRIPTION    PROBLEM",
+                        "* big                        -       -       -  refused        Description failed: Too large.",
+                        "  good                       -       -       -  stored");
+        assertThat(TopScreen.applications(list, 80))
+                .contains("* big                        -       -       -  Description failed: Too large.");
+    }
+
+    @Test
+    void without_monitoring_descriptions_are_shown_and_nothing_is_called_unknown() throws Exception {
+        ApplicationList list = json(ApplicationList.class, """
+            {'cluster':'main','total':2,'monitoringOff':true,'counts':{'unknown':2},'failedDescriptions':1,'applications':[
+              {'application':'big','status':'unknown',
+               'topologyDescription':{'state':'refused','reason':'Too large.','failed':true}},
+              {'application':'good','status':'unknown','version':{'number':3},'topologyDescription':{'state':'stored'}}]}
+            """);
+        assertThat(TopScreen.applications(list, 80))
+                .containsExactly(
+                        "main: 2 applications, 1 failed description",
+                        "Monitoring is off, so lag and problems are not shown.",
+                        "  APPLICATION          VERSION  DESCRIPTION    REASON",
+                        "* big                        -  refused        Too large.",
+                        "  good                       3  stored");
+    }
+
+    @Test
     void a_stopped_application_is_called_so() throws Exception {
         ApplicationDetails job = json(ApplicationDetails.class, """
             {'application':'job','status':'unknown','stopped':true,'lag':0,'problems':[],'members':[],'rebalances':[]}

@@ -8,6 +8,8 @@ import java.util.Optional;
  * A group as shown to users. Ids and reasons may contain text from clients.
  *
  * @param reason reason for the state
+ * @param failed whether its latest description was rejected, or a failure of the store or plugin keeps it from being
+ *     requested
  * @param topologyDescriptionId id of the stored description, or of the expected one
  * @param topologyEpoch epoch of the group's topology, if known
  * @param firstSeen time when this proxy first saw the group; empty if it has not seen the group since it started
@@ -19,6 +21,7 @@ public record Group(
         String id,
         DescriptionState state,
         String reason,
+        boolean failed,
         Optional<String> topologyDescriptionId,
         Optional<Integer> topologyEpoch,
         Optional<Instant> firstSeen,
@@ -28,6 +31,15 @@ public record Group(
 
     Group withReason(String other) {
         return new Group(
-                id, state, other, topologyDescriptionId, topologyEpoch, firstSeen, lastSeen, members, partialTopology);
+                id,
+                state,
+                other,
+                failed,
+                topologyDescriptionId,
+                topologyEpoch,
+                firstSeen,
+                lastSeen,
+                members,
+                partialTopology);
     }
 }

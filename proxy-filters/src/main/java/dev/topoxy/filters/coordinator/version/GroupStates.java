@@ -55,6 +55,7 @@ final class GroupStates {
                         .orElseGet(() -> state == DescriptionState.NOT_REQUESTED && catalog.hasOutage()
                                 ? "the description store or plugin is unavailable: see the proxy log"
                                 : state.reason(origin, seen, view)),
+                catalog.rejection(id).isPresent() || (state == DescriptionState.NOT_REQUESTED && catalog.hasOutage()),
                 summary.filter(any -> origin.equals(Optional.of(Origin.PUSHED)))
                         .map(kept -> kept.id().toString())
                         .or(() -> view.flatMap(GroupView::topology)
