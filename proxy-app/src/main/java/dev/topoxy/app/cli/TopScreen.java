@@ -8,6 +8,7 @@ import dev.topoxy.app.api.ApplicationSummary.TaskCount;
 import dev.topoxy.app.api.DescriptionStatus;
 import dev.topoxy.app.api.MemberDetails;
 import dev.topoxy.filters.support.HumanReadable;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -188,7 +189,9 @@ final class TopScreen {
         lines.add(application.application() + ": " + application.statusText());
         lines.add("in " + count(application, "recordsInPerSecond", application.recordsInPerSecond()) + "/s, out "
                 + count(application, "recordsOutPerSecond", application.recordsOutPerSecond()) + "/s, behind "
-                + lag(application) + (lagMs == null ? "" : " (" + lagMs / 1_000 + " s)") + ", tasks "
+                + lag(application)
+                + (lagMs == null ? "" : " (" + HumanReadable.duration(Duration.ofSeconds(lagMs / 1_000)) + ")")
+                + ", tasks "
                 + tasks(application.tasks()));
         for (Finding problem : application.problems()) {
             lines.add("");

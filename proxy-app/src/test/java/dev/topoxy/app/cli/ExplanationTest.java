@@ -147,7 +147,7 @@ class ExplanationTest {
 
                 Lag: unknown
                   in: unknown
-                    partition 0: 9 records, 2.0 s, committed offset 7, on shop-0
+                    partition 0: 9 records, 2 s, committed offset 7, on shop-0
 
                 """);
     }

@@ -5,6 +5,7 @@ import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.deploy.Deployment.State;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.RejectedVersion;
+import dev.topoxy.filters.support.HumanReadable;
 import java.time.Duration;
 import java.util.Optional;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
@@ -41,7 +42,7 @@ final class Rejections {
 
     /** Rejects a member that has waited too long. */
     StreamsGroupHeartbeatResponseData expired(WaitingMember member, Handover handover) {
-        String time = deployments.settings().timeout().toSeconds() + " s";
+        String time = HumanReadable.duration(deployments.settings().timeout());
         Optional<String> error = handover.lastError();
         if (error.isPresent()) {
             String reason = ", and it could not be deployed within " + time + ". The last error was: " + error.get();

@@ -22,11 +22,18 @@ public final class HumanReadable {
                 : String.format(Locale.ROOT, "%.1f M", count / 1_000_000);
     }
 
-    /** Returns a duration such as {@code 1.8 s}, {@code 1 min 20 s} or {@code 12 min}. */
+    /**
+     * Returns a duration such as {@code 40 ms}, {@code 1.8 s}, {@code 1 min 20 s}, {@code 12 min} or {@code 7 days}.
+     * The web page has the same format in {@code lib/format.js}.
+     */
     public static String duration(Duration duration) {
         long seconds = duration.toSeconds();
+        if (seconds == 0 && !duration.isZero()) {
+            return Math.max(1, duration.toMillis()) + " ms";
+        }
         if (seconds < 10) {
-            return String.format(Locale.ROOT, "%.1f s", duration.toMillis() / 1_000.0);
+            return String.format(Locale.ROOT, "%.1f s", duration.toMillis() / 1_000.0)
+                    .replace(".0", "");
         }
         if (seconds < 60) {
             return seconds + " s";
@@ -34,7 +41,11 @@ public final class HumanReadable {
         if (seconds < 600 && seconds % 60 >= 10) {
             return seconds / 60 + " min " + seconds % 60 / 10 * 10 + " s";
         }
-        return seconds < 7_200 ? seconds / 60 + " min" : seconds / 3_600 + " h";
+        long hours = duration.toHours();
+        if (hours < 2) {
+            return seconds / 60 + " min";
+        }
+        return hours < 48 ? hours + " h" : Math.round(hours / 24.0) + " days";
     }
 
     /** Returns names such as {@code a, b and c}, or {@code a, b, c and 4 more}. */

@@ -174,8 +174,8 @@ final class BrokerDiagnosis {
     private String evidence(BrokerTime broker) {
         return "Broker " + broker.broker()
                 + (Patience.RESPONSE.isOverAfter(broker.usual())
-                        ? " usually takes " + time(broker.usual()) + " to respond to this application"
-                        : " has owed this application a response for " + time(broker.oldestOpen()))
+                        ? " usually takes " + HumanReadable.duration(broker.usual()) + " to respond to this application"
+                        : " has owed this application a response for " + HumanReadable.duration(broker.oldestOpen()))
                 + ", and a thread has waited " + HumanReadable.duration(longestWaitFor(broker))
                 + " for it in the last minute. ";
     }
@@ -186,13 +186,9 @@ final class BrokerDiagnosis {
         List<String> others = application.activity().brokers().stream()
                 .filter(each -> each.responses() > 0 && !ids.contains(each.broker()))
                 .sorted(Comparator.comparing(BrokerTime::usual).reversed())
-                .map(each -> time(each.usual()) + " (broker " + each.broker() + ")")
+                .map(each -> HumanReadable.duration(each.usual()) + " (broker " + each.broker() + ")")
                 .toList();
         return others.isEmpty() ? "" : "Other brokers take " + HumanReadable.names(others) + ". ";
-    }
-
-    private static String time(Duration time) {
-        return time.toSeconds() == 0 ? Math.max(1, time.toMillis()) + " ms" : HumanReadable.duration(time);
     }
 
     private static String name(int id, String address) {

@@ -1,5 +1,6 @@
 package dev.topoxy.monitor.judge.risk;
 
+import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.judge.diagnosis.LongerRetention;
 import dev.topoxy.monitor.judge.risk.NotChecked.Cause;
 import dev.topoxy.monitor.judge.risk.Risk.Kind;
@@ -141,8 +142,8 @@ final class CleanupRules {
         Optional<Duration> window = requested.flatMap(CleanupPolicy::retention);
         boolean byAge = requested.filter(asked -> expiresSooner(actual, asked)).isPresent();
         String need = byAge
-                ? window.map(time ->
-                                "The store has asked for " + RiskText.duration(time) + ", and loses its older windows.")
+                ? window.map(time -> "The store has asked for " + HumanReadable.duration(time)
+                                + ", and loses its older windows.")
                         .orElse(
                                 "The store needs the last record of each key for ever, and loses the keys that have not changed since.")
                 : "The store loses its oldest entries when it outgrows that size.";

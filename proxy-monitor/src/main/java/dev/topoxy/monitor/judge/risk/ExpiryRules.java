@@ -70,7 +70,8 @@ final class ExpiryRules {
                         .map(each ->
                                 new Expiring(waiting, each.before() - waiting.from(), Optional.of(each.expiry()))));
         return first(expiring)
-                .map(found -> risk(found, now, "The topic keeps records for " + RiskText.duration(retention) + "."));
+                .map(found ->
+                        risk(found, now, "The topic keeps records for " + HumanReadable.duration(retention) + "."));
     }
 
     private static Optional<Risk> bySize(Inspection inspection, String topic, List<UnreadRecords> unread, long limit) {
@@ -182,7 +183,8 @@ final class ExpiryRules {
         return Risk.of(
                         Kind.OFFSETS_EXPIRE,
                         "The committed offsets expire " + RiskText.within(application.time(), deadline),
-                        "The brokers keep the offsets of a group without members for " + RiskText.duration(retention)
+                        "The brokers keep the offsets of a group without members for "
+                                + HumanReadable.duration(retention)
                                 + (goesByCommits
                                         ? " after the last commit in each partition. That may be earlier than Topoxy has seen."
                                         : " at most.")

@@ -12,21 +12,15 @@ import java.util.stream.Stream;
 /** Writes the amounts that only risks mention. */
 final class RiskText {
 
-    private static final Duration MANY_HOURS = Duration.ofDays(2);
     private static final List<String> UNITS = List.of("bytes", "kB", "MB", "GB", "TB");
 
     private RiskText() {}
 
-    /** Returns a duration such as {@code 12 min} or {@code 7 days}. */
-    static String duration(Duration duration) {
-        return duration.compareTo(MANY_HOURS) < 0
-                ? HumanReadable.duration(duration)
-                : Math.round(duration.toHours() / 24.0) + " days";
-    }
-
     /** Returns when something can happen: {@code within 12 min}, or {@code at any moment}. */
     static String within(Instant now, Instant deadline) {
-        return deadline.isAfter(now) ? "within " + duration(Duration.between(now, deadline)) : "at any moment";
+        return deadline.isAfter(now)
+                ? "within " + HumanReadable.duration(Duration.between(now, deadline))
+                : "at any moment";
     }
 
     /** Returns a size such as {@code 1.5 GB}. */
@@ -39,7 +33,7 @@ final class RiskText {
     /** Returns when a topic deletes records, such as {@code after 7 days}. */
     static String limits(CleanupPolicy policy) {
         return Stream.concat(
-                        policy.retention().map(time -> "after " + duration(time)).stream(),
+                        policy.retention().map(time -> "after " + HumanReadable.duration(time)).stream(),
                         policy.retentionBytes().stream()
                                 .mapToObj(size -> "when a partition exceeds " + bytes((double) size)))
                 .collect(Collectors.joining(", or "));

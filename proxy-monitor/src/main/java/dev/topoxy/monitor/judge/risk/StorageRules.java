@@ -1,6 +1,7 @@
 package dev.topoxy.monitor.judge.risk;
 
 import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.monitor.judge.diagnosis.ShellCommand;
 import dev.topoxy.monitor.judge.risk.Risk.Kind;
@@ -65,7 +66,7 @@ final class StorageRules {
         if (Patience.FAILOVER.isOverAfter(restore)) {
             inspection.found(Risk.of(
                             Kind.SLOW_FAILOVER,
-                            "A failover would take about " + RiskText.duration(restore),
+                            "A failover would take about " + HumanReadable.duration(restore),
                             "No instance has standby tasks. When one fails, its tasks produce no output until another has restored about "
                                     + RiskText.bytes(bytes) + ". "
                                     + (measured.isPresent()

@@ -36,7 +36,7 @@ class BrokerDiagnosisTest {
         assertThat(sentences())
                 .singleElement()
                 .asString()
-                .startsWith("Broker 2 (kafka-2:9092) responds slowly. Broker 2 usually takes 2.0 s to respond")
+                .startsWith("Broker 2 (kafka-2:9092) responds slowly. Broker 2 usually takes 2 s to respond")
                 .contains("Other brokers take 4 ms (broker 1).");
     }
 
@@ -55,7 +55,7 @@ class BrokerDiagnosisTest {
         assertThat(sentences(Kind.TRANSACTION_TIMEOUT))
                 .singleElement()
                 .asString()
-                .contains("has owed this application a response for 6.0 s");
+                .contains("has owed this application a response for 6 s");
         assertThat(Kind.TRANSACTION_TIMEOUT.isEffectOf(Kind.BROKER_SLOW)).isTrue();
         assertThat(Kind.TRANSACTION_TIMEOUT.isEffectOf(Kind.ACCESS_DENIED)).isFalse();
     }

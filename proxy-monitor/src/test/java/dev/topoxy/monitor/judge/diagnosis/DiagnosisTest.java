@@ -456,6 +456,9 @@ class DiagnosisTest {
         assertThat(HumanReadable.count(118_400)).isEqualTo("118 k");
         assertThat(HumanReadable.count(2_450_000)).isEqualTo("2.5 M");
         assertThat(HumanReadable.duration(Duration.ofMillis(1_800))).isEqualTo("1.8 s");
+        assertThat(HumanReadable.duration(Duration.ofMillis(40))).isEqualTo("40 ms");
+        assertThat(HumanReadable.duration(Duration.ofSeconds(5))).isEqualTo("5 s");
+        assertThat(HumanReadable.duration(Duration.ofDays(7))).isEqualTo("7 days");
         assertThat(HumanReadable.duration(Duration.ofSeconds(725))).isEqualTo("12 min");
         assertThat(HumanReadable.names(List.of("a", "b", "c"))).isEqualTo("a, b and c");
         assertThat(HumanReadable.names(List.of("a", "b", "c", "d", "e"))).isEqualTo("a, b, c and 2 more");
