@@ -451,8 +451,10 @@ class AuditIT {
             browser.await("document.querySelector('tbody')?.innerText.match(/1\\srisk/g)?.length === 2");
             browser.screenshot(Workspace.target("risks").resolve("overview.png"));
             browser.evaluate("location.hash = '#/main/applications/risky'");
+            browser.await("document.querySelector('.risks .finding summary')");
+            browser.evaluate("document.querySelector('.risks .finding summary').click()");
             browser.await("document.querySelector('.risks .command')?.innerText.includes('retention.ms=-1')");
-            browser.click(".risks > details > summary");
+            browser.evaluate("document.querySelector('.risks > details > summary').click()");
             browser.await("document.querySelector('.risks > details').innerText.includes('weak_acks')");
             browser.screenshot(Workspace.target("risks").resolve("summary.png"));
             browser.open(browser.evaluate("document.querySelector('.risks .manual-link').href")

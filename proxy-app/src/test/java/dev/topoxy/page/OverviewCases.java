@@ -2,7 +2,9 @@ package dev.topoxy.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.testkit.Browser;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -58,10 +60,15 @@ abstract class OverviewCases extends PageCases {
     }
 
     @Test
-    void a_duration_does_not_lose_a_minute_when_it_is_rounded() {
+    void durations_have_the_format_of_the_proxys_texts() {
         open("");
-        String formatted = "import(location.origin + '/lib/format.js').then(({duration}) => duration(179_600))";
-        assertThat(browser.evaluate(formatted).textValue()).isEqualTo("2\u00a0min 59\u00a0s");
+        for (long ms : new long[] {
+            0, 40, 1_000, 1_840, 9_990, 59_900, 65_000, 118_000, 179_600, 725_000, 5_400_000, 90_000_000, 600_000_000
+        }) {
+            String formatted = "import(location.origin + '/lib/format.js').then(({duration}) => duration(" + ms + "))";
+            assertThat(browser.evaluate(formatted).textValue().replace('\u00a0', ' '))
+                    .isEqualTo(HumanReadable.duration(Duration.ofMillis(ms)));
+        }
         assertQuiet();
     }
 

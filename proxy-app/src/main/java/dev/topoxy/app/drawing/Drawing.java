@@ -19,11 +19,15 @@ public record Drawing(int width, int height, List<Frame> frames, List<Shape> sha
      *
      * @param id id of the subtopology
      * @param kind {@code subtopology}, {@code global}, or {@code unknown} for what belongs to any of the subtopologies
+     * @param titleX where the title starts, so that no edge crosses it if there is room
+     * @param crossings the x of each edge that passes through the strip with the title
      */
     public record Frame(
             String id,
             String label,
             String kind,
+            int titleX,
+            List<Integer> crossings,
             @JsonUnwrapped Area area) {}
 
     /** The type of a shape. */

@@ -86,21 +86,25 @@ final class DrawingBuilder {
     Drawing build(int maxNodes) {
         Placement placement = new Placement(frames.size(), elements, connections, maxNodes);
         Layout layout = placement.layout();
+        List<Edge> edges = IntStream.range(0, connections.size())
+                .mapToObj(i -> edge(i, placement))
+                .toList();
         return new Drawing(
                 layout.width(),
                 layout.height(),
-                frames(layout.frames()),
+                frames(layout.frames(), edges),
                 elements.stream().map(element -> shape(element, placement)).toList(),
-                IntStream.range(0, connections.size())
-                        .mapToObj(i -> edge(i, placement))
-                        .toList());
+                edges);
     }
 
-    private List<Frame> frames(List<Area> areas) {
+    private List<Frame> frames(List<Area> areas, List<Edge> edges) {
         List<Frame> drawn = new ArrayList<>();
         for (int i = 0; i < frames.size(); i++) {
             Diagram.Frame frame = frames.get(i);
-            drawn.add(new Frame(frame.id(), Label.shorten(frame.title()), frame.kind(), areas.get(i)));
+            String title = Label.shorten(frame.title());
+            FrameHeader header = FrameHeader.of(areas.get(i), edges);
+            drawn.add(
+                    new Frame(frame.id(), title, frame.kind(), header.titleX(title), header.crossings(), areas.get(i)));
         }
         return drawn;
     }

@@ -60,9 +60,9 @@ public final class Svg {
     private void frameTitle(Frame frame) {
         Area area = frame.area();
         String title = Label.fit(frame.label(), area.width() - 15);
-        // The halo interrupts edges that cross the title.
-        text("title halo", area.x() + 15, area.y() + 22, title);
-        text("title", area.x() + 15, area.y() + 22, title);
+        // If the edges leave no gap for the title, the halo interrupts them.
+        text("title halo", frame.titleX(), area.y() + 22, title);
+        text("title", frame.titleX(), area.y() + 22, title);
     }
 
     private void edge(Edge edge) {

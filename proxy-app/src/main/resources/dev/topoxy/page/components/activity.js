@@ -49,7 +49,7 @@ function Thread({instance, thread, spans, start, now}) {
 }
 
 function responseTime({broker, address, responseMs, overdueMs}) {
-  const usual = responseMs === undefined ? 'not measured' : responseMs + '\u00a0ms';
+  const usual = responseMs === undefined ? 'not measured' : duration(Math.max(1, responseMs));
   return html`<li class=${Math.max(responseMs ?? 0, overdueMs) >= SLOW_MS ? 'text-warning' : ''}>
     Broker ${broker} (${readable(address, 60)}): ${usual}${overdueMs >= SLOW_MS && `, ${duration(overdueMs)} overdue`}</li>`;
 }

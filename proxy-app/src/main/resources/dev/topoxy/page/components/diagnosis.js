@@ -2,10 +2,9 @@ import {html} from '../lib/preact.js';
 import {age, clock, problemTitle, titleAndRest} from '../lib/format.js';
 import {placeOf} from '../lib/problems.js';
 import {href} from '../lib/router.js';
-import {Command} from './command.js';
 import {reasonOf} from './descriptions.js';
+import {Finding} from './finding.js';
 import {Icon, Mark} from './icons.js';
-import {IfIntended} from './intended.js';
 import {Name, Sentence} from './text.js';
 
 const LINKS = {
@@ -31,9 +30,7 @@ function Leading({problem, app, cluster, now}) {
           <h2><${Sentence} text=${problemTitle(problem, app)} /></h2>
           <${Since} problem=${problem} now=${now} />
         </header>
-        <p><${Sentence} text=${problem.text} /></p>
-        ${problem.command !== undefined && html`<${Command} text=${problem.command} />`}
-        <${IfIntended} lines=${problem.ifIntended} />
+        <${Finding} key=${problem.kind} of=${problem} />
         <footer>
           <a class="link" href=${href({cluster, application: app.application, ...place})}>
             ${LINKS[place.tab]} <${Icon} name="chevronRight" /></a>
@@ -57,9 +54,7 @@ function Others({title, problems, app, now}) {
             <div>
               <p><b><${Sentence} text=${problemTitle({...problem, effect: false}, app)} /></b>${' '}
                 <${Since} problem=${problem} now=${now} /></p>
-              ${!problem.effect && html`<p><${Sentence} text=${problem.text} /> <${ManualLink} problem=${problem} /></p>`}
-              ${!problem.effect && problem.command !== undefined && html`<${Command} text=${problem.command} />`}
-              <${IfIntended} lines=${problem.ifIntended} />
+              ${!problem.effect && html`<${Finding} of=${problem} /><${ManualLink} problem=${problem} />`}
             </div>
           </li>`)}
       </ul>

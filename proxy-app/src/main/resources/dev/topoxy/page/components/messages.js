@@ -11,7 +11,7 @@ function Countdown({until}) {
     return () => clearInterval(timer);
   }, []);
   const seconds = Math.ceil((until - now) / 1000);
-  return seconds > 0 ? `Trying again in ${seconds} s.` : 'Trying again.';
+  return seconds > 0 ? `Trying again in ${age(seconds * 1000)}.` : 'Trying again.';
 }
 
 export function Loading({what}) {

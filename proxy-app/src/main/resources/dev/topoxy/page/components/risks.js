@@ -1,8 +1,7 @@
 import {html} from '../lib/preact.js';
 import {listing, plural} from '../lib/format.js';
 import {readable} from '../lib/names.js';
-import {Command} from './command.js';
-import {IfIntended} from './intended.js';
+import {Finding} from './finding.js';
 import {Sentence} from './text.js';
 
 const TOPICS_SHOWN = 3;
@@ -18,9 +17,8 @@ function Risk({risk}) {
   return html`
     <li>
       <h3><${Sentence} text=${risk.title} /> ${risk.losesData && html`<span class="chip warning">May lose data</span>`}</h3>
-      <p><${Sentence} text=${risk.text} /> <a class="link manual-link" href=${manual(risk.kind)}>About this risk</a></p>
-      ${risk.command !== undefined && html`<${Command} text=${risk.command} />`}
-      <${IfIntended} lines=${risk.ifIntended} />
+      <${Finding} of=${risk} />
+      <a class="link manual-link" href=${manual(risk.kind)}>About this risk</a>
     </li>`;
 }
 

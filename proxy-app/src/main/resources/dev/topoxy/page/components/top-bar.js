@@ -43,7 +43,7 @@ function Account() {
   const patterns = list => list.includes('*') ? 'all applications' : list.join(', ');
   return html`
     <details class="account">
-      <summary>${readable(caller.name, 40)}</summary>
+      <summary><${Icon} name="user" /><span>${readable(caller.name, 40)}</span></summary>
       <div class="card">
         <dl>
           <dt>Signed in as</dt><dd>${readable(caller.name)}</dd>

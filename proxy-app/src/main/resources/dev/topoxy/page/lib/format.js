@@ -25,11 +25,6 @@ export function rate(perSecond, precise) {
   return amount(perSecond, precise) + '/s';
 }
 
-/** Formats the time for which records have waited, which is only known in seconds. */
-export function waited(ms) {
-  return ms < 10_000 ? Math.round(ms / 1000) + '\u00a0s' : duration(ms);
-}
-
 export function percent(ratio) {
   return Math.round(ratio * 100) + '\u00a0%';
 }
@@ -38,25 +33,29 @@ export function plural(number, noun) {
   return number.toLocaleString('en') + '\u00a0' + noun + (number === 1 ? '' : 's');
 }
 
-/** Formats a duration: 40 ms, 2.1 s, 88 s, 2 min 10 s, 3 h. */
+/**
+ * Formats a duration: 40 ms, 2.1 s, 48 s, 1 min 50 s, 90 min, 3 h, 7 days. The proxy's texts have the same format
+ * (HumanReadable.duration).
+ */
 export function duration(ms) {
-  if (ms < 1000) {
-    return Math.max(0, Math.round(ms)) + '\u00a0ms';
+  const seconds = Math.floor(ms / 1000);
+  if (ms > 0 && seconds === 0) {
+    return Math.max(1, Math.floor(ms)) + '\u00a0ms';
   }
-  if (ms < 10_000) {
-    return (ms / 1000).toFixed(1) + '\u00a0s';
+  if (seconds < 60) {
+    return (seconds < 10 ? Math.max(0, Math.round(ms / 100) / 10) : seconds) + '\u00a0s';
   }
-  if (ms < 2 * MINUTE) {
-    return Math.round(ms / 1000) + '\u00a0s';
+  if (ms < 2 * HOUR) {
+    const tens = ms < 10 * MINUTE ? Math.floor(seconds % 60 / 10) * 10 : 0;
+    return Math.floor(ms / MINUTE) + '\u00a0min' + (tens > 0 ? ` ${tens}\u00a0s` : '');
   }
-  const seconds = Math.floor(ms / 1000) % 60;
-  return ms < 10 * MINUTE && seconds > 0 ? Math.floor(ms / MINUTE) + '\u00a0min ' + seconds + '\u00a0s' : age(ms);
+  const hours = Math.floor(ms / HOUR);
+  return ms < 2 * DAY ? hours + '\u00a0h' : Math.round(hours / 24) + '\u00a0days';
 }
 
-/** Formats a duration in its largest unit: 40 s, 4 min, 3 h, 12 days. */
+/** Like {@link duration}, for one that is only known in whole seconds. */
 export function age(ms) {
-  const [unit, name] = ms < MINUTE ? [1000, 's'] : ms < HOUR ? [MINUTE, 'min'] : ms < 2 * DAY ? [HOUR, 'h'] : [DAY, 'days'];
-  return Math.max(0, Math.floor(ms / unit)) + '\u00a0' + name;
+  return duration(Math.floor(ms / 1000) * 1000);
 }
 
 export function clock(time, withSeconds = false) {

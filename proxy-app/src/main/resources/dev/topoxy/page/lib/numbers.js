@@ -1,6 +1,6 @@
 // What a drawing shows beside names: live numbers, or changes between two versions.
 
-import {age, amount, duration, percent, rate, tilde} from './format.js';
+import {amount, duration, percent, rate, tilde} from './format.js';
 
 const OLD_MS = 10_000;
 const TASK_STATES = {restoring: 'restoring', stuck: 'restore stuck', stopped: 'stopped'};
@@ -118,7 +118,7 @@ export class LiveNumbers {
     const reads = drawing.edges.filter(edge => edge.to === block.id && edge.topic !== undefined && (edge.toStep ?? id) === id);
     const critical = block.steps[0].id === id && reads.some(edge => this.topicTone(edge.topic) === 'critical');
     // There is only room for one unit.
-    const text = latency < 120_000 ? duration(latency) : age(latency);
+    const text = duration(latency).split(' ')[0];
     return {note: text, tone: critical ? 'critical' : latency >= OLD_MS ? 'warning' : ''};
   }
 

@@ -75,9 +75,10 @@ function Tasks({cluster, app, ids, kind, states}) {
     </td>`;
 }
 
+/** A busy thread is no problem in itself, so the bar has the colour of processing at any level. */
 function Busy({ratio}) {
   return ratio === undefined ? html`<i class="quiet">not reported</i>` : html`
-    <span class="busy number ${ratio >= BUSY ? 'critical' : ''}"
+    <span class="busy number ${ratio >= BUSY ? 'full' : ''}"
         style=${{'--ratio': percent(ratio).replace('\u00a0', '')}}><i />${percent(ratio)}</span>`;
 }
 

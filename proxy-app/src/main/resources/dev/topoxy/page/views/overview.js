@@ -1,6 +1,7 @@
 import {html, useState} from '../lib/preact.js';
-import {age, amount, clock, duration, listing, plural, problemTitle, titleAndRest, waited} from '../lib/format.js';
+import {age, amount, clock, duration, listing, plural, problemTitle, titleAndRest} from '../lib/format.js';
 import {readable} from '../lib/names.js';
+import {brief} from '../lib/problems.js';
 import {href, setParams} from '../lib/router.js';
 import {useShortcut} from '../lib/shortcuts.js';
 import {Estimate, Missing, unknownSince} from '../components/amount.js';
@@ -78,7 +79,7 @@ function Problem({cluster, app, alike, now}) {
   const [first, ...others] = app.problems;
   const affected = (first.affects ?? []).map(name => readable(name, 60));
   const [summary] = first.text.split(/(?<=\.) /);
-  const text = affected.length === 0 ? first.text : `${summary} Delays ${listing(affected, affected.length > 3 ? 2 : 3)}.`;
+  const text = affected.length === 0 ? brief(first.text) : `${summary} Delays ${listing(affected, affected.length > 3 ? 2 : 3)}.`;
   const deployed = app.version !== undefined && now - Date.parse(app.version.storedAt) < RECENT_MS;
   return html`
     <li class=${app.status}>
@@ -157,7 +158,7 @@ function Numbers({app, cause}) {
     <td class="number lag ${isFallingBehind(app) ? 'critical' : ''}">${value('lag', 'lag')}</td>
     <td class="number ${delayed || isFallingBehind(app) ? 'old' : ''}">
       ${delayed ? html`<span class="via">via ${readable(cause, 30)}</span> ${duration(app.oldestRecordMs)}`
-        : app.lagMs === undefined ? html`<${Missing} />` : waited(app.lagMs)}
+        : app.lagMs === undefined ? html`<${Missing} />` : age(app.lagMs)}
     </td>
     <td class="number">${value('in', 'recordsInPerSecond')}</td>
     <td class="number">${value('out', 'recordsOutPerSecond')}</td>`;

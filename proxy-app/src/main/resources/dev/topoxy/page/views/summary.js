@@ -83,7 +83,7 @@ function Stores({app, cluster}) {
     </${Panel}>`;
 }
 
-/** The first view of every application: what is wrong, its lag, its topics and stores, and the latest events. */
+/** The first view of every application: what is wrong, its lag, its topics and stores, its risks, and the latest events. */
 export function Summary({cluster, app}) {
   const {data: timeline, error} = useTimeline(cluster, app.application, CHART_MINUTES);
   const events = timeline?.events.slice(-EVENTS_SHOWN).reverse();
@@ -94,7 +94,6 @@ export function Summary({cluster, app}) {
     <${Main} class="page glance">
       <${Diagnosis} app=${app} cluster=${cluster} />
       <${FailedDescription} app=${app} />
-      <${Risks} app=${app} />
       <${Discovered} app=${app} />
       <div>
         <${Panel} title="Records behind" action=${html`<${CatchUp} app=${app} />`}>
@@ -104,6 +103,7 @@ export function Summary({cluster, app}) {
         <p class="footnote">
           Records count as behind until their offsets are committed. Coloured bands mark problems.${hasEstimates && ' A tilde (~) marks an estimate.'}
         </p>
+        <${Risks} app=${app} />
       </div>
       <div>
         <${Panel} title="Latest events" action=${toTimeline}>

@@ -3,11 +3,10 @@ import {problemTitle} from '../lib/format.js';
 import {useJson, useText} from '../lib/live.js';
 import {encode} from '../lib/names.js';
 import {LiveNumbers, topicUsers} from '../lib/numbers.js';
-import {nodeOf, placeOf} from '../lib/problems.js';
+import {brief, nodeOf, placeOf} from '../lib/problems.js';
 import {navigate, setParams} from '../lib/router.js';
 import {useShortcut} from '../lib/shortcuts.js';
 import {isPushed} from '../lib/versions.js';
-import {Command} from '../components/command.js';
 import {Details} from '../components/details.js';
 import {Drawing} from '../components/drawing/drawing.js';
 import {Icon, Mark} from '../components/icons.js';
@@ -45,6 +44,7 @@ function open(problem, cluster, app) {
   }
 }
 
+/** The summary has the whole texts, and the commands. */
 function Problems({app, cluster, selected}) {
   return app.problems.length > 0 && html`
     <section class="problems" aria-label="Needs attention">
@@ -52,11 +52,10 @@ function Problems({app, cluster, selected}) {
         <button key=${problem.kind + problem.title} type="button" class=${problem.severity}
             aria-pressed=${String(selected !== undefined && nodeOf(problem) === selected)}
                 onClick=${() => open(problem, cluster, app)}>
-          <${Mark} state=${problem.severity} />
-          <span><b><${Sentence} text=${problemTitle(problem, app)} /></b><${Sentence} text=${problem.text} /></span>
+          <${Mark} state=${problem.severity} class=${problem.effect ? 'mark' : 'mark ' + problem.severity} />
+          <span><b><${Sentence} text=${problemTitle(problem, app)} /></b><${Sentence} text=${brief(problem.text)} /></span>
         </button>`)}
-    </section>
-    ${app.problems[0]?.command !== undefined && html`<${Command} text=${app.problems[0].command} />`}`;
+    </section>`;
 }
 
 /** Why there is no drawing. A topology that is too large for one is shown as text. */

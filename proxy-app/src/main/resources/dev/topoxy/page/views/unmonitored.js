@@ -6,14 +6,13 @@ import {LastDeployment} from '../components/last-deployment.js';
 import {Main} from '../components/main.js';
 import {Name, Sentence} from '../components/text.js';
 
-/** The reason for a failure stands above the table. */
 function Row({cluster, app, now}) {
   const description = app.topologyDescription;
   return html`
     <tr>
       <th scope="row"><a href=${href({cluster, application: app.application})}><${Name} of=${app.application} /></a></th>
       <td class="description"><${DescriptionState} of=${description} /></td>
-      <td class="why">${!description?.failed && html`<${Sentence} text=${reasonOf(description)} />`}</td>
+      <td class="why"><${Sentence} text=${reasonOf(description)} /></td>
       <td class="deployed"><${LastDeployment} cluster=${cluster} app=${app} now=${now} /></td>
     </tr>`;
 }
@@ -30,7 +29,7 @@ export function Unmonitored({cluster, data}) {
       ${data.total > 0 && html`
         <div class="card application-table unmonitored">
           <table>
-            <thead><tr><th>Application</th><th>Description</th><td /><th>Last deployment</th></tr></thead>
+            <thead><tr><th>Application</th><th>Description</th><th>Reason</th><th>Last deployment</th></tr></thead>
             <tbody>
               ${data.applications.map(app => html`<${Row} key=${app.application} cluster=${cluster} app=${app} now=${now} />`)}
             </tbody>

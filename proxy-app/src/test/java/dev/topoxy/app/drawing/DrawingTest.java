@@ -144,6 +144,26 @@ class DrawingTest {
     }
 
     @Test
+    void no_edge_crosses_the_title_of_a_subtopology() {
+        for (Topology topology :
+                List.of(Topologies.orders(Topologies.Topics.withPrefix("p-")), fulfilment(), foreignKeyJoin())) {
+            Drawing drawing = draw(topology);
+            for (Frame frame : drawing.frames()) {
+                Area title = new Area(frame.titleX(), frame.area().y() + 10, Label.width(frame.label()) * 12 / 13, 16);
+                assertThat(contains(frame.area(), title)).isTrue();
+                for (Edge edge : drawing.edges()) {
+                    for (int i = 1; i < edge.points().size(); i++) {
+                        assertThat(crosses(
+                                        edge.points().get(i - 1), edge.points().get(i), title))
+                                .as("%s crosses the title of %s", edge, frame)
+                                .isFalse();
+                    }
+                }
+            }
+        }
+    }
+
+    @Test
     void topics_are_above_their_readers_and_steps_above_their_successors() {
         for (Topology topology : List.of(fulfilment(), foreignKeyJoin(), RandomTopology.of(1, 30))) {
             Drawing drawing = draw(topology);

@@ -7,6 +7,7 @@ import {stepIcon} from './step-icons.js';
 const STEP_HEIGHT = 22;
 const BAR = 6;
 const CELL = 24;
+const EDGE_GAP = 8;
 const KINDS = {input: 'topic', output: 'topic', internal: 'internal topic'};
 
 /** Attributes of an element that people can select. */
@@ -149,19 +150,30 @@ function TaskCell({task, x, y, selected}) {
     </g>`;
 }
 
+/** Returns the rightmost stretch that no edge crosses and that is wide enough, or else the whole one. */
+function freeStretch(from, to, crossings, width) {
+  const inside = crossings.filter(x => x > from - EDGE_GAP && x < to + EDGE_GAP);
+  const ends = [...inside.map(x => x - EDGE_GAP), to];
+  return [from, ...inside.map(x => x + EDGE_GAP)].map((start, i) => [start, ends[i]])
+    .findLast(([start, end]) => end - start >= width) ?? [from, to];
+}
+
 /** A subtopology: its name and its tasks. If there is not enough room, only tasks with problems are shown. */
 export function Frame({frame, tasks, selected}) {
-  const {x, y, width, label, kind} = frame;
+  const {x, y, width, label, kind, titleX, crossings} = frame;
   const title = shorten(label, width - 30, '600 12px');
-  const room = width - 42 - textWidth(title, '600 12px');
-  const most = Math.floor(room / CELL);
+  const afterTitle = titleX + textWidth(title, '600 12px') + 14;
+  // The tasks take the wider side of the title.
+  const [start, end] = titleX - 29 - x > x + width - 13 - afterTitle ? [x + 15, titleX - 14] : [afterTitle, x + width - 13];
+  const most = Math.floor((end - start) / CELL);
   const shown = tasks.length <= most ? tasks : tasks.filter(({tone}) => tone !== '').slice(0, Math.max(0, most - 2));
-  const left = x + width - 13 - shown.length * CELL + 3;
-  const text = kind === 'global' ? 'on every instance' : tasks.length > shown.length ? `${tasks.length} tasks`
-    : tasks.length > 0 && room - tasks.length * CELL > 34 ? 'Tasks' : '';
+  const needed = kind === 'global' ? 'on every instance' : tasks.length > shown.length ? `${tasks.length} tasks` : '';
+  const [from, to] = freeStretch(start, end, crossings, shown.length * CELL + textWidth(needed, '400 12px'));
+  const left = to - shown.length * CELL + 3;
+  const text = needed || (tasks.length > 0 && left - from > 40 ? 'Tasks' : '');
   return html`
     <g class="frame-title">
-      <text class="title" x=${x + 15} y=${y + 22}>${title}</text>
+      <text class="title" x=${titleX} y=${y + 22}>${title}</text>
       ${text !== '' && html`<text x=${left - 7 + (shown.length === 0 ? 4 : 0)} y=${y + 22}
           text-anchor="end">${text}</text>`}
       ${shown.map((task, i) => html`<${TaskCell} key=${task.task} task=${task} x=${left + i * CELL} y=${y + 9}

@@ -1,0 +1,48 @@
+package dev.topoxy.app.drawing;
+
+import dev.topoxy.app.drawing.Drawing.Edge;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * The strip at the top of a frame. It has the title, and edges from above pass through it.
+ *
+ * @param crossings the x of each edge that passes through, ascending
+ */
+record FrameHeader(Area frame, List<Integer> crossings) {
+
+    private static final int MIDDLE = 18;
+    private static final int MARGIN = 15;
+
+    /** Distance between the title and the middle of an edge. */
+    private static final int CLEARANCE = 10;
+
+    static FrameHeader of(Area frame, List<Edge> edges) {
+        int y = frame.y() + MIDDLE;
+        SortedSet<Integer> crossings = new TreeSet<>();
+        for (Edge edge : edges) {
+            for (int i = 1; i < edge.points().size(); i++) {
+                Point from = edge.points().get(i - 1);
+                Point to = edge.points().get(i);
+                if ((from.y() < y) != (to.y() < y) && from.x() > frame.x() && from.x() < frame.right()) {
+                    crossings.add(from.x());
+                }
+            }
+        }
+        return new FrameHeader(frame, List.copyOf(crossings));
+    }
+
+    /** Returns where a title starts: in the first gap between edges that is wide enough, or else at the left. */
+    int titleX(String title) {
+        // Titles are 12 px high, and Label measures 13 px.
+        int width = Label.width(title) * 12 / 13;
+        int x = frame.x() + MARGIN;
+        for (int crossing : crossings) {
+            if (crossing < x + width + CLEARANCE) {
+                x = Math.max(x, crossing + CLEARANCE);
+            }
+        }
+        return x + width < frame.right() ? x : frame.x() + MARGIN;
+    }
+}
