@@ -146,6 +146,19 @@ class GroupApiTest extends AbstractApiTest {
     }
 
     @Test
+    void a_description_has_failed_while_the_plugin_cannot_decide_about_a_push() throws Exception {
+        streams.learn(new TopologyVersion("g", 0, new Uuid(7, 7)));
+        streams.pluginDecided("g", true);
+        JsonNode description = json("/api/v1/clusters/main/applications/g").get("topologyDescription");
+        assertThat(description.get("failed").booleanValue()).isTrue();
+        assertThat(description.get("reason").textValue()).contains("requiresTopologyPush");
+
+        streams.pluginDecided("g", false);
+        assertThat(json("/api/v1/clusters/main/applications").has("failedDescriptions"))
+                .isFalse();
+    }
+
+    @Test
     void a_group_with_another_topology_than_the_stored_one_is_not_shown_as_stored() throws Exception {
         pushOrders();
         streams.learn(new TopologyVersion("orders", 0, new Uuid(7, 7)));

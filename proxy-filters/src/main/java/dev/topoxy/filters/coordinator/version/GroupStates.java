@@ -55,7 +55,7 @@ final class GroupStates {
                         .orElseGet(() -> state == DescriptionState.NOT_REQUESTED && catalog.hasOutage()
                                 ? "the description store or plugin is unavailable: see the proxy log"
                                 : state.reason(origin, seen, view)),
-                catalog.rejection(id).isPresent() || (state == DescriptionState.NOT_REQUESTED && catalog.hasOutage()),
+                catalog.rejection(id).isPresent() || (state == DescriptionState.NOT_REQUESTED && cannotRequest(view)),
                 summary.filter(any -> origin.equals(Optional.of(Origin.PUSHED)))
                         .map(kept -> kept.id().toString())
                         .or(() -> view.flatMap(GroupView::topology)
@@ -67,6 +67,10 @@ final class GroupStates {
                 view.flatMap(GroupView::partialTopology).isPresent() || !origin.equals(Optional.of(Origin.PUSHED))
                         ? seen.topology()
                         : Optional.empty()));
+    }
+
+    private boolean cannotRequest(Optional<GroupView> view) {
+        return catalog.hasOutage() || view.filter(GroupView::pluginFails).isPresent();
     }
 
     /**
