@@ -37,7 +37,7 @@ abstract class MembersCases extends PageCases {
                 """;
         assertThat(rendered("views/members.js", "Members", properties))
                 .containsSubsequence("<b>shop-9", "rates", "Starting", "no local state", "about 4")
-                .containsSubsequence("shop-0", "Waiting for broker 2", "Broker 2 (b:9092): 2000");
+                .containsSubsequence("shop-0", "Waiting for broker 2", "Broker 2 (b:9092): 2\u00a0s");
         assertQuiet();
     }
 

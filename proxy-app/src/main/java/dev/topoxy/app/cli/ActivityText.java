@@ -104,7 +104,8 @@ final class ActivityText {
 
     private static String broker(BrokerEntry broker) {
         Long usual = broker.responseMs();
-        return broker.broker() + " (" + broker.address() + "): " + (usual == null ? "not measured" : usual + " ms")
+        return broker.broker() + " (" + broker.address() + "): "
+                + (usual == null ? "not measured" : time(Math.max(1, usual)))
                 + (Patience.RESPONSE.isOverAfter(Duration.ofMillis(broker.overdueMs()))
                         ? ", one response is " + time(broker.overdueMs()) + " overdue"
                         : "");
