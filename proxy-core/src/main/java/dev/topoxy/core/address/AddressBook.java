@@ -257,7 +257,7 @@ public final class AddressBook {
         return nodes.entrySet().stream().filter(node -> ids.isEmpty() || ids.contains(node.getKey()));
     }
 
-    /** Returns what keeps clients from brokers, as far as their connections have shown. */
+    /** Returns the reasons why clients cannot reach brokers, as far as the clients' connections have shown them. */
     public List<BrokerProblem> problems() {
         Stream<BrokerProblem> withoutPort = runningNodes().flatMap(node -> node.getValue().problem.stream());
         return Stream.of(

@@ -12,7 +12,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.jspecify.annotations.Nullable;
 
-/** Aggregates a small response, decodes it, changes it and encodes it again. The response header is not changed. */
+/**
+ * Replaces the broker addresses in a small response, such as that of DescribeCluster. It collects the whole frame,
+ * decodes it, changes it and encodes it again. The response header is not changed.
+ */
 class AggregatingRewriter<M extends ApiMessage> extends FrameRewriter {
 
     /** Maximum size of a frame. A decoded frame takes many times as much heap. */

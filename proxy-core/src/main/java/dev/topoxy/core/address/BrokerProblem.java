@@ -1,7 +1,7 @@
 package dev.topoxy.core.address;
 
 /**
- * Something that keeps clients from a broker.
+ * A reason why clients cannot reach a broker through the proxy, such as an address that refuses connections.
  *
  * @param message whole sentences with the address or node, and the fix
  */

@@ -45,7 +45,8 @@ public final class ConnectFailures {
     /** Records a failure that has ended a client's connection. Returns whether the problem is new. */
     public synchronized boolean report(HostPort address, BrokerProblem problem) {
         Optional<BrokerProblem> before = problemAt(address);
-        // Only the innermost connection of a loop knows the cause. The others are closed without a response.
+        // A known loop is not replaced by a later problem. Only the innermost connection of a loop detects it, and the
+        // outer ones merely see that they are closed without a response.
         BrokerProblem now =
                 before.filter(known -> known.kind() == BrokerProblem.Kind.LOOP).orElse(problem);
         put(address, Optional.of(now));

@@ -5,8 +5,9 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the addresses in the responses of one broker connection to the {@link AddressBook}, unless they are those of
- * another cluster. Runs on the connection's event loop.
+ * Maps the broker addresses in the responses of one broker connection, and lets the {@link AddressBook} learn them. If
+ * the broker reports the id of another cluster than the known one, the response is rejected before its addresses are
+ * learned. Runs on the connection's event loop.
  */
 public final class ConnectionAddresses implements AddressMap {
 

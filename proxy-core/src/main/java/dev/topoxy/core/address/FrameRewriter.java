@@ -6,7 +6,7 @@ import dev.topoxy.core.wire.MalformedFrameException;
 import io.netty.buffer.ByteBuf;
 import java.util.function.Consumer;
 
-/** Rewrites one response frame, chunk by chunk. Each frame needs a new instance. */
+/** Replaces the broker addresses in one response frame while its chunks arrive. Each frame needs a new instance. */
 public abstract class FrameRewriter {
 
     /**

@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps all clients with one cluster: the first that reports its id. The port of a node can lead to only one broker, so
- * a new client that found another cluster would otherwise take the running clients with it. Thread-safe.
+ * Keeps all clients with one Kafka cluster, even if the bootstrap servers lead to several. The known cluster is the
+ * first whose id a broker reports. The proxy's port for a node can lead to only one broker, so a new client that found
+ * another cluster would otherwise redirect the running clients to that cluster. Thread-safe.
  *
  * <p>Another cluster only takes over when the known one is gone, which is also when Kafka's Java client starts again from
  * its bootstrap servers (KIP-899). Gone means both:
@@ -64,7 +65,7 @@ final class KnownCluster {
     /** The number of open connections that have reported {@link #id}. */
     private int connections;
 
-    /** When the search for the known cluster began. Empty if it has been heard from since another one last was. */
+    /** When another cluster appeared, and the search for the known one began. Empty if there is no search. */
     private OptionalLong searchingSince = OptionalLong.empty();
 
     /**
@@ -126,7 +127,10 @@ final class KnownCluster {
         searchingSince = OptionalLong.empty();
     }
 
-    /** Ends a search as well, because the known cluster may have used the connection until now. */
+    /**
+     * Counts the end of an admitted connection. This also ends a search, because the known cluster may have responded
+     * on that connection until now.
+     */
     synchronized void connectionClosed() {
         connections--;
         searchingSince = OptionalLong.empty();

@@ -5,8 +5,9 @@ import dev.topoxy.core.wire.Varints;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Overwrites a section of a frame in place, chunk by chunk: first with a prefix, then with zeros. This turns addresses
- * into an unknown tagged field without changing the frame's length.
+ * Hides the broker addresses ({@code NodeEndpoints}) at the end of a response whose size has already been sent to the
+ * client. It overwrites them in place, chunk by chunk: first with a prefix, then with zeros. The client sees an unknown
+ * tagged field, which it skips, and the frame keeps its length.
  */
 final class NodeEndpointsMask {
 

@@ -10,9 +10,10 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Maps node ids to ports if each broker has a separate port. Immutable. The mapping depends only on the settings, so it
- * is the same after a restart and in other proxies with the same settings. The constructors throw an
- * {@link IllegalArgumentException} with a message for the user if the settings are invalid.
+ * Maps the node id of each broker to the proxy's port for that broker, if each broker has a separate port. Immutable.
+ * The mapping depends only on the settings, so it is the same after a restart and in other proxies with the same
+ * settings. The constructors throw an {@link IllegalArgumentException} with a message for the user if the settings are
+ * invalid.
  */
 public sealed interface NodePorts {
 

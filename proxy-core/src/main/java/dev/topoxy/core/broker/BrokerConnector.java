@@ -25,8 +25,9 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens connections to the brokers of one cluster. Tries every address of every candidate in turn, those that have
- * failed lately last. It has no backoff, because it only connects when a client does, and so follows the client's.
+ * Opens connections to the brokers of one cluster. It tries each IP address of each candidate broker in turn, and
+ * addresses that have failed lately come last. It needs no backoff, because it only connects when a client does, and
+ * clients back off themselves.
  */
 public final class BrokerConnector {
 

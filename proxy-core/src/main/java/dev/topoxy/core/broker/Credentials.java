@@ -7,7 +7,10 @@ import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslClient;
 import javax.security.sasl.SaslException;
 
-/** Creates the proxy's tokens in SASL exchanges. Thread-safe. Methods may block. */
+/**
+ * The secret with which the proxy itself logs in to brokers: a password or an OAuth token. It creates the proxy's
+ * messages in a SASL exchange. Thread-safe. Methods may block.
+ */
 interface Credentials extends AutoCloseable {
 
     String mechanism();

@@ -2,7 +2,10 @@ package dev.topoxy.core.broker;
 
 import dev.topoxy.core.wire.FrameSink;
 
-/** A pending response from the broker. A broker responds to the requests of a connection in order. */
+/**
+ * A response that the broker still owes on a {@link BrokerConnection}, and the receiver of its bytes. A broker responds
+ * to the requests of a connection in order.
+ */
 public interface ExpectedResponse {
 
     short apiKey();

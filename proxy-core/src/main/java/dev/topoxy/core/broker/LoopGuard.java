@@ -10,12 +10,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Keeps the proxy from connecting to itself for one cluster. In a loop, each connection opens the next one, until no
- * file descriptor is left. Thread-safe.
+ * Keeps the proxy from connecting to itself when a broker's address leads back to it. In such a loop, each connection
+ * opens the next one, until no file descriptor is left. There is one guard for each cluster. Thread-safe.
  *
- * <p>Its own sockets are known. A load balancer or port mapping in front of it is only a suspect: the address that
- * clients are given may lead the proxy to a real broker, if its DNS differs from theirs. So that address gets only a few
- * connections at a time, until one of them has got a response. A loop never responds.
+ * <p>An address of the proxy's own sockets is always rejected. An address that the proxy advertises to clients, such as
+ * that of a load balancer in front of it, is only a suspect: if the proxy's DNS differs from that of the clients, it
+ * may lead to a real broker. So a suspect gets at most 32 connections at a time, until one of them has got a response.
+ * A loop never responds.
  */
 public final class LoopGuard {
 

@@ -10,7 +10,10 @@ import java.net.SocketException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The sockets on which the proxy accepts clients, of all clusters. It must be a handler of each. Thread-safe. */
+/**
+ * Knows the addresses on which the proxy accepts clients, for all clusters, so that {@link LoopGuard} can tell whether
+ * a broker's address is the proxy's own. It must be a handler of each listening socket. Thread-safe.
+ */
 @ChannelHandler.Sharable
 public final class OwnListeners extends ChannelInboundHandlerAdapter {
 

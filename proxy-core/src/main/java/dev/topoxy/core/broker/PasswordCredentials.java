@@ -9,7 +9,10 @@ import javax.security.sasl.SaslClient;
 import org.apache.kafka.common.security.scram.ScramExtensionsCallback;
 import org.apache.kafka.common.security.scram.internals.ScramSaslClientProvider;
 
-/** A user name and a password. The password is read again for each login. */
+/**
+ * The user name and password with which the proxy logs in to brokers (PLAIN or SCRAM). The password is read again for
+ * each login.
+ */
 final class PasswordCredentials implements Credentials {
 
     private final LoginSettings.Password settings;

@@ -21,7 +21,10 @@ import org.apache.kafka.common.security.authenticator.LoginManager;
 import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerRefreshingLogin;
 import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerSaslClientCallbackHandler;
 
-/** An OAuth token. Kafka's client code fetches it, and refreshes it before it expires. */
+/**
+ * The OAuth token with which the proxy logs in to brokers. Kafka's client code fetches the token, and refreshes it
+ * before it expires.
+ */
 final class TokenCredentials implements Credentials {
 
     private final String mechanism;

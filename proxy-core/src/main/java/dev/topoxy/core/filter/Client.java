@@ -5,7 +5,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * Who is at the other end of a connection.
+ * The identity of the Kafka client on a connection: its client id, IP address and user.
  *
  * @param id the client id in the connection's first requests, which a client chooses freely; at most {@link #MAX_ID_LENGTH}
  *     characters

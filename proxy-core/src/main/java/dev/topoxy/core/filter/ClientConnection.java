@@ -9,7 +9,10 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** A client connection as its filters and observers see it. They may only use it on the thread that calls them. */
+/**
+ * A client's connection to the proxy, as filters and observers see it: who the client is, which broker it talks to, and
+ * ways to query that broker. They may only use this object on the thread that calls them.
+ */
 public interface ClientConnection {
 
     /** Returns the id that identifies this connection in logs. */

@@ -5,8 +5,9 @@ import dev.topoxy.core.wire.Field;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The selected fields of one request and its response, as far as they have passed. A field within an array has the value
- * of the current element. Of the request, only the fields outside of arrays remain available during the response.
+ * The values that a {@link FieldObserver} can read from one request and its response: the selected fields that have
+ * passed the proxy so far. A field within an array has the value of the current element. During the response, only
+ * those fields of the request remain available that are outside of arrays.
  *
  * <p>An exchange is only valid during a call to an observer. Its methods allocate nothing, unless they say so.
  */

@@ -10,8 +10,9 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Something that the proxy adds to a cluster. It attaches filters and observers to each client connection. They are
- * requested once per connection, on its event loop.
+ * A function that the proxy adds to a cluster beyond relaying, such as KIP-1331 or monitoring. A feature attaches
+ * filters and observers to each client connection. The relay asks for them once per connection, on the connection's
+ * event loop.
  */
 @FunctionalInterface
 public interface Feature {
@@ -49,7 +50,10 @@ public interface Feature {
     /** Receives the time for which an event loop could not do its work. Called on any thread, meanwhile and afterwards. */
     default void relayStalled(Duration length) {}
 
-    /** Returns a feature that can only fail a connection with its filters. Its other exceptions are logged and counted. */
+    /**
+     * Wraps a feature so that its exceptions are only logged and counted. The exception is {@link #filters}, whose
+     * failure still fails the connection.
+     */
     static Feature guarded(Feature feature) {
         return inOrder(List.of(feature));
     }

@@ -6,9 +6,9 @@ import io.netty.buffer.ByteBuf;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Gets selected fields while frames stream through the proxy, unless a filter may change the request. Nothing is
- * buffered or allocated, and a frame is walked once for all observers, so this suits Fetch and Produce. For example, this
- * observer gets the result for each partition:
+ * An observer that reads selected fields of requests and responses while their frames stream through the proxy. Nothing
+ * is buffered or allocated, and a frame is parsed once for all observers, so this suits Fetch and Produce. It does not
+ * see a request that a filter may change. For example, this observer gets the result for each partition:
  *
  * <pre>{@code
  * static final Field PARTITIONS = Field.inResponse(ApiKeys.PRODUCE, "responses.partition_responses");

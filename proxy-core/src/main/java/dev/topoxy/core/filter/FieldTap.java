@@ -11,7 +11,11 @@ import java.util.Arrays;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one exchange for all field observers that are interested in it. It is reused for later exchanges. */
+/**
+ * Reads the selected fields of one request and its response, and calls each {@link FieldObserver} that is interested.
+ * An observer that throws is left out for the rest of that exchange. The object is reused for later requests of the
+ * connection.
+ */
 final class FieldTap implements Exchange, FieldReader.Listener {
     private enum Step {
         ARRAY,

@@ -12,8 +12,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * The filters of one API on one connection, as one filter. A request passes them in order, and then goes to the broker
- * under the eyes of the observers. The last filter decides about the versions and the size of requests.
+ * Combines the filters of one API on one connection into one filter. A request passes them in order and then goes to
+ * the broker. Observers see the request as the last filter sends it, and the response as the broker returns it. The
+ * last filter also decides which versions are advertised, and how large a request may be.
  */
 public final class FilterChain implements Filter<ApiMessage, ApiMessage> {
     private final List<Filter<ApiMessage, ApiMessage>> filters = new ArrayList<>(1);

@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Learns that a broker has rejected a SASL login. It never sees the client's secrets. */
+/** An observer that is told when a broker rejects a client's SASL login. It never sees the client's secrets. */
 @FunctionalInterface
 public non-sealed interface LoginObserver extends Observer {
     @Override

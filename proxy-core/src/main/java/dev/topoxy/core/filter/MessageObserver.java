@@ -6,8 +6,11 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * Gets whole requests with their responses, for APIs whose messages are small. If the API has filters, it gets what the
- * last of them has passed to the broker, and what the broker has returned.
+ * An observer that gets each request of an API together with its response, both fully decoded. Use it for APIs whose
+ * messages are small, such as heartbeats.
+ *
+ * <p>If the API also has filters, the observer sees the broker's side of them: the request after all filters have
+ * changed it, and the response before any filter has.
  *
  * @param <Q> the request's message class in kafka-clients
  * @param <R> the response's message class

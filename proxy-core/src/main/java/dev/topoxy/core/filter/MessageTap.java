@@ -18,7 +18,7 @@ final class MessageTap {
     /** A growing buffer has up to twice the capacity that it needs. */
     private static final int HEAP_PER_BYTE = 2;
 
-    /** Divisor of the share for the most that one exchange may use. */
+    /** One request and its response may use at most the heap share divided by this. */
     private static final int LARGEST_PART = 4;
 
     /** Gets the decoded exchange. */

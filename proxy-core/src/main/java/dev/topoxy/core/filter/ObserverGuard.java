@@ -7,7 +7,10 @@ import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the failures of code that only watches from the traffic, and logs and counts them. Thread-safe. */
+/**
+ * Catches the exceptions of observers, so that they cannot affect a client's connection, and logs and counts them.
+ * Thread-safe.
+ */
 public final class ObserverGuard {
 
     private static final RateLimitedLog log =

@@ -14,9 +14,15 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
-/** Calls the observers of one connection, and keeps their failures from it. Runs on the connection's event loop. */
+/**
+ * Holds the observers of one connection, and passes requests and responses to those that are interested. Their
+ * exceptions are logged, and never affect the connection. Runs on the connection's event loop or, as part of a
+ * {@link Playback}, on the thread that applies the backlog.
+ */
 public final class Observers {
-    /** The number of exchanges that are part of the memory that every connection has. Java clients need five. */
+    /**
+     * The number of concurrent requests that can be observed without charging the heap share. Java clients need five.
+     */
     private static final int FREE_TAPS = 6;
 
     /** Heap of each further exchange, with the values of its request. */

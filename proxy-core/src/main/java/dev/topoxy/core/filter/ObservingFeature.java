@@ -2,7 +2,7 @@ package dev.topoxy.core.filter;
 
 import java.util.List;
 
-/** A feature that changes no traffic. */
+/** A feature that has no filters. It only observes traffic, and cannot change it. */
 public interface ObservingFeature extends Feature {
 
     @Override

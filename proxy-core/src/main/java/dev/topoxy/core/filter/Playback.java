@@ -22,11 +22,21 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A period in which a {@link Recorder} has missed nothing, and the connection as its observers see it: as it was when the
- * current entry of the backlog was appended. The futures that they get complete in the backlog, too.
+ * Replays the traffic that a {@link Recorder} has copied from one connection to the observers, on the thread that
+ * applies the {@link TrafficBacklog}.
+ *
+ * <p>A playback has no gaps. It ends when the connection closes, or at the first copy that does not fit into the
+ * backlog. The recorder then starts a new playback with new observers.
+ *
+ * <p>To its observers, this object is the connection. It shows the client and the broker as they were when the current
+ * entry of the backlog was appended. Queries to the broker run on the real connection, but their futures are completed
+ * through the backlog, so observers never run on an event loop.
  */
 final class Playback implements ClientConnection {
-    /** A new connection brings news, such as unknown topic ids. So its first entries do not wait for a batch. */
+    /**
+     * The first entries of a playback are urgent and do not wait for a batch, because a new connection often shows
+     * something new, such as unknown topic ids.
+     */
     private static final int URGENT_ENTRIES = 32;
 
     /** The heap for this object and its peers. */

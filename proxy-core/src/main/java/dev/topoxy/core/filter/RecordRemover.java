@@ -10,7 +10,11 @@ import java.util.Objects;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the parts of frames that may be copied, because they have no keys and values. Serves one connection. */
+/**
+ * Leaves the records out when a {@link Recorder} copies frames, so that no key or value is ever copied. Of a Produce
+ * request, only the part up to {@code acks} is kept. Of a Fetch or ShareFetch response, everything around the records
+ * is kept, and for Fetch also a summary of the batch headers. Serves one connection.
+ */
 final class RecordRemover implements FieldReader.Listener {
     private static final long PRODUCE_FIELDS =
             FieldSelection.of(Field.inRequest(ApiKeys.PRODUCE, "acks")).bits(true);

@@ -8,7 +8,11 @@ import io.netty.buffer.Unpooled;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
-/** Copies one request and its response into a {@link Playback}, piece by piece, and later shows them to its observers. */
+/**
+ * One request and its response on their way to observers that run off the event loop. The event loop copies each chunk
+ * into the backlog of a {@link Playback}. Later, the thread that applies the backlog shows these copies to the
+ * observers.
+ */
 final class RecordedExchange {
     private static final FrameSink NOWHERE = (bytes, last) -> {};
 

@@ -16,15 +16,18 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands in for observers that must not run on the event loop. It copies the frames of one connection into a {@link
- * TrafficBacklog}, without keys and values. The observers get them in a {@link Playback}.
+ * Records the traffic of one connection for observers that must not run on the event loop. It copies requests and
+ * responses into a {@link TrafficBacklog}, without the keys and values of records. Another thread later replays the
+ * copies to the observers, in a {@link Playback}.
  *
- * <p>If something does not fit, the playback ends, and a new one begins when the backlog has been applied up to there. So
- * to observers, a gap looks like a client that has reconnected. A connection can have one recorder.
+ * <p>If a copy does not fit into the backlog, the playback ends. A new one begins when the backlog has been applied up
+ * to that point. To observers, such a gap therefore looks like a client that has reconnected. A connection can have
+ * only one recorder.
  */
 public final class Recorder implements LoginObserver {
     /**
-     * For whom recorders work. The functions are called while the backlog is applied.
+     * The observers that recorders copy traffic for, and the backlog that leads to them. The functions are called while
+     * the backlog is applied.
      *
      * @param apis the APIs to copy. Of a Produce request, that is only the part up to {@code acks}.
      * @param observers returns the observers for a playback. They cannot be message observers of APIs with records.
@@ -63,7 +66,10 @@ public final class Recorder implements LoginObserver {
         contexts = ofRequests;
     }
 
-    /** Returns whether to record a request that has just started. Reports it as a gap if only its version is the obstacle. */
+    /**
+     * Returns whether to record a request that has just started. A request of a recorded API is not recorded if
+     * kafka-clients does not know its version, and is reported as a gap instead.
+     */
     boolean admit(short apiKey, short version) {
         if (!ApiKeys.hasId(apiKey)) {
             return false;

@@ -9,8 +9,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows one relayed request and its response to observers. It neither consumes nor keeps the buffers, and never throws.
- * After the end of the response or {@link #release}, it serves another exchange. Runs on the connection's event loop.
+ * Shows the chunks of one relayed request and its response to observers while they pass. It neither consumes nor keeps
+ * the buffers, and never throws. After the end of the response or {@link #release}, the object is reused for another
+ * request. Runs on the same thread as its {@link Observers}.
  */
 public final class Tap implements FrameSink {
     private final Observers owner;

@@ -8,7 +8,10 @@ import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Shows a decoded exchange to observers as if it were relayed. It is encoded again, because a {@link Tap} reads frames. */
+/**
+ * Shows a request whose filters only change responses, and the broker's response, to observers as if both were relayed.
+ * The decoded messages are encoded again, because a {@link Tap} reads frames.
+ */
 final class TappedCall {
 
     private TappedCall() {}

@@ -11,9 +11,20 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /**
- * What event loops have seen and another thread has yet to apply. Appending takes no lock, and fails if the heap share is
- * full. There is one queue for all event loops, so a join on one connection stays ahead of the fetch that it causes on
- * another. Thread-safe.
+ * The queue that carries copied traffic from the event loops to the thread that runs observers. Each entry is an
+ * action, such as showing a chunk of a response to them, and {@link #apply} runs the actions. Thread-safe.
+ *
+ * <ul>
+ *   <li>Appending takes no lock. It fails if the heap share is too full, so slow observers never delay clients.
+ *   <li>All event loops share one queue. A JoinGroup on one connection therefore stays ahead of the Fetch that it
+ *       causes on another.
+ *   <li>Actions run one at a time. Within an action, {@link #nanoTime} is the time at which it was appended, and it
+ *       never goes back.
+ * </ul>
+ *
+ * <p>A busy connection must not crowd out the others. So a source must leave 16 times as much free as it holds, up to a
+ * quarter of the share, and always at least as much as it holds. With a share of 16 MiB, a connection that holds 10 KiB
+ * can append while 160 KiB remain free. One that holds 1 MiB needs 4 MiB free, and none can hold more than 8 MiB.
  */
 public final class TrafficBacklog {
     /** The heap for an entry, its place in the queue, and a small action. */
@@ -27,7 +38,7 @@ public final class TrafficBacklog {
     /** Divisor of the share for its last part, which is kept for sources that hold little. */
     private static final int RESERVED_PART = 4;
 
-    /** Divisor of what is left of that part for the most that one source may hold. */
+    /** While only the reserved part is left, a source may hold at most the free bytes divided by this. */
     private static final int SMALL_PART = 16;
 
     /** Arranges for a call of {@link #apply}. Called for each entry, and must return at once. */
@@ -70,7 +81,10 @@ public final class TrafficBacklog {
         return new Source();
     }
 
-    /** Something that appends, such as a connection. The more it holds, the more it must leave free for the others. */
+    /**
+     * A producer of entries, such as a connection. The more heap its entries hold, the more it must leave free for
+     * other sources.
+     */
     public final class Source {
         private final AtomicLong held = new AtomicLong();
 

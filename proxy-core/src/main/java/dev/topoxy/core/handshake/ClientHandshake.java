@@ -48,8 +48,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The handshake of one client. It is the last handler in the client's pipeline until the handshake is complete. Runs on
- * the channel's event loop.
+ * Performs the steps between accepting one client and opening its session: reads the PROXY protocol header, and
+ * completes the TLS handshake. It is the last handler in the client's pipeline until both are done. Runs on the
+ * channel's event loop.
  */
 final class ClientHandshake extends ChannelInboundHandlerAdapter {
 

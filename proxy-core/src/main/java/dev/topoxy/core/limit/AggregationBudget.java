@@ -7,8 +7,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Memory for aggregating requests that filters read, shared by all connections. A connection that exceeds the budget
- * stops reading and waits. An eighth of the budget is reserved, so that large requests do not delay small ones.
+ * Limits the memory in which requests for filters are collected until their last byte has arrived. All connections
+ * share the budget. A connection that exceeds it stops reading and waits. An eighth of the budget is reserved for small
+ * requests, so that large ones do not delay them.
  *
  * <p>Partly received requests could wait for each other forever. To prevent this, one connection at a time may exceed
  * the budget until its request has been handled: the one that has waited longest. Thread-safe.

@@ -18,6 +18,10 @@ import java.util.concurrent.CompletableFuture;
  * reaches the size of the budget. Very small requests, such as heartbeats, are exempt. Clients that their broker has
  * not accepted yet share a quarter of the budget. A single connection is also limited to a quarter, unless it holds
  * nothing else. Thread-safe.
+ *
+ * <p>For example, with a budget of 32 MiB, a request is small if it costs at most 128 KiB. Larger requests may hold 28
+ * MiB together, and all clients that are not accepted yet 8 MiB. A frame of 1,000 bytes, of which 100 could be short
+ * lengths, costs 8 * 1,000 + 96 * 100 = 17,600 bytes.
  */
 public final class DecodeBudget {
 

@@ -8,8 +8,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Returns the total length of the garbage collector's pauses in milliseconds, without the first few milliseconds of
- * each. Only differences are meaningful. The total grows with long pauses and shrinks with short ones. Not thread-safe.
+ * Measures for how long the garbage collector has paused the process, for the {@link Throttle}. The value is the total
+ * in milliseconds, minus 5 ms for each collection, so it grows with long pauses and shrinks with short ones. Only
+ * differences are meaningful. Not thread-safe.
  */
 public final class GcPauses implements LongSupplier {
 

@@ -1,8 +1,9 @@
 package dev.topoxy.core.limit;
 
 /**
- * A part of a {@link HeapShare}, or of another part, that one feature may fill. Each module lists the parts of its own
- * features. The parts of one whole add up to at most 100 percent, and its other users may take all that is free.
+ * Defines how many percent of a {@link HeapShare}, or of another part, one feature may fill, so that it cannot crowd
+ * out the share's other users. The parts of one share add up to at most 100 percent. Users without a part may take all
+ * that is free. Each module lists the parts of its own features.
  *
  * @param name unique among all parts
  * @param whole the name of the share or part that this one divides
@@ -15,10 +16,16 @@ public record HeapPart(String name, String whole, int percent, Loss loss, String
         /** A cache or a queue is expected to fill up. No verdict depends on it, and nothing is reported. */
         HARMLESS,
 
-        /** It is counted and logged. It only concerns the groups in this part, so the share has no shortage. */
+        /**
+         * The loss is counted and logged. It only concerns the groups in this part, so {@link HeapShare#shortage} does
+         * not report it.
+         */
         OWN_GROUPS,
 
-        /** It is counted and logged, and the share has a shortage, because a problem may go unnoticed. */
+        /**
+         * The loss is counted and logged, and {@link HeapShare#shortage} reports it, because a problem of any
+         * application may go unnoticed.
+         */
         EVIDENCE
     }
 

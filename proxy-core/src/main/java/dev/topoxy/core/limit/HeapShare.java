@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * A bounded part of the heap, which all clusters use together. The program divides the heap once, and passes each share
- * to its users. Most of them only hand it to a {@link BoundedMap}. Thread-safe; no method blocks.
+ * A budget of heap bytes for one purpose, such as connections, which all clusters use together. Users acquire bytes
+ * before they keep something, and release them afterwards. Most users only pass the share to a {@link BoundedMap},
+ * which does that for them. The program divides the heap into shares once. Thread-safe; no method blocks.
  */
 public final class HeapShare {
     private static final RateLimitedLog log =

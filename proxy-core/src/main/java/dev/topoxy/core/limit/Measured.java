@@ -1,8 +1,8 @@
 package dev.topoxy.core.limit;
 
 /**
- * A large, immutable part of a value in a {@link BoundedMap}. It is measured once, and not with each change of the other
- * parts.
+ * An immutable value together with its size in the heap. A {@link BoundedMap} measures a whole entry each time it
+ * changes. Wrap a large part of an entry in this record, so that this part is measured only once.
  */
 public record Measured<T>(T value, long bytes) {
 

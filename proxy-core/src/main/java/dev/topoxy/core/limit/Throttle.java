@@ -9,12 +9,13 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.slf4j.LoggerFactory;
 
 /**
- * Slows down clients that keep the garbage collector busy. Heap shares limit the memory in use at one time, but a client
- * that fills its share again and again still causes pauses, which delay all other clients.
+ * Slows down clients whose large requests keep the garbage collector busy. Heap shares limit the memory in use at one
+ * time, but a client that fills its share again and again still causes pauses, which delay all other clients.
  *
  * <p>While the pauses are within their budget, nothing is throttled. Otherwise, each client gets a token bucket for the
- * heap that its large requests need. A busy machine prolongs pauses too, so the bucket holds the pushes of a whole fleet
- * that restarts behind one address. Thread-safe.
+ * heap that its large requests need: 200 MB at once, and then 1 MB per second. The bucket is that large because a busy
+ * machine prolongs pauses too, and many instances behind one address may restart and push their topology descriptions
+ * together. Thread-safe.
  *
  * <p>Requests that are only relayed are never throttled, but can wait behind a throttled one on the same connection.
  */

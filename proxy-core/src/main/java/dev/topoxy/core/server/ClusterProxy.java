@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The listeners of one cluster and the sessions of the clients that connected to them. */
+/**
+ * The part of the proxy that serves one Kafka cluster. It binds the cluster's ports, applies the connection limits to
+ * new clients, and keeps track of their sessions.
+ */
 final class ClusterProxy {
 
     private static final Logger log = LoggerFactory.getLogger(ClusterProxy.class);

@@ -12,7 +12,10 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The certificates, the login and the name resolution of one cluster. */
+/**
+ * Owns what the connections of one cluster share and what must be closed after them: the TLS contexts for clients and
+ * brokers, the proxy's own login, and the resolver of host names.
+ */
 final class ClusterResources implements AutoCloseable {
 
     private final HostResolver resolver;

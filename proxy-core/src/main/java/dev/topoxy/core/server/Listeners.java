@@ -22,8 +22,9 @@ import java.util.function.ObjIntConsumer;
 import org.slf4j.LoggerFactory;
 
 /**
- * The listening sockets of one cluster. When the configuration changes, a cluster can take over sockets from another
- * one. They never stop accepting. Not thread-safe: used only by the thread that starts, changes and stops the proxy.
+ * The listening sockets of one cluster. When the configuration changes, the cluster's new listeners take over the
+ * sockets of the old ones, so those ports never stop accepting connections. Not thread-safe: used only by the thread
+ * that starts, changes and stops the proxy.
  */
 final class Listeners implements AutoCloseable {
 

@@ -10,8 +10,9 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * Notices that an event loop is late with its work, because it is stuck, lacks CPU time, or the process was paused. Its
- * connections wait as long. Each event loop runs a timer for this until it shuts down. Thread-safe.
+ * Detects that one of the proxy's event loops is late with its work, which delays all connections on that loop. The
+ * loop may be stuck or lack CPU time, or the process was paused. Each event loop runs a timer every 250 ms, and the
+ * delay of that timer is measured. Thread-safe.
  */
 public final class StallDetector {
 
@@ -38,8 +39,9 @@ public final class StallDetector {
     }
 
     /**
-     * Notes that another thread has run, at least a second after its last call. Unlike a clock, that thread stands still
-     * while the process is paused, collects garbage or gets no CPU time, none of which a restart would cure.
+     * Counts a second in which the process has run. Another thread calls this, with at least a second between calls. A
+     * clock would also count the time in which the process is paused, collects garbage or gets no CPU time. That time
+     * must not make an event loop look stuck, because a restart would not help.
      */
     public void countSecond() {
         timers.forEach(timer -> timer.missedCounts.incrementAndGet());

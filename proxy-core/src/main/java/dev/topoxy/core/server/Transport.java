@@ -26,7 +26,8 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Netty transports: native epoll if the platform supports it, otherwise NIO.
+ * Chooses how Netty does its I/O, and sets the socket options and buffer sizes of all channels. It uses native epoll if
+ * the platform supports it, and otherwise NIO.
  *
  * <p>io_uring saved no CPU time over epoll, and cost more during the warm-up. Reads above 128 KiB saved nothing. splice
  * saved HAProxy little, and the proxy has to read the frames anyway.

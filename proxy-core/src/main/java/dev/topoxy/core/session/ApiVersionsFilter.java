@@ -19,9 +19,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.LoggerFactory;
 
 /**
- * Advertises the API versions that the broker supports, except for newer ones than the proxy can read of an API that it
- * needs to read. For example, a broker has JoinGroup 0-10, and kafka-clients knows 0-9. Clients are offered 0-9 while
- * groups are observed, and otherwise 0-10.
+ * Adjusts the broker's ApiVersions response, so that clients only use versions that the proxy can handle. If the proxy
+ * has to read an API, versions that are too new for it are not advertised. For example, a broker has JoinGroup 0-10,
+ * and kafka-clients knows 0-9. Clients are offered 0-9 while groups are observed, and otherwise 0-10.
  *
  * <ul>
  *   <li>A filter decides about the versions of its API.

@@ -13,7 +13,10 @@ import java.util.Set;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
-/** Interprets the events and exceptions of a channel. */
+/**
+ * Translates Netty's events and exceptions for a session: recognizes the end of a peer's input, and turns an exception
+ * into a {@link CloseReason}.
+ */
 final class ChannelEvents {
 
     /** The Linux error numbers ETIMEDOUT, EHOSTUNREACH and ENETUNREACH, negative as in Netty. */

@@ -30,7 +30,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** A decoded request with its context, as its filter sees it. Encodes the response. */
+/**
+ * The relay's implementation of {@link Call}, for one request. It decodes the request, passes it to the filter, and
+ * encodes the filter's response, or an error response if the filter fails. It holds the heap that the filter reserves
+ * until the response is sent.
+ */
 final class FilterCall implements Call {
 
     private static final RateLimitedLog log =

@@ -40,9 +40,10 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client connection as its filters see it, and the filters themselves. Information about the broker is taken from the
- * responses to the client's requests. If the client has not asked for it, the proxy fetches it on demand. Runs on
- * the connection's event loop.
+ * The relay's implementation of {@link ClientConnection}. It holds the filters and observers of one connection, and
+ * gives them information about the client and the broker. API versions and the cluster id are taken from the responses
+ * to the client's requests. If the client has not asked for them, the proxy asks the broker on demand. Runs on the
+ * connection's event loop.
  */
 final class FilteredConnection implements ClientConnection {
 
@@ -396,8 +397,9 @@ final class FilteredConnection implements ClientConnection {
     }
 
     /**
-     * Sends a request from a task of the event loop, when that cannot make the broker close the connection. This
-     * happens during a login, and after it has expired. An idle client only renews it before its next request.
+     * Sends a request of the proxy from a task of the event loop, once the client's login is valid. A broker closes the
+     * connection if it gets a request during a SASL login, or after the login has expired. An idle client only logs in
+     * again before its next request, so the proxy's request may have to wait for that one.
      */
     private <R> CompletableFuture<R> whenLoginHolds(Supplier<CompletableFuture<R>> send) {
         return proofOfLogin()
@@ -426,7 +428,10 @@ final class FilteredConnection implements ClientConnection {
         }
     }
 
-    /** A broker closes the connection if it gets an unknown version. */
+    /**
+     * Looks up a topic by its id, within the limit for lookups. The broker must be known to support that version of
+     * Metadata, because it closes the connection if it gets an unknown version.
+     */
     private CompletableFuture<ApiMessage> sendIfHarmless(MetadataRequestData request) {
         boolean supported = knownBrokerApis()
                 .flatMap(apis -> apis.range(ApiKeys.METADATA))

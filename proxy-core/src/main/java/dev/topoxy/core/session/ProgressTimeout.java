@@ -8,8 +8,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs an action whenever a value stays unchanged for too long: between one and two times the limit after its last
- * change. Runs on the event loop.
+ * A timeout that restarts whenever a measure of progress, such as a count of reads, changes. The value is only sampled
+ * once per limit, so the action runs between one and two times the limit after the last change, and again after each
+ * further limit. Runs on the event loop.
  */
 final class ProgressTimeout {
 

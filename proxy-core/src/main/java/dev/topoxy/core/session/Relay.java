@@ -37,6 +37,20 @@ import org.jspecify.annotations.Nullable;
  *                       \--> FilteredRequest -> FilterChain -/
  * client <- ResponseQueue <- RelayedRequest or FilteredRequest <- BrokerConnection <- broker
  * </pre>
+ *
+ * <p>Three invariants hold:
+ *
+ * <ul>
+ *   <li>The client gets its responses in the order of its requests, whether they come from the broker or a filter.
+ *   <li>Each {@link #holdRequests} needs one {@link #resumeRequests}. In between, no further request of the client
+ *       starts.
+ *   <li>Reading from the broker pauses while more than 1 MiB of responses wait for their turn, unless requests are
+ *       held. A filter may then be waiting for a response behind those, and a pause would never end.
+ * </ul>
+ *
+ * <p>For example, a client sends a heartbeat and then a Fetch, and the heartbeat's filter waits for a plugin. The Fetch
+ * goes to the broker, but its response is held. After 1 MiB of it, the proxy stops reading from the broker until the
+ * filter has responded.
  */
 final class Relay {
 

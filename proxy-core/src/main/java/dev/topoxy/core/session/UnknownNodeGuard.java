@@ -7,9 +7,13 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Prevents a bootstrap server from serving requests that are meant for a specific node. While a node's address is
- * unknown, its clients are connected to a bootstrap server. It also checks the cluster of a bootstrap server, before
- * the proxy or the client relies on a response that has no cluster id. Runs on the connection's event loop.
+ * Prevents a bootstrap server from serving requests that are meant for a specific broker. While the proxy does not know
+ * a node's address, clients of that node are connected to a bootstrap server. They may only send requests there that
+ * any broker can answer, such as Metadata.
+ *
+ * <p>Some responses, such as that of FindCoordinator, are only valid in their own cluster but contain no cluster id.
+ * Before the first such request, this class makes the proxy check which cluster the bootstrap server belongs to. Runs
+ * on the connection's event loop.
  */
 final class UnknownNodeGuard {
 

@@ -3,7 +3,10 @@ package dev.topoxy.core.session;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
 
-/** The data that was written to a channel and that its peer has not received yet. */
+/**
+ * Measures and drops the data that was written to a channel but still waits in Netty's outbound buffer, usually because
+ * the peer reads slowly.
+ */
 final class UnsentData {
 
     private UnsentData() {}

@@ -11,7 +11,7 @@ import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 
-/** Creates Netty's TLS contexts from settings. */
+/** Creates Netty's TLS contexts from {@link TlsSettings}, and chooses between OpenSSL and the JDK as their provider. */
 final class SslContexts {
 
     private static final String REJECT_RENEGOTIATION = "jdk.tls.rejectClientInitiatedRenegotiation";

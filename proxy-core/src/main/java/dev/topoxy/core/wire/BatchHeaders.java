@@ -6,8 +6,10 @@ import java.util.Arrays;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Finds out which batches of a fetched partition the consumer passes to its application. Like the consumer, it needs only
- * their headers and the broker's list of aborted transactions. Records are skipped, and nothing is allocated.
+ * Reads the headers of the record batches in one partition of a Fetch response, and sums them up in {@link Batches}. It
+ * tells the records that a consumer passes to its application from transaction markers and aborted records. Like the
+ * consumer, it needs only the headers and the broker's list of aborted transactions for that. The records themselves
+ * are skipped.
  */
 public final class BatchHeaders {
 

@@ -1,6 +1,10 @@
 package dev.topoxy.core.wire;
 
-/** Sums up the record batches of one partition in a Fetch response. Offsets are -1 if there is no such batch. */
+/**
+ * A summary of the record batches of one partition in a Fetch response: which offsets they cover, and how many of these
+ * are records for the application rather than transaction markers or aborted records. {@link BatchHeaders} fills it. An
+ * offset is -1 if there is no such batch.
+ */
 public final class Batches {
     private long from = -1;
     private long to = -1;

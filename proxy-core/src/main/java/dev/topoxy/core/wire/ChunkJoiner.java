@@ -5,8 +5,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins the chunks of a small frame, and passes it on in one piece. With TLS, Kafka sends each part of a message on its
- * own. Forwarding each would cost a system call here and a wake-up of the peer, who needs the whole frame anyway.
+ * Collects the chunks of a small frame, and passes the frame on in one piece. With TLS, Kafka sends each part of a
+ * message separately. Forwarding each part would cost the proxy a system call and wake up the peer, which needs the
+ * whole frame anyway.
  *
  * <p>It only waits if it can borrow one of the {@link SpareBuffers}, which bounds what slow senders hold.
  */

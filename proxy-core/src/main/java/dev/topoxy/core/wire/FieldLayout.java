@@ -14,8 +14,9 @@ import org.apache.kafka.common.protocol.types.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The layout of one version of a message, up to the last selected field. It comes from the schemas in kafka-clients, so
- * it covers all versions that this library knows. Immutable.
+ * Tells a {@link FieldReader} how to find the selected fields in one version of a request or response, and how to skip
+ * the others. It ends at the last selected field. It is compiled from the schemas in kafka-clients, so it covers all
+ * versions that this library knows. Immutable.
  */
 final class FieldLayout {
     /** Why the walker has stopped. */

@@ -6,8 +6,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads selected fields from frames, chunk by chunk, and keeps the latest value of each. One reader serves the frames of
- * one direction of a connection, and allocates nothing once it has seen each kind of them. Not thread-safe.
+ * Reads selected fields from Kafka frames while their chunks pass, without decoding the rest, and keeps the latest
+ * value of each field. One reader serves either the requests or the responses of a connection. It only allocates for
+ * the first frame of each API, version and selection. Not thread-safe.
  */
 public final class FieldReader {
     /** Is told where the reader is. The values of all earlier fields are then available. */

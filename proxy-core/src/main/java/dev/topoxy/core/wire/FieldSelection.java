@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Some fields of one API's requests and responses. Immutable. */
+/** The set of fields that an observer wants to read from the requests and responses of one API. Immutable. */
 public final class FieldSelection {
     private final ApiKeys api;
     private final long inRequest;

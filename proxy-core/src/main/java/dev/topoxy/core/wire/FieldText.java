@@ -5,7 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 
-/** The start of a string field as it is encoded. It is reused for each value, and only decodes one that has changed. */
+/**
+ * A reusable buffer for the first 500 bytes of a string field that a {@link FieldReader} reads. Values such as topic
+ * names mostly repeat, so it only creates a new {@link String} when the bytes have changed.
+ */
 final class FieldText {
     private static final int MAX_BYTES = 500;
 

@@ -12,9 +12,10 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The members whose last heartbeat on a connection was accepted by the broker. An accepted heartbeat proves membership
- * and READ on the group. This is the only proof if the broker does not let the client describe the group. Ids are stored
- * as digests, so long ids need no more memory than short ones. Thread-safe.
+ * Remembers, for each connection, the members of groups whose last heartbeat on it was accepted by the broker. Such a
+ * heartbeat proves that the client is that member and has READ on the group. It is the only proof if the broker does
+ * not let the client describe the group. Ids are kept as digests, so long ids need no more memory than short ones.
+ * Thread-safe.
  */
 public final class AcceptedMembers {
     /** Longer than a member's session timeout. */
@@ -85,7 +86,7 @@ public final class AcceptedMembers {
         return known;
     }
 
-    /** Records that a member has joined with the group's topology, and returns its new standing. */
+    /** Records that a member has joined with the group's topology, and returns its new state on this connection. */
     public Standing joined(ConnectionId connection, String memberId, TopologyVersion topology) {
         Standing standing = new Standing(false, Optional.of(new Joined(topology.epoch(), topology.id())));
         members.put(Key.of(connection, topology.groupId(), memberId), standing);

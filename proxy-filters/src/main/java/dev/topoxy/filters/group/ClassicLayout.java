@@ -12,8 +12,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * What the assignments of a Streams application with the classic protocol show of its topology. It stays as it is while
- * tasks are handed over, after a failed assignment, and after the application has stopped.
+ * The subtopologies and source topics of a Streams application with the classic group protocol, as derived from the
+ * assignments in SyncGroup. That protocol does not send the topology itself. A complete layout is kept while tasks move
+ * between members, after a failed assignment, and after the application has stopped.
  *
  * @param subtopologies sorted by id; empty if no assignment has succeeded yet. Those of global stores have no tasks, so
  *     they are missing.

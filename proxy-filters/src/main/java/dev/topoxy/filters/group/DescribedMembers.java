@@ -9,7 +9,10 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 
-/** Returns the members in a broker's description of a group, for groups whose heartbeats this proxy does not see. */
+/**
+ * Converts a StreamsGroupDescribe or DescribeGroups response to a list of {@link Member}s. This is for groups whose
+ * heartbeats do not pass this proxy.
+ */
 public final class DescribedMembers {
 
     private DescribedMembers() {}

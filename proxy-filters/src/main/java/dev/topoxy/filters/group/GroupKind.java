@@ -1,6 +1,6 @@
 package dev.topoxy.filters.group;
 
-/** What the members of a group are. */
+/** Whether the members of a group are stream threads or plain consumers. */
 public enum GroupKind {
     /** The threads of a Kafka Streams application. */
     STREAMS,

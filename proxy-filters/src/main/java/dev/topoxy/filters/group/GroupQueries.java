@@ -37,7 +37,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
-/** Requests to the broker about a group and its topics. They are sent as the client, so its permissions apply. */
+/**
+ * Requests with which filters ask the broker about a group, its topics and the client's rights. They are sent over the
+ * client's own broker connection, so the client's ACLs apply.
+ */
 public final class GroupQueries {
 
     /** The newest usable version. From version 6 on, brokers return an error for a streams group. */

@@ -6,7 +6,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A snapshot of a group as this proxy has seen it, for display. Ids and reasons may contain text from clients.
+ * A snapshot of one group with the streams protocol, for display: its topology, its members at this proxy, and whether
+ * they have pushed a topology description (KIP-1331). Ids and reasons may contain text from clients.
  *
  * @param topology the group's topology, if it is known
  * @param firstSeen the time since this proxy first saw the group

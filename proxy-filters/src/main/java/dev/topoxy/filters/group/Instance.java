@@ -7,11 +7,13 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * One process of an application, from its start to its end. Each of its stream threads is a member of the group. A new
- * instance may be of a new version, so it is asked for its description once.
+ * One process of a Streams application, from its start to its end. Each of its stream threads is a member of the group.
+ * A new instance may run a new version, so it is asked once for its topology description. Thread-safe.
  *
- * <p>The process id does not identify an instance: Kafka Streams keeps it in the state directory, where the next version
- * finds it. Member ids are new after each start, while the client id of a thread stays the same. Thread-safe.
+ * <p>The process id alone does not identify an instance, because Kafka Streams keeps it in the state directory, where
+ * the next start finds it. But member ids are new after each start, while the client id of a thread stays the same. So
+ * a member with the same process id belongs to a new instance if its client id is known with another member id. It also
+ * does if its client id is unknown and it joins 30 seconds or more after the first thread.
  */
 public final class Instance {
 

@@ -10,7 +10,11 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 
-/** The processes whose members have joined streams groups, or have tried to. Thread-safe. */
+/**
+ * Finds the {@link Instance}, that is the running process, to which a joining member of a streams group belongs. It
+ * keeps the latest instance for each group and process id, even if the broker has not accepted any of its members.
+ * Thread-safe.
+ */
 public final class Instances {
     /** If a member joins again after this time, its instance is taken for a new one. */
     private static final Duration EXPIRY = Duration.ofDays(7);

@@ -10,8 +10,9 @@ import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What a coordinator has said about a member of a group, in terms that are the same for all group protocols. Names are
- * text from clients, and may be long.
+ * Something that a request to the broker's group coordinator, or its response, shows about a member of a group: it was
+ * accepted or rejected, is rejoining, or has left. The events are the same for all group protocols. Names are text from
+ * clients, and may be long.
  */
 public sealed interface MemberEvent {
     /** Returns who has sent the request. */
@@ -21,8 +22,8 @@ public sealed interface MemberEvent {
     record Origin(String groupId, String memberId, Protocol protocol, ConnectionId connection, Client client) {}
 
     /**
-     * The coordinator has accepted the client as a member. Protocols only send what has changed, so the optional parts
-     * are usually empty.
+     * The broker has accepted the client as a member. Protocols only send what has changed, so the optional parts are
+     * usually empty.
      *
      * @param epoch the member's epoch or generation
      * @param join what the member has said about itself, if it has joined with this request
@@ -62,10 +63,13 @@ public sealed interface MemberEvent {
      */
     record Rejoining(Origin origin, Trigger trigger) implements MemberEvent {}
 
-    /** The member has left its group. With the trigger {@code REMOVED}, the client is not the member. */
+    /**
+     * The member has left its group. With the trigger {@code REMOVED}, the request came from an admin client and not
+     * from the member.
+     */
     record Left(Origin origin, Trigger trigger) implements MemberEvent {}
 
-    /** The coordinator has rejected a request. Any client can cause this in the name of any member. */
+    /** The broker has rejected a request. Any client can cause this in the name of any member. */
     record Rejected(Origin origin, Errors error) implements MemberEvent {
         /** Returns whether the sender now releases its tasks and joins again. */
         public boolean endsMembership() {
@@ -76,7 +80,8 @@ public sealed interface MemberEvent {
     }
 
     /**
-     * A join. With the classic protocol, all members join in each round of a rebalance.
+     * The details of a request to join a group. With the classic protocol, all members join in each round of a
+     * rebalance.
      *
      * @param subtopologies the ids of the subtopologies whose tasks the member can run
      * @param sessionTimeout only the classic protocol states it

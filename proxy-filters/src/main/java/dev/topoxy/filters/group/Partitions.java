@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The partitions that a member reads.
+ * The topic partitions that are assigned to one member of a group.
  *
  * @param byTopic sorted partition numbers, by sorted topic names
  * @param shared whether other members may read them too, as in a share group

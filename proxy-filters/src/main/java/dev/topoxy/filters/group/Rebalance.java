@@ -6,7 +6,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A change of a group's members or of their tasks.
+ * One rebalance of a group: a change of its members or of their tasks, with its cause and the times in which tasks were
+ * not processed.
  *
  * @param number number of the rebalance; later ones have higher numbers
  * @param time time when this proxy noticed the change

@@ -12,7 +12,8 @@ import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 
 /**
- * A whole group as its coordinator or leader describes it, including the members that do not use this proxy.
+ * The list of all members of a group with their assignments, including the members that do not use this proxy. It comes
+ * from the broker's response to a describe request or, with the classic protocol, from the group's leader.
  *
  * @param epoch the epoch or generation of the group
  * @param processes the number of processes; each plain consumer counts as one

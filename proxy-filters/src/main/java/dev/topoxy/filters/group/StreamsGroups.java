@@ -21,9 +21,10 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * The groups with the streams protocol: their current topologies, their members at this proxy, and what became of the
- * requests for their descriptions. The coordinator owns them, and the monitor only reads them. A group expires after an
- * hour without heartbeats. Thread-safe; no method blocks.
+ * The registry of the groups with the streams protocol (KIP-1071) that use this proxy. For each group, it knows the
+ * current topology, the members at this proxy, and whether a requested push of the topology description has arrived.
+ * Topoxy's coordinator owns the registry, and the monitor only reads it. A group expires after an hour without
+ * heartbeats. Thread-safe; no method blocks.
  */
 public final class StreamsGroups implements Feature {
 

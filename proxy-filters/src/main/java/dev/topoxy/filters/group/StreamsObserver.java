@@ -20,7 +20,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
-/** Turns the heartbeats of the streams protocol on one connection into events. */
+/**
+ * Observes the StreamsGroupHeartbeat requests and responses of one connection, and turns each pair into a
+ * {@link MemberEvent}.
+ */
 public final class StreamsObserver
         implements MessageObserver<StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData> {
     private final ConnectionId connection;

@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.common.Uuid;
 
-/** What is known about the topology and the description of one streams group. Thread-safe. */
+/**
+ * The mutable entry of one group in {@link StreamsGroups}: its current topology, the last heartbeat of each member at
+ * this proxy, and the result of the last push of its topology description. Thread-safe.
+ */
 final class TrackedGroup {
 
     private static final int MAX_REASON_CHARS = 500;

@@ -1,6 +1,9 @@
 package dev.topoxy.filters.group;
 
-/** Why a member joins or leaves its group. Only the classic protocol has more than a start and an unknown reason. */
+/**
+ * Why a member joins or leaves its group, and so takes part in a rebalance. Only the classic protocol reveals detailed
+ * reasons, such as {@link #POLL_TIMEOUT}.
+ */
 public enum Trigger {
     UNKNOWN,
 

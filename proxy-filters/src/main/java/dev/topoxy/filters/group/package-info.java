@@ -1,7 +1,8 @@
 /**
- * What the coordinator and the monitor both need to know about groups. {@code StreamsGroups} has their topologies. A
- * {@code MemberEvent} is what a broker has said about a member. It names its {@code Protocol}, because the rules for
- * joining and leaving differ. {@code GroupQueries} asks the broker over a client's connection.
+ * The knowledge about Kafka groups that Topoxy's coordinator and the monitor share. {@code StreamsGroups} has the
+ * topologies of the groups with the streams protocol. A {@code MemberEvent} is what a broker has said about a member.
+ * It names its {@code Protocol}, because the rules for joining and leaving differ. {@code GroupQueries} asks the broker
+ * over a client's connection.
  */
 @NullMarked
 package dev.topoxy.filters.group;

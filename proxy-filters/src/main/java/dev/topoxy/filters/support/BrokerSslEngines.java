@@ -16,8 +16,9 @@ import org.apache.kafka.common.security.auth.SslEngineFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a Kafka client the TLS of relayed connections. Kafka's default factory neither detects the format of a file, nor
- * reads separate PEM files or PKCS1 and SEC1 keys. Public because Kafka creates it.
+ * Lets Topoxy's own Kafka clients use the same TLS settings and code as the relay's connections to brokers. Kafka's
+ * default factory neither detects the format of a file, nor reads separate PEM files or PKCS1 and SEC1 keys. The class
+ * is public because Kafka instantiates it.
  */
 public final class BrokerSslEngines implements SslEngineFactory {
 

@@ -2,7 +2,10 @@ package dev.topoxy.filters.support;
 
 import dev.topoxy.core.limit.HeapPart;
 
-/** The parts of heap shares that the coordinator and its description stores use. */
+/**
+ * Lists how many percent of a heap share the caches, queues and indexes of Topoxy's coordinator and its description
+ * stores may each fill.
+ */
 public final class CoordinatorHeapParts {
 
     public static final HeapPart DOCUMENT_COPIES = new HeapPart("document_copies", "store", 25);

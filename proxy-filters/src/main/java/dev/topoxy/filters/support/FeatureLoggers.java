@@ -6,8 +6,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Names the loggers of nested packages after their feature, such as {@code dev.topoxy.filters.diagnosis.ProblemLog}.
- * Operators have these names in their configurations, so they must not depend on how the packages are grouped.
+ * Keeps logger names stable when classes move to other packages, because operators have these names in their
+ * configurations. It maps the name of a class to that of its logger. For example, the classes in
+ * {@code dev.topoxy.monitor.judge.diagnosis} log under {@code dev.topoxy.filters.diagnosis}.
  */
 public final class FeatureLoggers {
 

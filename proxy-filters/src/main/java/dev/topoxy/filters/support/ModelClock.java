@@ -3,7 +3,10 @@ package dev.topoxy.filters.support;
 import java.time.Instant;
 import java.time.InstantSource;
 
-/** The two times of a process. {@link #instant} is for people and for other proxies, and may jump. */
+/**
+ * The source of time for the coordinator and the monitor, which tests replace. It has two clocks. {@link #instant} is
+ * the wall clock, for people and other proxies, and may jump. {@link #nanoTime} is steady, for measuring durations.
+ */
 public interface ModelClock extends InstantSource {
 
     ModelClock SYSTEM = new ModelClock() {

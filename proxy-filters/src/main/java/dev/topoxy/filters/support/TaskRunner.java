@@ -4,8 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.Future;
 
 /**
- * Runs the background work of the model in named queues, and tells the time. A test replaces the {@link Backend}, and
- * so runs hours of that work on its own thread. Thread-safe.
+ * Gives the coordinator and the monitor their background threads and their clock. Each {@link TaskQueue} that it
+ * creates runs one task at a time. A test replaces the {@link Backend} with virtual time, and so runs hours of
+ * background work on its own thread. Thread-safe.
  */
 public final class TaskRunner {
 

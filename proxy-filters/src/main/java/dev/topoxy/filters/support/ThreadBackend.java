@@ -10,7 +10,10 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Runs tasks on daemon threads, which end after a minute without work. Each busy queue takes one. */
+/**
+ * The backend of {@link TaskRunner} outside of tests, with real threads and the system's clock. Each busy queue takes
+ * one daemon thread, and a thread ends after a minute without work.
+ */
 final class ThreadBackend implements TaskRunner.Backend {
 
     private final Executor workers = Executors.newCachedThreadPool(new DefaultThreadFactory("tasks", true));

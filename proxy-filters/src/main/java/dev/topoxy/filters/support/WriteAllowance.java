@@ -4,7 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Permits some writes in a row, and then one per interval.
+ * A rate limit for writes, such as those of timelines to the description store. Like a token bucket, it permits a burst
+ * of {@code inARow} writes, and then one per interval. Immutable.
  *
  * @param paidUntil each write moves this time by one interval
  */

@@ -29,7 +29,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the descriptions in protocol messages to the records that plugins use, and back. */
+/** Converts topology descriptions between the protocol messages of KIP-1331 and the records that plugins use. */
 public final class DescriptionCodec {
 
     static final byte SOURCE = 1;

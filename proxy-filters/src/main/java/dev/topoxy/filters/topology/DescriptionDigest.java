@@ -10,7 +10,10 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Processor;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 
-/** Computes a digest of a description that does not depend on the order of its elements. */
+/**
+ * Computes a digest of a topology description, to tell whether two descriptions are equal. The order of subtopologies,
+ * nodes and names does not affect it.
+ */
 public final class DescriptionDigest {
 
     private static final Comparator<GlobalStore> BY_SOURCE =

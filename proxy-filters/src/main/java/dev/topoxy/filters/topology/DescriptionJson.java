@@ -18,7 +18,10 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 import org.jspecify.annotations.Nullable;
 
-/** Writes and reads descriptions as JSON with the field names of the protocol. The records define the stored format. */
+/**
+ * Writes and reads topology descriptions as JSON, with the field names of the protocol. The component names of the
+ * records in this class are the stored format, so do not rename them.
+ */
 public final class DescriptionJson {
 
     /** Accepts nothing but strings as names, so that callers can bound a description by its objects and strings. */

@@ -11,8 +11,9 @@ import java.util.Spliterator;
 import java.util.Spliterators;
 
 /**
- * A few names in their original order. Immutable. A description has thousands of these sets, and a
- * {@link LinkedHashSet} takes more heap than the names in it.
+ * A compact, immutable set of a few names that keeps their order. A topology description has thousands of these sets,
+ * for the topics, stores and successors of its nodes, and a {@link LinkedHashSet} would take more heap than the names
+ * in it.
  */
 final class NameSet extends AbstractSet<String> {
 

@@ -12,7 +12,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
-/** Relates two views of a topology, from different times or proxies. Each of them may lack what the other has. */
+/**
+ * Compares and merges {@link PartialTopology} values, which list only the subtopologies and topics of an application.
+ * Two values for the same version can differ, because they were observed at different times or by different proxies,
+ * and each may lack topics that the other has.
+ */
 public final class PartialTopologies {
 
     private PartialTopologies() {}

@@ -10,9 +10,11 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 
 /**
- * The part of a topology that crosses the wire without a description: its subtopologies and topics, but no processors.
- * It is often unknown which subtopology writes a topic, so the lists of the topology may have more than those of its
- * subtopologies. All lists are sorted. Names are text from clients.
+ * What the proxy can learn about a Streams topology without a topology description: its subtopologies and topics, but
+ * no processors. It comes from group requests and other traffic.
+ *
+ * <p>It is often unknown which subtopology writes a topic. Such a topic is only in the lists of this record, and not in
+ * those of a subtopology. All lists are sorted. Names are text from clients.
  *
  * @param changelogs the changelog topics of all stores
  * @param changelogsComplete false if there may be further changelog topics

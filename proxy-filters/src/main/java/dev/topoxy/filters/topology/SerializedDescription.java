@@ -9,8 +9,8 @@ import org.apache.kafka.common.protocol.Writable;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
- * A description that is already encoded for a describe response. This needs a tenth of the heap that the decoded
- * objects need. The inherited fields are empty, so this message can only be written.
+ * A topology description that is already encoded for a StreamsGroupDescribe response. It needs a tenth of the heap that
+ * the decoded objects need. The inherited fields are empty, so this message can only be written.
  */
 public final class SerializedDescription extends TopologyDescription {
 

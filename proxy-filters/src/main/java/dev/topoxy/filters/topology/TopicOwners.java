@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The subtopologies that write the repartition topics, changelogs and outputs of a partial topology. A thread has one
- * producer for all tasks, so without metrics they can only be inferred from the way Kafka Streams builds topologies.
+ * Finds the subtopology that writes each repartition topic, changelog and output topic of a {@link PartialTopology}.
+ * Produce requests do not show that, because a stream thread has one producer for all its tasks. If the topology does
+ * not name the writer, it is inferred from the way Kafka Streams numbers subtopologies and names topics.
  */
 public final class TopicOwners {
 

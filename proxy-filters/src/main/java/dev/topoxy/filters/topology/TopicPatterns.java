@@ -12,12 +12,13 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 
 /**
- * Sources that subscribe to a pattern. A description has no field for it, so a pattern from a file stands among the
- * topics of its source, between slashes: {@code (topics: orders-.*)} is the topic {@code /orders-.*}{@code /}. No real
- * topic has such a name. A source without any topic has an unknown pattern, which is how clients describe it.
+ * Represents the regular expression of a source that subscribes to a pattern. A topology description has no field for
+ * it. So a pattern from a file is listed among the topics of its source, between slashes: {@code (topics: orders-.*)}
+ * becomes the topic {@code /orders-.*}{@code /}. No real topic has such a name. Clients push such a source without any
+ * topic, so its pattern is unknown.
  *
- * <p>Comparisons treat a pattern as a name, and never run it. It only runs for the user's own files, and for
- * descriptions that someone with the right to do so has published.
+ * <p>A comparison of topologies treats a pattern as a name, and never evaluates it. Patterns are only evaluated if they
+ * come from the user's own files, or from descriptions that someone with the right to do so has published.
  */
 public final class TopicPatterns {
 

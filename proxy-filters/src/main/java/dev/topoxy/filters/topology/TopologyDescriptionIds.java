@@ -8,7 +8,8 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 
 /**
- * Derives TopologyDescriptionIds. All proxies of a fleet derive the same ids without communicating.
+ * Derives the TopologyDescriptionId (KIP-1331) of a group's topology. The id only depends on what the broker knows
+ * about the group, so all proxies derive the same id without communicating.
  *
  * <p>An id is the first 16 bytes of a SHA-256 digest, converted by {@link Digest#finishAsUuid}. The digest covers the
  * cluster id, group id, topology epoch and the topology's fingerprint. Strings are encoded in UTF-8. Strings and byte

@@ -16,8 +16,11 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 
 /**
- * Whether a published description is that of a running application. Both lists have clauses with escaped names, in which
- * "it" is the description.
+ * The result of checking whether a topology description that a user has published belongs to the version that is
+ * running. The description is compared with the subtopologies and topics that the application's traffic shows.
+ *
+ * <p>Both lists contain clauses for messages, such as "it lacks store 'totals'". In them, "it" is the description, and
+ * names are escaped.
  *
  * @param conflicts what shows that another version runs
  * @param doubts what is unusual if this version runs, such as a store without a changelog topic

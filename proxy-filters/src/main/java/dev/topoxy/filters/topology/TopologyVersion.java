@@ -3,7 +3,7 @@ package dev.topoxy.filters.topology;
 import org.apache.kafka.common.Uuid;
 
 /**
- * One version of a group's topology.
+ * Identifies one version of a streams group's topology, by its topology epoch and its TopologyDescriptionId.
  *
  * @param groupId the id of the streams group
  * @param epoch the topology epoch from the group coordinator

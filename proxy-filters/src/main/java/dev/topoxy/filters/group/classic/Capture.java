@@ -5,7 +5,11 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** The bytes of a field that arrives in chunks. Of a large one, it keeps the beginning and the last few bytes. */
+/**
+ * Collects the bytes of one field, such as a member's assignment in SyncGroup, while the chunks of its frame pass. It
+ * keeps at most 128 KiB. Of a larger field, it keeps the beginning and the last 12 bytes, because a Kafka Streams
+ * assignment ends with its error code and the time of the next rebalance.
+ */
 public final class Capture {
 
     /** Enough for the partitions and tasks of any one member. */

@@ -13,7 +13,10 @@ import java.util.Optional;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroupMember;
 
-/** What a DescribeGroups response says about a stable group of consumers or stream threads. Not thread-safe. */
+/**
+ * Decodes a stable group of consumers or stream threads from a DescribeGroups response: its members with their
+ * assignments and, for Kafka Streams, its subtopologies. Not thread-safe.
+ */
 public final class ClassicDescription {
 
     /** The protocol type of consumers, as opposed to that of Kafka Connect or a schema registry. */

@@ -14,7 +14,8 @@ import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What a consumer gets in SyncGroup.
+ * The decoded assignment that one member of a classic group gets in SyncGroup: its partitions and, for a stream thread,
+ * its tasks.
  *
  * @param partitions the partitions, sorted by topic and number
  * @param streams what Kafka Streams has added; empty for other consumers and for unknown versions

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * What a consumer sends in JoinGroup.
+ * The decoded subscription that one member of a classic group sends in JoinGroup.
  *
  * @param topics the subscribed topics, sorted
  * @param ownsPartitions whether it keeps partitions during the rebalance; consumers with an eager assignor do not

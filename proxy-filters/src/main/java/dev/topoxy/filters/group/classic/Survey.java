@@ -20,8 +20,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Sums up the subscriptions and assignments of one round, member by member, without keeping them. It can be measured
- * quickly while it grows. Not thread-safe.
+ * Sums up the subscriptions and assignments of one rebalance round of a classic group. The results are the number of
+ * processes and the {@link ClassicLayout}, which says which subtopology reads which topics. Members are added one by
+ * one, and their data is not kept, so a large group needs little memory. Not thread-safe.
  */
 public final class Survey {
 
@@ -101,8 +102,9 @@ public final class Survey {
     }
 
     /**
-     * Returns the layout after this round. Tasks that move are missing from a round, and a failed one has none. So only a
-     * finished round of all members replaces a complete layout. Other surveys add to one that is not complete.
+     * Returns the layout after this round. A complete layout is only replaced if all members have got their final
+     * assignment, because tasks that move are missing from a round, and a failed round has no tasks. Any other round
+     * leaves the subtopologies of a complete layout as they are, and adds to those of an incomplete one.
      */
     public ClassicLayout layout(Optional<ClassicLayout> before, Optional<Round> round, Instant now) {
         List<ClassicLayout.Subscription> subscribed = members == 0

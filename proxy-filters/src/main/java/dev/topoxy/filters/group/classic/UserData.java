@@ -7,8 +7,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Reads the bytes that clients embed in group requests. Brokers do not check them, so a length never allocates more than
- * the bytes that follow it.
+ * Reads numbers and strings from the subscriptions and assignments that clients embed in JoinGroup and SyncGroup.
+ * Brokers do not validate these bytes, so each length is checked against the remaining bytes before anything is
+ * allocated.
  */
 final class UserData {
 

@@ -7,14 +7,17 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
-/** Topics that a version both writes and reads, and that the next version no longer reads. */
+/**
+ * Finds the topics in which a rollback would leave needed records unprocessed. These are topics that the running
+ * version both writes and reads, such as repartition topics, and that the next version no longer reads.
+ */
 final class AbandonedTopics {
 
     private AbandonedTopics() {}
 
     /**
-     * Returns those through which the running version passes records on to a store or topic of the next version. The
-     * next version would skip the records that are still in them.
+     * Returns the abandoned topics whose records lead to a store or topic that the next version writes too. The next
+     * version would skip the records that are still in them.
      */
     static Set<String> feedingResultsOf(StreamsGroupTopologyDescription next, StreamsGroupTopologyDescription running) {
         TopologyGraph before = new TopologyGraph(running);

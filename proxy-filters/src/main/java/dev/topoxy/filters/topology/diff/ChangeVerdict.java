@@ -12,9 +12,12 @@ import java.util.stream.Stream;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
- * Whether a version may replace the running one, by the table in {@link Rule}. The proxy and {@code check-topology}
- * both ask this class, so they cannot disagree. {@link TopicPatterns} says how descriptions from files represent topic
- * patterns, and what to call first.
+ * The decision whether a new version of a topology can safely replace the running one, by the table in {@link Rule}.
+ * The proxy's review of deployments and the command {@code check-topology} both use this class, so they cannot
+ * disagree.
+ *
+ * <p>If a description comes from a file and may contain topic patterns, pass it through
+ * {@link TopicPatterns#withMatches} first.
  *
  * @param diff the changes, with the consequences of this verdict
  * @param isRollback whether the next version has run before, and is not the running one
@@ -57,7 +60,10 @@ public record ChangeVerdict(TopologyDiff diff, boolean isRollback) {
         return consequence.rule().isEmpty() && consequence.stores().stream().anyMatch(stores::contains);
     }
 
-    /** Replaces the news that a store starts empty. */
+    /**
+     * Returns the consequence for a store that a rollback brings back. It replaces the one that says that the store
+     * starts empty.
+     */
     private static Consequence continues(String store) {
         return new Consequence(
                         Severity.INFO,

@@ -22,7 +22,11 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Matches the elements of two graphs and collects their differences. */
+/**
+ * Computes the {@link TopologyDiff} of two versions of a topology. It first pairs their nodes, stores, internal topics
+ * and subtopologies, whose generated names and ids may have changed. It then lists what was added, removed, moved or
+ * changed, and lets {@link ConsequenceFinder} derive the consequences.
+ */
 final class Comparison {
 
     private final String applicationId;

@@ -21,7 +21,10 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Derives the consequences of changes, the most serious ones first. */
+/**
+ * Derives from the differences between two topologies what a deployment would do to state and records, such as a store
+ * that starts empty or an input topic that is no longer read. The most serious consequences come first.
+ */
 final class ConsequenceFinder {
 
     private final String applicationId;
@@ -209,7 +212,7 @@ final class ConsequenceFinder {
         leftBehind(unused).ifPresent(consequences::add);
     }
 
-    /** Returns the news that the new version does not use these internal topics, if there are any. */
+    /** Returns a note that the new version no longer uses these internal topics, if there are any. */
     static Optional<Consequence> leftBehind(Set<String> unused) {
         if (unused.isEmpty()) {
             return Optional.empty();

@@ -8,7 +8,7 @@ import dev.topoxy.filters.topology.diff.NodeChanges.NodeChange;
 import dev.topoxy.filters.topology.diff.NodeChanges.NodeMove;
 import java.util.List;
 
-/** Formats a diff as text for a terminal: first the consequences, then the changes. */
+/** Formats the differences between two topologies as text for a terminal: first the consequences, then the changes. */
 final class DiffText {
 
     private final StringBuilder out = new StringBuilder();

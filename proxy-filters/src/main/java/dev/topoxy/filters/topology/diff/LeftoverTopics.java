@@ -10,7 +10,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
 
-/** Internal topics that exist although the running version does not use them. Usually an earlier version did. */
+/**
+ * Finds the internal topics that a new version of a topology needs, and that exist already although the running version
+ * does not use them. Usually an earlier version has left them behind, and the new version would pick up its records.
+ */
 public final class LeftoverTopics {
 
     private LeftoverTopics() {}

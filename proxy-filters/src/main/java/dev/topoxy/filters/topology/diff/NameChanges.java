@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Changes in a set of topics or stores, sorted by name. */
+/**
+ * The topics or stores that were added, removed or renamed between two versions of a topology. Each list is sorted by
+ * name.
+ */
 public record NameChanges(List<String> added, List<String> removed, List<Renaming> renamed) {
 
     /**

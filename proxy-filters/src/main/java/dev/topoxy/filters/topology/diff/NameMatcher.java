@@ -12,8 +12,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Matches the stores or the internal topics of two graphs. Generated names are matched by the nodes that use them,
- * because two stores can swap their generated names.
+ * Finds out which store or internal topic of a new topology corresponds to which of the old one. Names that the
+ * application has chosen are matched by name first. Generated names are matched by the nodes that use them, because two
+ * stores can swap their generated names.
  */
 final class NameMatcher {
 

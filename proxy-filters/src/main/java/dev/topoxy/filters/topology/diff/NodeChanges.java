@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** Changes of nodes and of the edges between them, in the order of the descriptions. */
+/**
+ * The nodes and edges that differ between two versions of a subtopology, or of the global stores. The lists are in the
+ * order of the topology descriptions.
+ */
 public record NodeChanges(
         List<NodeRef> added,
         List<NodeRef> removed,

@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Labels the nodes of two graphs by their neighborhood (color refinement, also known as the Weisfeiler-Lehman
- * algorithm). Two nodes have the same label at level n if their neighborhoods look the same up to a distance of n. The
- * time for a level is linear in the number of edges.
+ * Gives the nodes of two topologies labels by which {@link NodeMatcher} recognizes them although their generated
+ * numbers have changed. Two nodes have the same label at level n if their neighborhoods look the same up to a distance
+ * of n edges. This is color refinement, also known as the Weisfeiler-Lehman algorithm. The time for a level is linear
+ * in the number of edges.
  */
 final class NodeLabels {
 

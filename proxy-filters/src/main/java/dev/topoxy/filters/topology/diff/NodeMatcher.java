@@ -13,9 +13,23 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Matches the nodes of two graphs. Nodes with names from the application are matched by name. Nodes with generated
- * names are matched by their neighborhood, starting with the largest one, and then along the edges of matched nodes. If
- * several nodes match, they are paired in the order of their generated numbers, which is the order in the program.
+ * Finds out which node of a new topology corresponds to which node of the old one. Names are not enough for that,
+ * because Kafka Streams numbers operators in the order of the program, so a new operator renames all later ones.
+ *
+ * <p>Each node gets at most one partner, and a pair is never undone. The strongest evidence therefore comes first:
+ *
+ * <ol>
+ *   <li>Nodes that the application has named are paired by name.
+ *   <li>Nodes with the same neighborhood ({@link NodeLabels}) are paired if there is only one in each topology,
+ *       starting with the largest neighborhood.
+ *   <li>Nodes that share their neighborhood with others are paired in the order of their generated numbers.
+ *   <li>Neighbors of paired nodes are paired if their names only differ in generated numbers.
+ *   <li>A last remaining neighbor of its kind is taken as renamed, unless both names are generated.
+ * </ol>
+ *
+ * <p>For example, a filter is inserted between a source and {@code KSTREAM-AGGREGATE-0000000002}, which becomes
+ * {@code KSTREAM-AGGREGATE-0000000003}. The two aggregations are paired, and the filter has no partner. So the store
+ * counts as renamed, and not as one store that was removed and another that was added.
  */
 final class NodeMatcher {
 

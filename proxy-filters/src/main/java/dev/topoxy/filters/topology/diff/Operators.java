@@ -9,7 +9,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What the names of nodes tell about the operators of the DSL. A name from the application usually tells nothing. */
+/**
+ * Recognizes the operators of the Streams DSL by the names of topology nodes: which nodes change keys, and which write
+ * to a store. This mostly depends on generated names, such as {@code KSTREAM-MAP-0000000007}. A name that the
+ * application has chosen usually does not show the operator.
+ */
 final class Operators {
 
     private static final Set<String> KEY_CHANGING =

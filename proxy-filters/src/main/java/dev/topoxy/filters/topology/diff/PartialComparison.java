@@ -20,8 +20,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Compares two versions of which only the topics are known. Ignores outputs and the writers of topics, because these are
- * learned over time.
+ * Compares two versions of an application that have no topology descriptions, so that only their subtopologies and
+ * topics are known. It ignores output topics and the writers of topics, because the proxy only learns these over time,
+ * and a difference need not be a change.
  */
 public final class PartialComparison {
 
@@ -59,7 +60,10 @@ public final class PartialComparison {
         return new TopologyDiff(subtopologies(), NO_NODES, NO_NAMES, resources, consequences);
     }
 
-    /** A store only counts as missing in a version if all changelogs of that version are known. */
+    /**
+     * Returns the changes of stores. A store only counts as missing in a version if all changelogs of that version are
+     * known.
+     */
     private NameChanges stores() {
         NameChanges stores = changes(before.loggedStores(applicationId), after.loggedStores(applicationId));
         if (after.changelogsComplete()) {

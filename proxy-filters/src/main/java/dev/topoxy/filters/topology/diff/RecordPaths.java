@@ -15,9 +15,16 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 
 /**
- * The way of records from the input topics to a node, reduced to the steps that decide about their keys and meaning:
- * key changes, repartition topics and stores. Other operators and all names are left out, so that a new filter or new
- * numbers change nothing. Ways are compared by a fingerprint, because their number can grow exponentially.
+ * Tells whether records reach a node, such as the writer of a store, by the same paths in two versions of a topology.
+ * If they do not, the store may get other keys than it contains.
+ *
+ * <p>A path leads from an input topic to the node. It is reduced to the steps that decide about the keys and the
+ * meaning of records: key changes, repartition topics and stores. Other operators and the names of nodes are left out.
+ * Paths are compared by a fingerprint, because their number can grow exponentially.
+ *
+ * <p>For example, a count of the topic {@code orders} after {@code groupByKey} has a path without steps. A new filter,
+ * and the new generated numbers that it causes, leave the fingerprint as it is. With {@code groupBy} instead, the path
+ * has a key change and a repartition topic, and the fingerprint differs.
  */
 final class RecordPaths {
 
@@ -27,19 +34,19 @@ final class RecordPaths {
         STORE
     }
 
-    /** The fingerprint of a way that starts at none of the common inputs. */
+    /** The fingerprint of a path that starts at none of the common inputs. */
     private static final long NONE = 0;
 
     private final TopologyGraph graph;
     private final Map<String, Long> commonInputs;
     private final Map<Vertex, Step> steps = new HashMap<>();
 
-    /** The fingerprints of the ways that end with a step. Steps in or after a loop of topics have none. */
+    /** The fingerprints of the paths that end with a step. Steps in or after a loop of topics have none. */
     private final Map<Vertex, Long> fingerprints = new HashMap<>();
 
     /**
      * @param matchOf the same node in the other version. If only one of the two has a name, the other shows what it does.
-     * @param commonInputs the topics that both versions read, in the same order for both. Ways from others are ignored.
+     * @param commonInputs the topics that both versions read, in the same order for both. Other topics are ignored.
      */
     RecordPaths(
             TopologyGraph graph,
@@ -89,7 +96,7 @@ final class RecordPaths {
         }
     }
 
-    /** Returns the fingerprint of the ways to some nodes. */
+    /** Returns the fingerprint of the paths to some nodes. */
     long of(Collection<Vertex> ends) {
         Set<Long> parts = new HashSet<>();
         Set<Vertex> starts = new HashSet<>();
@@ -103,6 +110,7 @@ final class RecordPaths {
                 vertex.topics.forEach(topic -> parts.add(commonInputs.getOrDefault(topic, NONE)));
             }
         }
+        // A sum over a set depends neither on the order of the paths nor on how many equal ones there are.
         return parts.stream().mapToLong(Long::longValue).sum();
     }
 

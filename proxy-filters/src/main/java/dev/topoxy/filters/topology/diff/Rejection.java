@@ -8,7 +8,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A short account of why a version is not safe. All names in it are short and escaped.
+ * The explanation for users why a new version of a topology cannot be deployed safely. It condenses the unsafe
+ * consequences into one cause and one fix. All names in it are escaped.
  *
  * @param cause a headline without a full stop, such as "A new filter renumbers 4 stores"
  * @param fix one sentence

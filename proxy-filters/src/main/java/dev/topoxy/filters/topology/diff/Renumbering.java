@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Finds the edit that has changed generated numbers. Each operator takes a number, also if it has a name. */
+/**
+ * Names the edit of a topology that has shifted the numbers in generated names, such as a new filter, for use in
+ * messages. In Kafka Streams, each operator takes a number, even if the application has named it.
+ */
 final class Renumbering {
 
     private Renumbering() {}

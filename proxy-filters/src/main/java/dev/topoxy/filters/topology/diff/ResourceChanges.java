@@ -1,7 +1,7 @@
 package dev.topoxy.filters.topology.diff;
 
 /**
- * Changes of the topics and stores that nodes use.
+ * The stores and topics that differ between two versions of a topology, or of one subtopology.
  *
  * @param stores local stores, without global stores
  * @param sourceTopics topics that the application reads

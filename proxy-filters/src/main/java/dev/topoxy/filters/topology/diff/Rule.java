@@ -11,9 +11,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The table of all changes that are not safe. Each row says when it applies, how serious it is, and whether a rollback
- * accepts it. Its texts are a title, the title for several cases, the reason, and the fix. In them, {@code %1$s} is the
- * store or topic, and the other arguments are details.
+ * The table of all topology changes that are not safe to deploy under the same application id. Each constant says when
+ * it applies, how serious it is, and whether it is accepted in a rollback to a version that has run before.
+ *
+ * <p>The texts of a constant are a title, the title for several cases, the reason, and the fix. In them, {@code %1$s}
+ * is the store or topic, and the other arguments are details.
  */
 public enum Rule {
 

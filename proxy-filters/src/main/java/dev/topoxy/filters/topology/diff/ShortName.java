@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Shortens names for a {@link Rejection}: {@code KSTREAM-REDUCE-STATE-STORE-0000000003} is "reduce store 3". */
+/**
+ * Shortens the generated names of stores, topics and operators for messages to users. For example,
+ * {@code KSTREAM-REDUCE-STATE-STORE-0000000003} becomes "reduce store 3".
+ */
 final class ShortName {
 
     /** Matches the role of a generated name. The groups are the operation and the rest of the name. */

@@ -14,7 +14,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Derives what happens to the contents of local stores. */
+/**
+ * Derives what a new version of a topology does to each state store that is not global: whether it keeps its contents,
+ * starts empty, is removed, or restores the data of another store.
+ */
 final class StoreConsequences {
 
     private final String applicationId;

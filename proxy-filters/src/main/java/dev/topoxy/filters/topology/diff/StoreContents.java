@@ -14,7 +14,11 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Finds out whether a store that keeps its name is still filled with the same kind of records. */
+/**
+ * Checks whether a state store that keeps its name in a new topology is still filled with the same kind of records. It
+ * compares the store's input topics, the key changes on the way to it, and the operator that writes it. If one of these
+ * differs, the store may mix old and new entries.
+ */
 final class StoreContents {
 
     /** Limits the time, which is quadratic at worst. Topologies with about 5,000 nodes stay below it. */

@@ -24,7 +24,11 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Source;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 
-/** A topology description as a graph. Subtopologies are identified by their index, because their ids may repeat. */
+/**
+ * A topology description as a graph, in which a comparison can follow records from node to node, also through the
+ * topics that the application both writes and reads. Subtopologies are identified by their index, because a description
+ * may repeat an id.
+ */
 final class TopologyGraph {
 
     /** Subtopology index of the nodes of global stores. */

@@ -8,9 +8,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds the descriptions among the lines of a log. A description reaches from its first heading to the arrows of its
- * last node, and every line in between must be understood. Its lines may have a prefix such as a timestamp, if only the
- * digits in it vary.
+ * Finds the output of {@code Topology#describe()} among the lines of a file, which may be an application's log. A
+ * description reaches from its first {@code Sub-topology:} heading to the arrows of its last node, and any line in
+ * between that is not understood is an error. The lines may have a prefix such as a timestamp, if only the digits in it
+ * vary.
  */
 final class DescriptionFinder {
 

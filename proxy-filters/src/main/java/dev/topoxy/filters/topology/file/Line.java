@@ -3,7 +3,7 @@ package dev.topoxy.filters.topology.file;
 import dev.topoxy.core.log.LogText;
 
 /**
- * A line of text.
+ * One line of a file with a topology, and its line number for error messages.
  *
  * @param number the number of the line in the file; all lines of a JSON string have the same
  */

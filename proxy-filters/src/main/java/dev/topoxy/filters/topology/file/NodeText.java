@@ -16,7 +16,10 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Sink;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Source;
 
-/** The statements about one node: its definition and its arrows. */
+/**
+ * One node in the output of {@code Topology#describe()}: the line that defines it, and the lines with the arrows to its
+ * successors and predecessors. It validates these lines and converts them to a node of a topology description.
+ */
 final class NodeText {
 
     private static final Pattern TOPIC = Pattern.compile("[a-zA-Z0-9._-]+");

@@ -9,8 +9,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Recovers the lines that an application has printed. Endpoints and structured logs put a whole description into one
- * JSON string, and container logs put each line into one.
+ * Recovers the lines of {@code Topology#describe()} from a file in which they are wrapped in JSON. HTTP endpoints and
+ * structured logs put a whole description into one JSON string, and container logs put each line into its own. Other
+ * lines are kept.
  */
 final class PrintedLines {
 

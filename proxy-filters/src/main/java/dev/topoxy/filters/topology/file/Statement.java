@@ -7,7 +7,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A part of a description that starts with a keyword. Kafka Streams prints each one on its own line. */
+/**
+ * One element in the output of {@code Topology#describe()}: the heading of a subtopology, the definition of a node, or
+ * an arrow to other nodes. Each starts with a keyword, and Kafka Streams prints each on its own line.
+ */
 sealed interface Statement {
 
     /** The start of any statement. The name of a logger, such as {@code com.example.Processor:}, is none. */

@@ -14,8 +14,9 @@ import java.util.TreeSet;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Node;
 
 /**
- * The nodes of a subtopology or a global store. A description has each edge twice, with {@code -->} and with
- * {@code <--}. Both must agree, which reveals most missing or damaged lines.
+ * One subtopology or global store in the output of {@code Topology#describe()}. It collects the nodes and checks their
+ * edges. The output lists each edge twice, with {@code -->} and with {@code <--}. Both must agree, which reveals most
+ * missing or damaged lines.
  */
 final class SubtopologyText {
 

@@ -7,7 +7,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.charset.Charset;
 
-/** Decodes UTF-8, and UTF-16 as Windows PowerShell writes it. A byte order mark is optional. */
+/**
+ * Detects the encoding of a file with a topology, and decodes it. The file may be UTF-8, or UTF-16 as Windows
+ * PowerShell writes it. A byte order mark is optional.
+ */
 final class TextEncoding {
 
     /** Stands for bytes that are not valid. They are harmless in the log lines around a description. */

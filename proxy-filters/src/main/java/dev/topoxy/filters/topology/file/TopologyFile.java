@@ -16,7 +16,8 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 
 /**
- * A topology as text or as the JSON of Topoxy's API, from a file or a response.
+ * A topology that was read from a file or an HTTP response. It may be the text of {@code Topology#describe()} or the
+ * JSON of Topoxy's API, and the format is detected from the content.
  *
  * @param written the topology with the names in the file
  * @param isText whether the file contains the output of {@code Topology#describe()}

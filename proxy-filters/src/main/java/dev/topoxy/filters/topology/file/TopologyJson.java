@@ -22,7 +22,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Source;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 
-/** Parses the JSON of Topoxy's API and of {@code topoxy describe --format json}. */
+/** Parses a topology description from the JSON of Topoxy's API and of {@code topoxy describe --format json}. */
 final class TopologyJson {
 
     private static final Pattern MARK = Pattern.compile("\"subtopologies\"\\s*+:");

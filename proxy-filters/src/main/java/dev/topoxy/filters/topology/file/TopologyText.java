@@ -23,8 +23,9 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 
 /**
- * Parses the output of {@code Topology#describe()}, and the same format from {@code topoxy describe} and Streamiz. A
- * part that is left out could hide a loss, so a description must be complete as far as its text can show that.
+ * Parses the output of {@code Topology#describe()}, and the same format from {@code topoxy describe} and Streamiz. It
+ * rejects a text that is visibly incomplete, because a comparison of topologies could miss a loss of state in the
+ * missing part.
  *
  * <p>A text that was cut off between two independent subtopologies looks complete. A pattern that looks like a topic
  * name, such as {@code orders.v1}, is read as that topic.
