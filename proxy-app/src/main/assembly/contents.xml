@@ -70,12 +70,22 @@
                 <include>docs/**</include>
                 <!-- What these lead to. -->
                 <include>docker/README.md</include>
+                <include>docker/Dockerfile</include>
+                <include>docker/options/*</include>
                 <include>examples/**</include>
                 <include>helm/topoxy/**</include>
             </includes>
             <excludes>
                 <exclude>examples/plugin/target/**</exclude>
             </excludes>
+        </fileSet>
+        <fileSet>
+            <directory>${project.basedir}/../docker</directory>
+            <outputDirectory>docker</outputDirectory>
+            <includes>
+                <include>build</include>
+            </includes>
+            <fileMode>0755</fileMode>
         </fileSet>
     </fileSets>
 </component>
