@@ -26,7 +26,7 @@ image:
   digest: ""
   # `Always`, `IfNotPresent` or `Never`.
   pullPolicy: IfNotPresent
-  # Names of Secrets for the image registry.
+  # Names of Secrets for the image registry. Sidecars need them in the namespace of their pod.
   pullSecrets: []
 
 # Top-level settings of Topoxy, such as `limits` or `connect.timeout.ms`. See docs/configuration.md. The chart sets
@@ -176,8 +176,8 @@ admin:
   port: 9190
   # Address of the page in the browser, for links in alerts. Defaults to `oauth2Proxy.url`.
   url: ""
-  # `all`, or `own` to serve only the applications that connect through the pod. Set `own` for sidecars.
-  applications: all
+  # `all`, or `own` to serve only the applications that connect through the pod. Defaults to `own` for sidecars.
+  applications: ""
   # Secret with the administrator's token. By default, the token is the pod's `metadata.uid`. Set a Secret if others can
   # see the UIDs of pods, for example through kube-state-metrics.
   existingSecret: ""
@@ -227,6 +227,9 @@ oauth2Proxy:
     limits:
       memory: 128Mi
 
+# Time that a container may take to start before Kubernetes restarts it.
+startupSeconds: 300
+
 shutdown:
   # Time after SIGTERM during which a gateway still accepts connections, so that endpoints can be updated. A classic
   # sidecar waits this long for the application.
@@ -248,10 +251,10 @@ jvm:
   options: []
 
 resources:
-  # Resource requests of each container.
+  # Resource requests of each container. `memory: auto` means 256Mi for a gateway and 128Mi for a sidecar.
   requests:
     cpu: 100m
-    memory: 256Mi
+    memory: auto
   # Resource limits of each container. `memory: auto` means 1536Mi for a gateway and
   # 512Mi for a sidecar. A CPU limit would only increase latency.
   limits:
@@ -371,6 +374,8 @@ sidecar:
   # Uses a native sidecar (Kubernetes 1.29 or newer). With `false`, it is a regular container, which must be the first
   # one of its pod.
   native: true
+  # Uses probes that work before the proxy of a service mesh has started. Injection detects Istio and Linkerd by itself.
+  serviceMesh: false
 
 viewer:
   # Adds a Deployment and a Service that show the applications of all sidecars. It uses the values for the service

@@ -29,3 +29,17 @@ Object.spec.initContainers, and "value".
 {{ toRawJson .value }}
 {{- end -}}
 {{- end }}
+
+{{/* Converts a CEL expression for a quantity to one for millicores or bytes. Takes a list: cpu or memory, and the expression. */}}
+{{- define "topoxy.cel.amount" -}}
+int(quantity({{ last . }}).asApproximateFloat(){{ if eq (first .) "cpu" }} * 1000.0{{ end }} + 0.5)
+{{- end }}
+
+{{/* The reverse of topoxy.cel.amount. */}}
+{{- define "topoxy.cel.quantity" -}}
+{{- if eq (first .) "cpu" -}}
+string({{ last . }}) + "m"
+{{- else -}}
+[{{ last . }}].map(bytes, bytes % 1048576 == 0 ? string(bytes / 1048576) + "Mi" : string(bytes))[0]
+{{- end }}
+{{- end }}

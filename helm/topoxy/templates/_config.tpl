@@ -23,8 +23,12 @@
 {{- if include "topoxy.hasOauth2Proxy" . -}}
 {{- $admin = mergeOverwrite $admin (include "topoxy.oauth2Proxy.admin" . | fromYaml) -}}
 {{- end -}}
-{{- if eq (toString .Values.admin.applications) "own" -}}
+{{- if include "topoxy.servesOwnApplications" . -}}
 {{- $_ := set $admin "applications" "own" -}}
+{{- end -}}
+{{- /* The UID of a pod is a token for kubectl port-forward, which encrypts it. Other tokens get Topoxy's warning. */ -}}
+{{- if not (or .Values.admin.existingSecret .Values.admin.tokens .Values.admin.tls.existingSecret) -}}
+{{- $_ := set $admin "insecure" true -}}
 {{- end -}}
 {{- if .Values.admin.tls.existingSecret -}}
 {{- $_ := dict
@@ -57,6 +61,12 @@
 {{- $_ := set $own "webhook" . -}}
 {{- end -}}
 {{- mergeOverwrite $shutdown (omit (deepCopy .Values.settings) "webhook") $own | toYaml }}
+{{- end }}
+
+{{/* Not empty for admin.applications: own. That is the default of a sidecar, unless it is to discover other applications. */}}
+{{- define "topoxy.servesOwnApplications" -}}
+{{- $isDefault := and (eq .Values.mode "sidecar") (ne (toString (.Values.clusterSettings).discover) "true") -}}
+{{- if eq (.Values.admin.applications | default (ternary "own" "all" $isDefault)) "own" }}true{{ end }}
 {{- end }}
 
 {{/* A native sidecar needs no delay, because Kubernetes stops it after the application. */}}

@@ -56,7 +56,15 @@ runAsGroup: 65532
 {{- if eq (toString (get ($resources.limits | default dict) "memory")) "auto" }}
 {{- $_ := set $resources.limits "memory" (eq .Values.mode "sidecar" | ternary "512Mi" "1536Mi") }}
 {{- end }}
+{{- if eq (toString (get ($resources.requests | default dict) "memory")) "auto" }}
+{{- $_ := set $resources.requests "memory" (eq .Values.mode "sidecar" | ternary "128Mi" "256Mi") }}
+{{- end }}
 {{- toYaml $resources }}
+{{- end }}
+
+{{/* An upgrade with --reuse-values lacks this value. */}}
+{{- define "topoxy.startupSeconds" -}}
+{{ .Values.startupSeconds | default 300 | int }}
 {{- end }}
 
 {{- define "topoxy.env" -}}

@@ -1,4 +1,7 @@
-{{/* The variables of each framework. They include those for Kafka Streams, which would otherwise take precedence. */}}
+{{/*
+The variables of each framework. They include those for Kafka Streams, which would otherwise take precedence,
+and those of both binders of Spring Cloud Stream. A binder rejects bootstrap.servers in its "configuration".
+*/}}
 {{- define "topoxy.frameworks" -}}
 spring:
   bootstrapServersEnv:
@@ -7,11 +10,15 @@ spring:
     - SPRING_KAFKA_PROPERTIES_BOOTSTRAP_SERVERS
     - SPRING_KAFKA_STREAMS_BOOTSTRAPSERVERS
     - SPRING_KAFKA_STREAMS_PROPERTIES_BOOTSTRAP_SERVERS
+    - SPRING_CLOUD_STREAM_KAFKA_BINDER_BROKERS
+    - SPRING_CLOUD_STREAM_KAFKA_STREAMS_BINDER_BROKERS
   securityProtocolEnv:
     - SPRING_KAFKA_SECURITY_PROTOCOL
     - SPRING_KAFKA_PROPERTIES_SECURITY_PROTOCOL
     - SPRING_KAFKA_STREAMS_SECURITY_PROTOCOL
     - SPRING_KAFKA_STREAMS_PROPERTIES_SECURITY_PROTOCOL
+    - SPRING_CLOUD_STREAM_KAFKA_BINDER_CONFIGURATION_SECURITY_PROTOCOL
+    - SPRING_CLOUD_STREAM_KAFKA_STREAMS_BINDER_CONFIGURATION_SECURITY_PROTOCOL
 quarkus:
   bootstrapServersEnv: [KAFKA_BOOTSTRAP_SERVERS, QUARKUS_KAFKA_STREAMS_BOOTSTRAP_SERVERS]
   securityProtocolEnv: [KAFKA_SECURITY_PROTOCOL, QUARKUS_KAFKA_STREAMS_SECURITY_PROTOCOL]

@@ -5,6 +5,8 @@ For charts that depend on this one and set `mode: sidecar`:
     {{- include "topoxy.sidecar.container" .Subcharts.topoxy | nindent 4 }}
   volumes:
     {{- include "topoxy.sidecar.volumes" .Subcharts.topoxy | nindent 4 }}
+  imagePullSecrets:
+    {{- include "topoxy.sidecar.imagePullSecrets" .Subcharts.topoxy | nindent 4 }}
 */}}
 
 {{- define "topoxy.sidecar.container" -}}
@@ -25,13 +27,21 @@ For charts that depend on this one and set `mode: sidecar`:
   ports:
     - name: topoxy-admin
       containerPort: {{ .Values.admin.port }}
+  {{- if not .Values.sidecar.serviceMesh }}
   startupProbe:
     {{- dict "path" "/startupz" "port" .Values.admin.port "values" .Values | include "topoxy.probe" | nindent 4 }}
     periodSeconds: 1
     timeoutSeconds: 2
-    failureThreshold: 60
+    failureThreshold: {{ include "topoxy.startupSeconds" . }}
+  {{- else if include "topoxy.sidecar.meshStartupProbe" . }}
+  startupProbe:
+    {{- include "topoxy.sidecar.meshStartupProbe" . | nindent 4 }}
+  {{- end }}
   livenessProbe:
     {{- dict "path" "/livez" "port" .Values.admin.port "values" .Values | include "topoxy.probe" | nindent 4 }}
+    {{- if .Values.sidecar.serviceMesh }}
+    initialDelaySeconds: {{ include "topoxy.startupSeconds" . }}
+    {{- end }}
     periodSeconds: 10
     timeoutSeconds: 5
     failureThreshold: 6
@@ -43,10 +53,11 @@ For charts that depend on this one and set `mode: sidecar`:
     postStart:
       exec:
         # Kubernetes starts the next container after this command has ended.
-        command: [java, "@topoxy", health, --probe, startup, --wait, "60", --admin, "http://127.0.0.1:{{ .Values.admin.port }}"]
+        command: {{ include "topoxy.sidecar.awaitStart" . }}
   {{- end }}
   resources:
     {{- include "topoxy.resources" . | nindent 4 }}
+  terminationMessagePolicy: FallbackToLogsOnError
   securityContext:
     {{- include "topoxy.securityContext" . | nindent 4 }}
   {{- with include "topoxy.secretMounts" . | trim }}
@@ -57,4 +68,42 @@ For charts that depend on this one and set `mode: sidecar`:
 
 {{- define "topoxy.sidecar.volumes" -}}
 {{- include "topoxy.secretVolumes" . | trim }}
+{{- end }}
+
+{{- define "topoxy.sidecar.imagePullSecrets" -}}
+{{- range .Values.image.pullSecrets }}
+- name: {{ . | quote }}
+{{- end }}
+{{- end }}
+
+{{/* A command that ends when the sidecar has started. */}}
+{{- define "topoxy.sidecar.awaitStart" -}}
+[java, "@topoxy", health, --probe, startup, --wait, "{{ include "topoxy.startupSeconds" . }}", --admin, "http://127.0.0.1:{{ .Values.admin.port }}"]
+{{- end }}
+
+{{/*
+The startup probe for a pod whose mesh proxy starts after the sidecar. Requests of the kubelet pass through that proxy,
+so only a command gets an answer. Empty with admin.tls, whose certificate is not valid for 127.0.0.1. The application
+then starts without waiting, and its clients retry.
+*/}}
+{{- define "topoxy.sidecar.meshStartupProbe" -}}
+{{- if not .Values.admin.tls.existingSecret -}}
+exec:
+  command: {{ include "topoxy.sidecar.awaitStart" . }}
+periodSeconds: 1
+timeoutSeconds: {{ include "topoxy.startupSeconds" . }}
+failureThreshold: 2
+{{- end }}
+{{- end }}
+
+{{/* The Secrets that a sidecar reads in the namespace of its pod, separated by commas. */}}
+{{- define "topoxy.sidecar.secretNames" -}}
+{{- $names := .Values.image.pullSecrets | default list -}}
+{{- range include "topoxy.sidecar.volumes" . | fromYamlArray -}}
+{{- $names = append $names (.secret).secretName -}}
+{{- end -}}
+{{- range include "topoxy.env" . | fromYamlArray -}}
+{{- $names = append $names ((.valueFrom).secretKeyRef).name -}}
+{{- end -}}
+{{- compact $names | uniq | sortAlpha | join ", " -}}
 {{- end }}

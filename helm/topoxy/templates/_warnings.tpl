@@ -19,7 +19,7 @@ image.repository: Topoxy is not published as {{ .Values.image.repository }}, so 
 
 {{- define "topoxy.warnings.sidecars" -}}
 {{- if eq .Values.mode "sidecar" }}
-{{- if and (include "topoxy.hasKafkaStore" .) (ne (toString .Values.admin.applications) "own") }}
+{{- if and (include "topoxy.hasKafkaStore" .) (not (include "topoxy.servesOwnApplications" .)) }}
 admin.applications: each sidecar serves the applications of all teams: set admin.applications: own in the chart's values
 {{- end }}
 {{- $ofTeams := list }}

@@ -85,7 +85,7 @@ spec:
             {{- dict "path" "/startupz" "port" "admin" "tcpPort" "kafka" "values" .Values | include "topoxy.probe" | nindent 12 }}
             periodSeconds: 1
             timeoutSeconds: 2
-            failureThreshold: 60
+            failureThreshold: {{ include "topoxy.startupSeconds" . }}
           readinessProbe:
             {{- dict "path" "/readyz" "port" "admin" "values" .Values | include "topoxy.probe" | nindent 12 }}
             periodSeconds: 5
@@ -97,6 +97,7 @@ spec:
             failureThreshold: 6
           resources:
             {{- include "topoxy.resources" . | nindent 12 }}
+          terminationMessagePolicy: FallbackToLogsOnError
           securityContext:
             {{- include "topoxy.securityContext" . | nindent 12 }}
           volumeMounts:

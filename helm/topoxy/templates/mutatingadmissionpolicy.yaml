@@ -2,48 +2,23 @@
 {{- if not .Values.sidecar.native }}
 {{- fail "injection.enabled: requires a native sidecar: set sidecar.native: true, or injection.enabled: false" }}
 {{- end }}
-{{- $group := "admissionregistration.k8s.io" }}
-{{- $api := .Values.injection.apiVersion }}
-{{- range $version := list "v1" "v1beta1" "v1alpha1" }}
-{{- if and (not $api) ($.Capabilities.APIVersions.Has (printf "%s/%s/MutatingAdmissionPolicy" $group $version)) }}
-{{- $api = printf "%s/%s" $group $version }}
-{{- end }}
-{{- end }}
-{{- $api = $api | default (printf "%s/v1" $group) }}
-{{- $name := printf "%s.%s.topoxy.dev" (include "topoxy.fullname" .) .Release.Namespace }}
+{{- $policy := dict "root" . "kind" "MutatingAdmissionPolicy" }}
 {{- $container := include "topoxy.sidecar.container" . | fromYamlArray | first }}
 {{- $redirect := include "topoxy.redirectEnv" . | fromYaml }}
 {{- $volumes := include "topoxy.sidecar.volumes" . | fromYamlArray }}
-apiVersion: {{ $api }}
-kind: MutatingAdmissionPolicy
-metadata:
-  name: {{ $name }}
-  labels:
-    {{- include "topoxy.labels" . | nindent 4 }}
+{{ include "topoxy.policy" $policy }}
 spec:
   failurePolicy: {{ .Values.injection.failurePolicy }}
   reinvocationPolicy: IfNeeded
   matchConstraints:
-    matchPolicy: Equivalent
-    objectSelector:
-      matchLabels:
-        {{ .Values.injection.label }}: {{ .Values.injection.labelValue | quote }}
-    {{- with .Values.injection.namespaceLabels }}
-    namespaceSelector:
-      matchLabels:
-        {{- toYaml . | nindent 8 }}
-    {{- end }}
-    resourceRules:
-      - apiGroups: [""]
-        apiVersions: [v1]
-        operations: [CREATE]
-        resources: [pods]
+    {{- include "topoxy.policy.labeledPods" . | nindent 4 }}
   matchConditions:
     - name: has-no-sidecar-yet
       expression: >-
         !has(object.spec.initContainers) || !object.spec.initContainers.exists(c, c.name == {{ .Values.sidecar.name | toJson }})
-  {{- if $redirect }}
   variables:
+    {{- include "topoxy.sizing.variables" . | nindent 4 }}
+  {{- if $redirect }}
     # The index of the application's container, or -1 if the annotation names none.
     - name: application
       expression: >-
@@ -78,6 +53,19 @@ spec:
           }]
           {{- end }}
     {{- end }}
+    - patchType: JSONPatch
+      jsonPatch:
+        expression: |
+          {{- include "topoxy.sizing.patches" . | nindent 10 }}
+    {{- with .Values.image.pullSecrets }}
+    - patchType: JSONPatch
+      jsonPatch:
+        expression: |
+          (has(object.spec.imagePullSecrets) ? [] : [JSONPatch{op: "add", path: "/spec/imagePullSecrets", value: []}])
+          + {{ toJson . }}
+            .filter(name, !object.spec.?imagePullSecrets.orValue([]).exists(s, s.?name.orValue("") == name))
+            .map(name, JSONPatch{op: "add", path: "/spec/imagePullSecrets/-", value: Object.spec.imagePullSecrets{name: name}})
+    {{- end }}
     {{- with $redirect }}
     # A variable is replaced in its place, because later ones may refer to it.
     - patchType: JSONPatch
@@ -96,12 +84,5 @@ spec:
           })
     {{- end }}
 ---
-apiVersion: {{ $api }}
-kind: MutatingAdmissionPolicyBinding
-metadata:
-  name: {{ $name }}
-  labels:
-    {{- include "topoxy.labels" . | nindent 4 }}
-spec:
-  policyName: {{ $name }}
+{{ include "topoxy.policy.binding" $policy }}
 {{- end }}

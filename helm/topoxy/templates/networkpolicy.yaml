@@ -29,7 +29,7 @@ spec:
         # helm test
         - podSelector:
             matchLabels:
-              app.kubernetes.io/instance: {{ $.Release.Name }}
+              app.kubernetes.io/instance: {{ $.Release.Name | quote }}
               app.kubernetes.io/component: test
       {{- end }}
     {{- end }}

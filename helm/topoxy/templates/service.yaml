@@ -24,7 +24,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ include "topoxy.fullname" $ }}-broker-{{ add $.Values.brokers.firstNodeId . }}
-  namespace: {{ $.Release.Namespace }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels:
     {{- include "topoxy.labels" $ | nindent 4 }}
   {{- with $.Values.service.annotations }}
@@ -40,7 +40,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ include "topoxy.fullname" . }}-admin
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "topoxy.labels" . | nindent 4 }}
     topoxy.dev/service: admin

@@ -51,7 +51,7 @@ spec:
             {{- dict "path" "/startupz" "port" "admin" "values" .Values | include "topoxy.probe" | nindent 12 }}
             periodSeconds: 1
             timeoutSeconds: 2
-            failureThreshold: 60
+            failureThreshold: {{ include "topoxy.startupSeconds" . }}
           {{- /* No readiness probe, because the page is needed most while the brokers are down. */}}
           livenessProbe:
             {{- dict "path" "/livez" "port" "admin" "values" .Values | include "topoxy.probe" | nindent 12 }}
@@ -60,6 +60,7 @@ spec:
             failureThreshold: 6
           resources:
             {{- include "topoxy.resources" . | nindent 12 }}
+          terminationMessagePolicy: FallbackToLogsOnError
           securityContext:
             {{- include "topoxy.securityContext" . | nindent 12 }}
           {{- with include "topoxy.secretMounts" . | trim }}

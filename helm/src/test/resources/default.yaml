@@ -4,11 +4,11 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: topoxy
-  namespace: streams
+  namespace: "streams"
   labels:
     helm.sh/chart: topoxy-0.2.0
-    app.kubernetes.io/name: topoxy
-    app.kubernetes.io/instance: topoxy
+    app.kubernetes.io/name: "topoxy"
+    app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: gateway
     app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/part-of: topoxy
@@ -17,8 +17,8 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels:
-      app.kubernetes.io/name: topoxy
-      app.kubernetes.io/instance: topoxy
+      app.kubernetes.io/name: "topoxy"
+      app.kubernetes.io/instance: "topoxy"
       app.kubernetes.io/component: gateway
 ---
 # Source: topoxy/templates/serviceaccount.yaml
@@ -26,11 +26,11 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: topoxy
-  namespace: streams
+  namespace: "streams"
   labels:
     helm.sh/chart: topoxy-0.2.0
-    app.kubernetes.io/name: topoxy
-    app.kubernetes.io/instance: topoxy
+    app.kubernetes.io/name: "topoxy"
+    app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: gateway
     app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/part-of: topoxy
@@ -42,11 +42,11 @@ apiVersion: v1
 kind: Service
 metadata:
   name: topoxy
-  namespace: streams
+  namespace: "streams"
   labels:
     helm.sh/chart: topoxy-0.2.0
-    app.kubernetes.io/name: topoxy
-    app.kubernetes.io/instance: topoxy
+    app.kubernetes.io/name: "topoxy"
+    app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: gateway
     app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/part-of: topoxy
@@ -54,8 +54,8 @@ metadata:
 spec:
   type: ClusterIP
   selector:
-    app.kubernetes.io/name: topoxy
-    app.kubernetes.io/instance: topoxy
+    app.kubernetes.io/name: "topoxy"
+    app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: gateway
   ports:
     - name: kafka
@@ -85,11 +85,11 @@ apiVersion: v1
 kind: Service
 metadata:
   name: topoxy-admin
-  namespace: streams
+  namespace: "streams"
   labels:
     helm.sh/chart: topoxy-0.2.0
-    app.kubernetes.io/name: topoxy
-    app.kubernetes.io/instance: topoxy
+    app.kubernetes.io/name: "topoxy"
+    app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: gateway
     app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/part-of: topoxy
@@ -98,8 +98,8 @@ metadata:
 spec:
   type: ClusterIP
   selector:
-    app.kubernetes.io/name: topoxy
-    app.kubernetes.io/instance: topoxy
+    app.kubernetes.io/name: "topoxy"
+    app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: gateway
   ports:
     - name: admin
@@ -111,11 +111,11 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: topoxy
-  namespace: streams
+  namespace: "streams"
   labels:
     helm.sh/chart: topoxy-0.2.0
-    app.kubernetes.io/name: topoxy
-    app.kubernetes.io/instance: topoxy
+    app.kubernetes.io/name: "topoxy"
+    app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: gateway
     app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/part-of: topoxy
@@ -129,15 +129,15 @@ spec:
       maxSurge: 1
   selector:
     matchLabels:
-      app.kubernetes.io/name: topoxy
-      app.kubernetes.io/instance: topoxy
+      app.kubernetes.io/name: "topoxy"
+      app.kubernetes.io/instance: "topoxy"
       app.kubernetes.io/component: gateway
   template:
     metadata:
       labels:
         helm.sh/chart: topoxy-0.2.0
-        app.kubernetes.io/name: topoxy
-        app.kubernetes.io/instance: topoxy
+        app.kubernetes.io/name: "topoxy"
+        app.kubernetes.io/instance: "topoxy"
         app.kubernetes.io/component: gateway
         app.kubernetes.io/version: "0.2.0"
         app.kubernetes.io/part-of: topoxy
@@ -165,6 +165,7 @@ spec:
             - name: TOPOXY_CONFIG
               value: |
                 admin:
+                  insecure: true
                   listen: 0.0.0.0:9190
                   open: metrics
                   token: $${TOPOXY_ADMIN_TOKEN}
@@ -211,7 +212,7 @@ spec:
               port: admin
             periodSeconds: 1
             timeoutSeconds: 2
-            failureThreshold: 60
+            failureThreshold: 300
           readinessProbe:
             httpGet:
               path: /readyz
@@ -231,6 +232,7 @@ spec:
             requests:
               cpu: 100m
               memory: 256Mi
+          terminationMessagePolicy: FallbackToLogsOnError
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -254,14 +256,14 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels:
-              app.kubernetes.io/name: topoxy
-              app.kubernetes.io/instance: topoxy
+              app.kubernetes.io/name: "topoxy"
+              app.kubernetes.io/instance: "topoxy"
               app.kubernetes.io/component: gateway
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels:
-              app.kubernetes.io/name: topoxy
-              app.kubernetes.io/instance: topoxy
+              app.kubernetes.io/name: "topoxy"
+              app.kubernetes.io/instance: "topoxy"
               app.kubernetes.io/component: gateway

@@ -3,7 +3,7 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: {{ include "topoxy.fullname" . }}-test
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "topoxy.labels" . | fromYaml | merge (dict "app.kubernetes.io/component" "test") | toYaml | nindent 4 }}
   annotations:
@@ -46,6 +46,7 @@ spec:
       resources:
         requests: {cpu: 50m, memory: 128Mi}
         limits: {memory: 256Mi}
+      terminationMessagePolicy: FallbackToLogsOnError
       securityContext:
         {{- include "topoxy.securityContext" . | nindent 8 }}
       {{- if .Values.tls.enabled }}

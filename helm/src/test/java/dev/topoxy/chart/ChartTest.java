@@ -77,6 +77,7 @@ class ChartTest {
                                 + "admin: {tls: {existingSecret: a}, sso: {roles: [{groups: ops, role: view}]}}\n",
                         SIDECAR + "viewer: {enabled: true, networkPolicy: {enabled: true}}\n",
                         GATEWAY + "admin: {open: nothing}\n",
+                        SIDECAR + "sidecar: {serviceMesh: true}\nimage: {pullSecrets: [r]}\n",
                         SIDECAR + "admin: {open: nothing}\n",
                         SIDECAR + VIEWER + "upstream: {tls: {enabled: true, caSecret: ca}, sasl: {mechanism: PLAIN,"
                                 + " username: u, existingSecret: s}}\nmonitoring: {serviceMonitor: {enabled: true}}\n",
@@ -101,9 +102,7 @@ class ChartTest {
         assertThat(manifests.all().stream().filter(object -> !Model.knows(object)))
                 .allSatisfy(extension -> assertThat(extension.path("apiVersion").asText())
                         .isIn("monitoring.coreos.com/v1", "cert-manager.io/v1"));
-        manifests
-                .ofKind("MutatingAdmissionPolicy")
-                .forEach(policy -> Model.validate("v1 Container", InjectedContainer.of(policy)));
+        manifests.injections().forEach(policy -> Model.validate("v1 Container", InjectedContainer.of(policy)));
     }
 
     @ParameterizedTest
@@ -126,7 +125,7 @@ class ChartTest {
         Manifests manifests = Chart.render(values);
         List<JsonNode> containers = Stream.concat(
                         manifests.pods().stream().flatMap(ChartTest::containers),
-                        manifests.ofKind("MutatingAdmissionPolicy").map(InjectedContainer::of))
+                        manifests.injections().map(InjectedContainer::of))
                 .toList();
         for (JsonNode container : containers) {
             JsonNode context = container.path("securityContext");
@@ -221,6 +220,8 @@ class ChartTest {
                 monitoring: {applications: true, token: null, podMonitor: {enabled: true, namespaces: null}}
                 networkPolicy: {enabled: true, users: null}
                 oauth2Proxy: null
+                sidecar: {serviceMesh: null}
+                startupSeconds: null
                 service: {trafficDistribution: null}
                 store: {tls: null}
                 upstream: {tls: {enabled: true, clientSecret: c}, sharedLogin: null, commandConfig: null}
@@ -239,7 +240,7 @@ class ChartTest {
         String closed = "admin: {open: nothing}\n";
         Manifests gateway = Chart.render(GATEWAY + closed);
         JsonNode container = gateway.only("Deployment").at("/spec/template/spec/containers/0");
-        JsonNode sidecar = InjectedContainer.of(Chart.render(SIDECAR + closed).only("MutatingAdmissionPolicy"));
+        JsonNode sidecar = InjectedContainer.of(Chart.render(SIDECAR + closed).injection());
 
         assertThat(gateway.configurations().get(0)).contains("open: nothing");
         assertThat(container.at("/startupProbe/tcpSocket/port").asText()).isEqualTo("kafka");
@@ -398,7 +399,7 @@ class ChartTest {
     @Test
     void included_and_injected_sidecars_are_equal() throws IOException {
         Manifests injected = Chart.render(Chart.EXAMPLES.resolve("sidecar-injected.yaml"));
-        JsonNode policy = injected.only("MutatingAdmissionPolicy");
+        JsonNode policy = injected.injection();
         JsonNode pod = Including.chart(directory, Chart.read(Chart.EXAMPLES.resolve("sidecar-injected.yaml")))
                 .only("Pod")
                 .path("spec");

@@ -31,7 +31,7 @@ class ExamplePluginTest {
                 .singleElement()
                 .asString()
                 .contains("com.example.DirectoryPlugin", "/var/lib/descriptions");
-        assertThat(manifests.only("MutatingAdmissionPolicy").toString())
+        assertThat(manifests.injection().toString())
                 .contains("registry.example.com/topoxy-plugin:1.0", "topology-descriptions");
     }
 }

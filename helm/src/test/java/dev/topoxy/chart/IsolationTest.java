@@ -106,7 +106,7 @@ class IsolationTest {
     @Test
     void the_injection_gives_nothing_to_the_containers_of_the_application() {
         JsonNode policy =
-                Chart.render(Chart.EXAMPLES.resolve("sidecar-teams.yaml")).only("MutatingAdmissionPolicy");
+                Chart.render(Chart.EXAMPLES.resolve("sidecar-teams.yaml")).injection();
 
         assertThat(policy.at("/spec/mutations").findValuesAsText("expression"))
                 .isNotEmpty()

@@ -71,6 +71,16 @@ record Manifests(String source, String text, List<JsonNode> all) {
         return found.get(0);
     }
 
+    /** Returns the policy that adds the sidecar, if there is one, without those that adjust it. */
+    Stream<JsonNode> injections() {
+        return ofKind("MutatingAdmissionPolicy")
+                .filter(policy -> policy.path("spec").has("matchConditions"));
+    }
+
+    JsonNode injection() {
+        return injections().findFirst().orElseThrow();
+    }
+
     /** Returns the objects of a kind that belong to the gateway, the sidecars or the viewer. */
     Stream<JsonNode> ofComponent(String component, String kind) {
         return ofKind(kind)
@@ -83,7 +93,7 @@ record Manifests(String source, String text, List<JsonNode> all) {
     List<JsonNode> proxies() {
         return Stream.of(
                         ofKind("Deployment").map(deployment -> deployment.at("/spec/template/spec/containers/0")),
-                        ofKind("MutatingAdmissionPolicy").map(InjectedContainer::of),
+                        injections().map(InjectedContainer::of),
                         ofKind("Pod")
                                 .flatMap(pod -> pod.at("/spec/initContainers").valueStream()))
                 .flatMap(containers -> containers)

@@ -13,6 +13,8 @@ import io.kubernetes.client.openapi.models.V1Pod;
 import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
 import io.kubernetes.client.openapi.models.V1Service;
 import io.kubernetes.client.openapi.models.V1ServiceAccount;
+import io.kubernetes.client.openapi.models.V1ValidatingAdmissionPolicy;
+import io.kubernetes.client.openapi.models.V1ValidatingAdmissionPolicyBinding;
 import io.kubernetes.client.openapi.models.V1Volume;
 import io.kubernetes.client.openapi.models.V1alpha1MutatingAdmissionPolicy;
 import io.kubernetes.client.openapi.models.V1alpha1MutatingAdmissionPolicyBinding;
@@ -35,6 +37,10 @@ final class Model {
             Map.entry("policy/v1 PodDisruptionBudget", V1PodDisruptionBudget.class),
             Map.entry("autoscaling/v2 HorizontalPodAutoscaler", V2HorizontalPodAutoscaler.class),
             Map.entry("networking.k8s.io/v1 NetworkPolicy", V1NetworkPolicy.class),
+            Map.entry("admissionregistration.k8s.io/v1 ValidatingAdmissionPolicy", V1ValidatingAdmissionPolicy.class),
+            Map.entry(
+                    "admissionregistration.k8s.io/v1 ValidatingAdmissionPolicyBinding",
+                    V1ValidatingAdmissionPolicyBinding.class),
             Map.entry("admissionregistration.k8s.io/v1 MutatingAdmissionPolicy", V1alpha1MutatingAdmissionPolicy.class),
             Map.entry(
                     "admissionregistration.k8s.io/v1 MutatingAdmissionPolicyBinding",

@@ -3,6 +3,7 @@ package dev.topoxy.chart;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,6 +69,40 @@ class SidecarValuesTest {
                         .configurations()
                         .get(0))
                 .contains("monitor.applications: false");
+    }
+
+    @Test
+    void a_sidecar_serves_its_own_applications_unless_it_discovers_others() throws IOException {
+        String discovering = Chart.render(SIDECAR + "clusterSettings: {discover: true}")
+                .configurations()
+                .get(0);
+
+        assertThat(Chart.render(SIDECAR).configurations().get(0)).contains("applications: own");
+        assertThat(Configuration.load(directory, discovering).clusters().get(0).discover())
+                .isTrue();
+    }
+
+    @Test
+    void a_sidecar_may_start_slowly() {
+        JsonNode probe =
+                Chart.render(SIDECAR + "startupSeconds: 900").proxies().get(0).path("startupProbe");
+
+        assertThat(probe.path("failureThreshold").asInt()
+                        * probe.path("periodSeconds").asInt())
+                .isEqualTo(900);
+    }
+
+    @Test
+    void in_a_mesh_the_start_waits_for_no_request_of_the_kubelet() {
+        String mesh = SIDECAR + "sidecar: {serviceMesh: true}\n";
+        JsonNode plain = Chart.render(mesh).proxies().get(0);
+        JsonNode withTls = Chart.render(mesh + "admin: {tls: {existingSecret: t}}")
+                .proxies()
+                .get(0);
+
+        assertThat(plain.path("startupProbe").toString()).contains("exec").doesNotContain("httpGet");
+        assertThat(withTls.has("startupProbe")).isFalse();
+        assertThat(withTls.at("/livenessProbe/initialDelaySeconds").asInt()).isEqualTo(300);
     }
 
     private Map<String, String> kafkaStore(String configuration) throws IOException {

@@ -35,7 +35,7 @@ class WarningsTest {
     @ValueSource(
             strings = {
                 GATEWAY + "image: {repository: topoxy/topoxy}|push it to your own registry",
-                SIDECAR + "|set admin.applications: own",
+                SIDECAR + "admin: {applications: all}|set admin.applications: own",
                 SIDECAR + VIEWER + "admin: {applications: own, existingSecret: t}|set viewer.admin.existingSecret",
                 SIDECAR + "admin: {applications: own, existingSecret: t}\n"
                         + "viewer: {enabled: true, admin: {existingSecret: t}}|set viewer.admin.existingSecret",
@@ -72,7 +72,7 @@ class WarningsTest {
 
     @Test
     void each_warning_has_its_own_line_in_every_kind_of_container() throws IOException {
-        String values = SIDECAR + VIEWER + "admin: {existingSecret: t}\nupstream: {" + LOGIN + "}\n";
+        String values = SIDECAR + VIEWER + "admin: {applications: all, existingSecret: t}\nupstream: {" + LOGIN + "}\n";
         List<String> printed = printed(values);
 
         assertThat(printed).hasSize(3);
@@ -96,6 +96,21 @@ class WarningsTest {
             })
     void safe_values_do_not_warn(String values) {
         assertThat(printed(values)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {GATEWAY, SIDECAR})
+    void default_values_do_not_warn(String values) throws IOException {
+        assertThat(printed(values)).isEmpty();
+        assertThat(configured(values)).isEmpty();
+    }
+
+    @Test
+    void a_token_from_a_secret_warns_without_tls() throws IOException {
+        assertThat(configured(SIDECAR + "admin: {existingSecret: t}"))
+                .singleElement()
+                .asString()
+                .contains("admin.tls");
     }
 
     @ParameterizedTest
@@ -127,6 +142,12 @@ class WarningsTest {
         assertThat(Chart.notes(GATEWAY)).contains("localhost/topoxy:", "set image.repository");
         assertThat(Chart.notes(GATEWAY + "image: {repository: registry.example.com/topoxy}"))
                 .doesNotContain("image.repository");
+    }
+
+    private List<String> configured(String values) throws IOException {
+        return Configuration.load(
+                        directory, Chart.render(values).configurations().get(0))
+                .warnings();
     }
 
     private static List<String> printed(String values) {

@@ -37,6 +37,17 @@ public enum ExampleKind {
     /** Run by SingleSignOnIT. */
     SINGLE_SIGN_ON("sh", "oauth2-proxy .*"),
 
+    /** The steps of docs/sidecars.md. KubernetesIT follows them with real pods. */
+    SIDECAR_GUIDE(
+            "sh|properties",
+            "group.protocol=streams\n",
+            "bin/topoxy acls .* > acls.sh",
+            "sh acls.sh .*",
+            "kubectl create secret generic topoxy-kafka .*",
+            "helm install .*sidecar-kip-1331.yaml.*",
+            "kubectl .*deployment/orders.*",
+            ".*forwarded.properties.*"),
+
     // FrameworksIT
     PUBLISHING("sh", "topoxy publish-topology .*"),
     SPRING_BOOT("properties|java", "spring\\.kafka\\..*", ".*@SpringBootTest.*"),
