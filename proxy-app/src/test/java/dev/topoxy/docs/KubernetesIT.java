@@ -2,17 +2,24 @@ package dev.topoxy.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.testkit.ChildJvm;
 import dev.topoxy.testkit.FreePorts;
+import dev.topoxy.testkit.Workspace;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the documented commands and manifests against an API server. There are no nodes, so pods never start. */
+/**
+ * Runs the documented commands and manifests in one Kubernetes cluster. Only the pods of {@link PodCases} name its node,
+ * so the others never start. On a machine that cannot run a node, those cases are skipped.
+ */
 @Tag("long")
 class KubernetesIT {
 
@@ -20,45 +27,53 @@ class KubernetesIT {
     private static final String IN_CHART = "cd topoxy; ";
 
     private static Shell shell;
+    private static ChildJvm cluster;
+
+    /** Why there is no node, or empty if there is one. */
+    private static String noNode = "";
 
     @BeforeAll
-    static void startApiServer(@TempDir Path home) {
-        shell = new Shell(home);
-        shell.assumeInstalled("etcd", "kube-apiserver", "kubectl", "helm", "openssl");
-        shell.export("KUBECONFIG", home.resolve("kubeconfig").toString());
+    static void startCluster(@TempDir Path home) {
+        shell = new Shell(home, Duration.ofMinutes(5));
+        shell.assumeInstalled("etcd", "kube-apiserver", "kube-controller-manager", "kubectl", "helm", "openssl");
+        shell.export(
+                "CLUSTER",
+                Workspace.module().resolve("src/test/kubernetes/cluster").toString());
+        shell.export("KUBECONFIG", home.resolve("cluster/kubeconfig").toString());
         shell.export("CHART", Example.ROOT.resolve("helm/topoxy").toString());
-        shell.export("STORAGE", "http://127.0.0.1:" + FreePorts.one());
-        shell.export("PORT", Integer.toString(FreePorts.one()));
-        shell.run("""
-                cp -RL "$CHART" topoxy
-                openssl genrsa -out accounts.key 2048
-                echo secret,admin,1,system:masters > tokens.csv
-                kubectl config set-cluster test --server "https://127.0.0.1:$PORT" --insecure-skip-tls-verify
-                kubectl config set-credentials admin --token secret
-                kubectl config set-context test --cluster test --user admin --namespace default
-                kubectl config use-context test
-                """);
-        shell.startServer(
-                "etcd --listen-client-urls $STORAGE --advertise-client-urls $STORAGE"
-                        + " --listen-peer-urls http://127.0.0.1:" + FreePorts.one(),
-                "ready to serve client requests");
-        shell.startServer("""
-                kube-apiserver --etcd-servers $STORAGE --bind-address 127.0.0.1 --secure-port $PORT \
-                --advertise-address 127.0.0.1 --endpoint-reconciler-type none --service-cluster-ip-range 10.96.0.0/16 \
-                --cert-dir certificates --token-auth-file tokens.csv --disable-admission-plugins ServiceAccount \
-                --service-account-key-file accounts.key --service-account-signing-key-file accounts.key \
-                --service-account-issuer https://localhost \
-                --feature-gates MutatingAdmissionPolicy=true --runtime-config api/beta=true
-                """, "Serving securely");
-        shell.expect("kubectl get --raw /readyz; kubectl get namespace default", "Active");
-        shell.run("kubectl create namespace topoxy");
+        noNode = shell.run("\"$CLUSTER\" check || true").strip();
+        String arguments = noNode.isEmpty()
+                ? "node cluster"
+                : "control-plane cluster %d %d %d".formatted(FreePorts.one(), FreePorts.one(), FreePorts.one());
+        cluster = shell.startServer("\"$CLUSTER\" " + arguments, "Kubernetes is ready");
+        if (noNode.isEmpty()) {
+            shell.launchWith(home.resolve("cluster/enter"));
+        }
+        shell.run("cp -RL \"$CHART\" topoxy; kubectl create namespace topoxy");
         shell.replace(" --wait", "");
         shell.replace("-f FILE", "-f examples/gateway.yaml");
     }
 
     @AfterAll
-    static void stopApiServer() {
+    static void stopCluster() {
+        if (cluster != null) {
+            cluster.stop();
+        }
         shell.close();
+    }
+
+    @Nested
+    class Admission extends AdmissionCases {
+        Admission() {
+            super(KubernetesIT.shell);
+        }
+    }
+
+    @Nested
+    class Pods extends PodCases {
+        Pods() {
+            super(KubernetesIT.shell, noNode);
+        }
     }
 
     @Test
@@ -167,10 +182,12 @@ class KubernetesIT {
                 """.formatted(
                         Example.find(CHART_README, "topoxy.sidecar.container")));
 
-        shell.run("cd orders; helm dependency update; helm install orders .");
+        shell.run(
+                "cd orders; helm dependency update; helm install orders . --set 'topoxy.image.pullSecrets={registry}'");
 
-        assertThat(shell.run("kubectl get deployment orders -o jsonpath={..initContainers[0].image}"))
-                .contains("localhost/topoxy:");
+        assertThat(shell.run(
+                        "kubectl get deployment orders -o jsonpath={..initContainers[0].image},{..imagePullSecrets}"))
+                .contains("localhost/topoxy:", "registry");
     }
 
     @Test

@@ -24,12 +24,19 @@ final class Shell implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final Path directory;
+    private final Duration timeout;
+    private final List<String> launcher = new ArrayList<>();
     private final Map<String, String> environment = new HashMap<>();
     private final Map<String, String> placeholders = new LinkedHashMap<>();
     private final List<ChildJvm> started = new ArrayList<>();
 
     Shell(Path directory) {
+        this(directory, TIMEOUT);
+    }
+
+    Shell(Path directory, Duration timeout) {
         this.directory = directory;
+        this.timeout = timeout;
         String java = System.getProperty("java.home");
         environment.put("HOME", directory.toString());
         environment.put("JAVA_HOME", java);
@@ -39,6 +46,15 @@ final class Shell implements AutoCloseable {
 
     void export(String variable, String value) {
         environment.put(variable, value);
+    }
+
+    /** Starts all later commands through a program that takes a command line, like {@code env}. */
+    void launchWith(Path program) {
+        launcher.add(program.toString());
+    }
+
+    Path home() {
+        return directory;
     }
 
     /** Replaces a placeholder of the documentation in all later commands and files. */
@@ -63,7 +79,7 @@ final class Shell implements AutoCloseable {
     /** Skips the test if a program is missing. */
     void assumeInstalled(String... programs) {
         for (String program : programs) {
-            if (start("command -v " + program).exitCode(TIMEOUT.toSeconds()) != 0) {
+            if (start("command -v " + program).exitCode(timeout.toSeconds()) != 0) {
                 skip(program + " is not installed");
             }
         }
@@ -78,13 +94,13 @@ final class Shell implements AutoCloseable {
     /** Runs a command that must succeed, and returns its output. */
     String run(String command) {
         ChildJvm process = start(command);
-        assertThat(process.exitCode(TIMEOUT.toSeconds())).as(process::logTail).isZero();
+        assertThat(process.exitCode(timeout.toSeconds())).as(process::logTail).isZero();
         return output(process);
     }
 
     /** Repeats a command until it succeeds and its output contains a pattern. */
     void expect(String command, String pattern) {
-        await().atMost(TIMEOUT)
+        await().atMost(timeout)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofSeconds(1))
                 .pollInSameThread()
@@ -95,7 +111,7 @@ final class Shell implements AutoCloseable {
     ChildJvm startServer(String command, String message) {
         ChildJvm server = start("exec " + command);
         try {
-            await().atMost(TIMEOUT)
+            await().atMost(timeout)
                     .until(() -> !server.isAlive() || output(server).contains(message));
         } catch (ConditionTimeoutException e) {
             // A script passes SIGTERM on to its server, but not the SIGKILL of close().
@@ -111,7 +127,8 @@ final class Shell implements AutoCloseable {
     }
 
     private ChildJvm start(String command) {
-        List<String> line = List.of("bash", "-e", "-o", "pipefail", "-c", "cd; " + resolve(command));
+        List<String> line = new ArrayList<>(launcher);
+        line.addAll(List.of("bash", "-e", "-o", "pipefail", "-c", "cd; " + resolve(command)));
         ChildJvm process = ChildJvm.startScript(command, line, environment, directory.resolve(started.size() + ".log"));
         started.add(process);
         return process;

@@ -15,9 +15,9 @@ import java.util.Map;
 
 /**
  * Builds and runs {@code docker/Dockerfile} without an engine or a registry. The base images are stand-ins, and the
- * container shares the network of this machine. All files are kept in one directory.
+ * container shares the network of this machine. All files but the saved image are kept in one directory.
  */
-final class Buildah {
+public final class Buildah {
 
     /** The build argument {@code DISTRIBUTION}. With {@code source}, the image compiles Topoxy itself. */
     private static final String DISTRIBUTION = System.getProperty("topoxy.image.distribution", "target");
@@ -26,12 +26,15 @@ final class Buildah {
 
     private final Path directory;
 
-    Buildah(Path directory) {
+    public Buildah(Path directory) {
         this.directory = directory;
     }
 
-    /** Builds the image and returns the output of the build. Skips the calling test if this machine cannot. */
-    String build() throws IOException {
+    /**
+     * Returns the image {@code localhost/topoxy:latest} as an archive of {@code docker save}. The first test that asks
+     * builds it, and the others wait for it. Skips the calling test if this machine cannot build it.
+     */
+    public Path savedImage() throws IOException {
         assumeTrue(
                 start("tools", "[ $(id -u) = 0 ]; command -v buildah; command -v mmdebstrap")
                                 .exitCode(TIMEOUT.toSeconds())
@@ -43,15 +46,41 @@ final class Buildah {
                 graphroot = "%1$s/images"
                 runroot = "%1$s/state"
                 """.formatted(directory));
+        Path image = Workspace.target("image").resolve(DISTRIBUTION + ".tar");
         // Buildah 1.28 skips the stage "bare" if only the default of an argument refers to it.
-        return run("build", """
+        System.out.println(run("build", """
+                image='%s'
+                exec 9> "$image.lock"
+                flock 9
+                if [ -f "$image" ] && [ -z "$(find docker proxy-app/target/topoxy-*.tar.gz -type f -newer "$image")" ]; then
+                    exit
+                fi
                 docker/engine/base-images '%s' %s
                 docker/build localhost/topoxy --pull-never --format docker \\
                     --build-arg DISTRIBUTION=%s --build-arg RUNTIME_BASE=bare
                 buildah images localhost/topoxy
-                buildah from --pull-never --name topoxy localhost/topoxy
+                buildah push -q localhost/topoxy "docker-archive:$TMPDIR/topoxy.tar:localhost/topoxy:latest"
+                mv "$TMPDIR/topoxy.tar" "$image.new"
+                mv "$image.new" "$image"
                 """.formatted(
-                        Jdks.assumeInstalled(25), DISTRIBUTION.equals("source") ? "maven" : "", DISTRIBUTION));
+                        image, Jdks.assumeInstalled(25), DISTRIBUTION.equals("source") ? "maven" : "", DISTRIBUTION)));
+        return image;
+    }
+
+    /** Builds a Dockerfile whose argument {@code TOPOXY_IMAGE} is its base. Returns the result like {@link #savedImage}. */
+    public Path derive(Path context, String name) throws IOException {
+        Path derived = directory.resolve("derived.tar");
+        run("derive", """
+                buildah pull -q 'docker-archive:%s'
+                buildah build -q --pull-never --format docker --build-arg TOPOXY_IMAGE=localhost/topoxy -t derived '%s'
+                buildah push -q derived 'docker-archive:%s:%s'
+                """.formatted(savedImage(), context, derived, name));
+        return derived;
+    }
+
+    /** Creates the container that {@link #command} runs. */
+    void createContainer() throws IOException {
+        run("create", "buildah from -q --name topoxy 'docker-archive:%s'".formatted(savedImage()));
     }
 
     /** Returns a shell command that runs the image's entry point as the image's user, with these options of Buildah. */

@@ -86,10 +86,36 @@ class ReleaseIT {
     @Test
     void the_image_runs_the_main_job(@TempDir Path storage) throws IOException {
         Buildah buildah = new Buildah(storage);
-        System.out.println(buildah.build());
+        buildah.createContainer();
 
         String command = buildah.command("--volume \"$PWD:$PWD:ro\" --env PASSWORD=\"$PASSWORD\"");
         assertRunsMainJob("image", 25, "exec " + command, buildah.environment());
+    }
+
+    @Test
+    void the_unpacked_archive_has_all_that_its_image_is_built_from() throws IOException {
+        String script = """
+                cd '%s'
+                tar -xzf "$TARGET"/topoxy-*.tar.gz
+                cat > builder << 'END'
+                #!/bin/sh -e
+                ls docker/Dockerfile $(sed -n 's/.*type=bind,source=\\([^,]*\\),.*/\\1/p' docker/Dockerfile)
+                tar -tzf proxy-app/target/topoxy-*.tar.gz
+                echo "$@"
+                END
+                chmod +x builder
+                BUILDER=$PWD/builder topoxy-*/docker/build localhost/topoxy
+                """.formatted(directory);
+        Map<String, String> environment = Map.of("TARGET", Workspace.target(".").toString());
+
+        try (ChildJvm build =
+                ChildJvm.startScript("build", List.of("sh", "-ec", script), environment, directory.resolve("log"))) {
+            assertThat(build.exitCode(TIMEOUT.toSeconds())).as(build::logTail).isZero();
+            assertThat(Files.readString(build.log()))
+                    .contains("./lib/proxy-app-", "DISTRIBUTION=target")
+                    .containsPattern("VERSION=\\d+\\.\\d+")
+                    .doesNotContain("./config/");
+        }
     }
 
     @ParameterizedTest

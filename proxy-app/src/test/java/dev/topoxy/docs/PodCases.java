@@ -1,0 +1,298 @@
+package dev.topoxy.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.image.Buildah;
+import dev.topoxy.testkit.KafkaArtifacts;
+import dev.topoxy.testkit.SelfSigned;
+import dev.topoxy.testkit.Workspace;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs pods on the node of {@link KubernetesIT}, with the real image and chart, and a broker with TLS and SCRAM. All cases
+ * start from the steps 2 to 4 of docs/sidecars.md. Each prints the events and logs of its pods when it ends.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class PodCases {
+
+    private static final String GUIDE = "docs/sidecars.md";
+    private static final String LABEL = "topoxy.dev/inject: ";
+    private static final String ALL_COMMITTED = "committed: " + OrdersApplication.RECORDS;
+    private static final String WAIT = "kubectl wait --timeout 280s ";
+
+    private final Shell shell;
+    private final String noNode;
+
+    PodCases(Shell shell, String noNode) {
+        this.shell = shell;
+        this.noNode = noNode;
+    }
+
+    /** Has its own timeout, because another test may be building the image. */
+    @BeforeAll
+    @Timeout(30 * 60)
+    void installTheChart(@TempDir Path storage) throws IOException {
+        if (!noNode.isEmpty()) {
+            Shell.skip(noNode);
+        }
+        shell.export("DISTRIBUTION", Workspace.target("topoxy").toString());
+        importImages(new Buildah(storage));
+        copyApplication();
+        NodeBroker.start(shell);
+        shell.run("""
+                ln -s "$DISTRIBUTION/bin/topoxy" bin/topoxy
+                mkdir helm
+                cp -R topoxy helm
+                kubectl create namespace orders
+                kubectl config set-context --current --namespace orders
+                """);
+
+        assertThat(follow("bin/topoxy acls", "sh acls.sh", "kubectl create secret"))
+                .doesNotContain("Skipped");
+        assertThat(follow("helm install")).contains("topoxy-kafka").doesNotContain("WARNING");
+        awaitInjection("true");
+    }
+
+    private void importImages(Buildah buildah) throws IOException {
+        shell.export("PLUGIN", Example.ROOT.resolve("examples/plugin").toString());
+        shell.run("""
+                mkdir -p plugin/target
+                cp "$PLUGIN/Dockerfile" plugin
+                javac -J-XX:TieredStopAtLevel=1 --release 17 -cp "$DISTRIBUTION/lib/*" -d plugin/classes \\
+                    $(find "$PLUGIN/src/main/java" -name '*.java')
+                jar cf plugin/target/directory-plugin.jar -C plugin/classes .
+                """);
+        Path derived = buildah.derive(shell.home().resolve("plugin"), "registry.example.com/with-plugin:1");
+        shell.run("""
+                ctr -n k8s.io images import '%s'
+                ctr -n k8s.io images import '%s'
+                version=$(sed -n 's/^appVersion: //p' topoxy/Chart.yaml)
+                ctr -n k8s.io images tag localhost/topoxy:latest "registry.example.com/topoxy:$version"
+                """.formatted(buildah.savedImage(), derived));
+    }
+
+    /** Pods mount the application, and run it with the Java of Topoxy's image. That lacks a module that Log4j needs. */
+    private void copyApplication() {
+        shell.export("JARS", KafkaArtifacts.streamsClassPath(KafkaArtifacts.V4_4));
+        shell.export("CLASSES", Workspace.target("test-classes").toString());
+        shell.run("""
+                mkdir -p application/dev/topoxy/docs
+                cp "$CLASSES"/dev/topoxy/docs/OrdersApplication.class application/dev/topoxy/docs
+                IFS=:
+                cp $JARS application
+                rm application/log4j-*
+                chmod -R a+rX application
+                mkdir -m 777 descriptions
+                """);
+    }
+
+    @AfterEach
+    void printAndDeletePods() {
+        System.out.println(shell.run("""
+                kubectl get events,pods
+                for pod in $(kubectl get pods -o name); do
+                    kubectl logs --all-containers --prefix --ignore-errors --tail 40 "$pod" || true
+                done
+                tail -n 20 broker.log
+                kubectl delete deployments,jobs,events --all > /dev/null
+                kubectl delete pods --all --grace-period 1
+                """));
+    }
+
+    @Test
+    void the_guide_leads_to_a_topology_without_a_warning() throws IOException {
+        assertThat(Example.find(GUIDE, "group.protocol")).isEqualTo("group.protocol=streams\n");
+        create(deployment("orders", 1, pod("app: orders", "service, orders, guided")));
+
+        follow("kubectl patch", "kubectl rollout status");
+
+        String pod = awaitPods("orders", 1).get(0);
+        shell.expect(readBack("deployment/orders", "orders"), "Processor: guided");
+        assertThat(shell.run("kubectl logs -c topoxy " + pod))
+                .contains("Ready.")
+                .doesNotContain("WARN", "ERROR");
+    }
+
+    @Test
+    void each_replica_reads_a_changed_topology_from_the_plugin_of_a_derived_image() throws IOException {
+        installWithPlugin("derived", "image: {repository: registry.example.com/with-plugin, tag: '1'}", "", "");
+        String labels = "app: rolled, " + LABEL + "derived";
+
+        for (String version : List.of("first-version", "second-version")) {
+            create(deployment("rolled", 2, pod(labels, "service, rolled, " + version)));
+            shell.run("kubectl rollout status deployment/rolled");
+
+            for (String pod : awaitPods("rolled", 2)) {
+                shell.expect(readBack(pod, "rolled"), "Processor: " + version);
+            }
+        }
+        assertThat(shell.run("ls descriptions")).isNotBlank();
+    }
+
+    @Test
+    void a_plugin_is_loaded_from_a_config_map() throws IOException {
+        shell.run("kubectl create configmap plugin --from-file plugin/target/directory-plugin.jar");
+        installWithPlugin(
+                "mounted",
+                "image: {repository: registry.example.com/topoxy}",
+                "{name: plugin, configMap: {name: plugin}}",
+                "{name: plugin, mountPath: /opt/topoxy/plugins}");
+
+        create(deployment("mounted", 1, pod("app: mounted, " + LABEL + "mounted", "service, mounted, from-a-jar")));
+
+        shell.expect(readBack(awaitPods("mounted", 1).get(0), "mounted"), "Processor: from-a-jar");
+    }
+
+    /** The pod also has what makes a start hardest: CPU limits, and a mesh proxy that starts after the sidecar. */
+    @Test
+    void a_deleted_pod_commits_and_leaves_its_group() throws IOException {
+        create("{apiVersion: v1, kind: Pod, %s}"
+                .formatted(pod(LABEL + "'true'", "service, deleted, counting")
+                        .replace("metadata: {", "metadata: {name: deleted, annotations: {topoxy.dev/cpu-limit: 300m}, ")
+                        .replace("resources: {}}", """
+                                resources: {limits: {cpu: 1, memory: 512Mi}}},
+                                {name: istio-proxy, image: 'localhost/pause:1', resources: {limits: {cpu: 100m, memory: 64Mi}},
+                                 command: [sh, -c, 'trap exit TERM; sleep inf & wait']}""")));
+        shell.run(WAIT + "--for condition=Ready pod/deleted");
+        shell.expect("kubectl logs -c orders deleted", OrdersApplication.FINISHED);
+        assertThat(shell.run("kubectl get pod deleted -o jsonpath={.status.qosClass},{..startupProbe.exec}"))
+                .contains("Guaranteed", "health");
+        assertThat(inspect("deleted")).contains("members: 1").doesNotContain(ALL_COMMITTED);
+
+        shell.run("kubectl delete pod deleted");
+
+        assertThat(inspect("deleted")).contains("members: 0", ALL_COMMITTED);
+    }
+
+    @Test
+    void a_job_commits_and_completes() throws IOException {
+        create("{apiVersion: batch/v1, kind: Job, metadata: {name: batch}, spec: {backoffLimit: 0, template: {%s}}}"
+                .formatted(pod(LABEL + "'true'", "job, batch, counting")
+                        .replace("spec: {", "spec: {restartPolicy: Never, ")));
+
+        shell.run(WAIT + "--for condition=Complete job/batch");
+
+        assertThat(inspect("batch")).contains(ALL_COMMITTED);
+        assertThat(shell.run("kubectl get pods -l job-name=batch -o jsonpath={..initContainerStatuses[0].state}"))
+                .contains("\"exitCode\":0");
+    }
+
+    @Test
+    void the_description_of_a_pod_names_a_missing_secret_and_a_wrong_setting() {
+        String describe = "kubectl --namespace careless describe pod careless";
+        shell.run("""
+                kubectl create namespace careless
+                kubectl --namespace careless run careless --image localhost/pause:1 --labels topoxy.dev/inject=true \\
+                    --overrides '{"spec": {"nodeName": "node"}}'
+                """);
+        try {
+            shell.expect(describe, "secret \"topoxy-kafka\" not found");
+
+            shell.run("kubectl --namespace careless create secret generic topoxy-kafka"
+                    + " --from-literal client.properties=security.protocol=CARELESS");
+
+            shell.expect(describe, "(?s)Message:.*security.protocol");
+        } finally {
+            shell.run("kubectl --namespace careless delete pod careless --grace-period 1");
+        }
+    }
+
+    /** Runs the commands of the guide that contain these fragments. */
+    private String follow(String... fragments) {
+        return shell.run(commands(fragments));
+    }
+
+    private static String commands(String... fragments) {
+        return String.join(
+                "\n",
+                List.of(fragments).stream()
+                        .map(fragment -> Example.find(GUIDE, fragment))
+                        .toList());
+    }
+
+    /** Returns the last step of the guide, for another pod and group. */
+    private static String readBack(String pod, String group) {
+        return "trap 'kill $! || true; wait' EXIT\n"
+                + commands("port-forward", "sed s/", "kafka-streams-groups.sh")
+                        .replace("deployment/orders", pod)
+                        .replace("--group orders", "--group " + group);
+    }
+
+    /** Installs another release like that of the guide, with the example plugin and one more optional volume. */
+    private void installWithPlugin(String release, String image, String volume, String mount) throws IOException {
+        shell.write("plugin.yaml", """
+                %s
+                injection: {labelValue: %s}
+                store: {type: com.example.DirectoryPlugin, config: {directory: /var/lib/descriptions}}
+                extraVolumes: [{name: descriptions, hostPath: {path: '%s/descriptions'}}, %s]
+                extraVolumeMounts: [{name: descriptions, mountPath: /var/lib/descriptions}, %s]
+                """.formatted(image, release, shell.home(), volume, mount));
+        shell.run("helm install " + release + " topoxy -f topoxy/examples/sidecar-kip-1331.yaml -f plugin.yaml");
+        awaitInjection(release);
+    }
+
+    private void awaitInjection(String labelValue) {
+        shell.expect(
+                "kubectl run probe --image orders --dry-run=server -o yaml --labels topoxy.dev/inject=" + labelValue,
+                "name: SECURITY_PROTOCOL");
+    }
+
+    /** Returns the fields of a pod that runs {@link OrdersApplication}. Without a sidecar, it connects to the broker. */
+    private String pod(String labels, String arguments) {
+        return """
+                metadata: {labels: {%s}},
+                spec: {nodeName: node, terminationGracePeriodSeconds: 120,
+                  containers: [{name: orders, image: 'localhost/topoxy:latest', imagePullPolicy: Never,
+                    command: [java, -Xmx128m, '-XX:TieredStopAtLevel=1', -cp, '/application:/application/*', %s, %s],
+                    env: [{name: BOOTSTRAP_SERVERS, value: '%s'}, {name: SECURITY_PROTOCOL, value: SASL_SSL},
+                      {name: TRUSTSTORE, value: /login/broker-trust.p12}, {name: TRUSTSTORE_PASSWORD, value: %s}],
+                    volumeMounts: [{name: application, mountPath: /application}, {name: login, mountPath: /login}],
+                    resources: {}}],
+                  volumes: [{name: application, hostPath: {path: '%s/application'}},
+                    {name: login, secret: {secretName: topoxy-kafka}}]}
+                """.formatted(
+                        labels,
+                        OrdersApplication.class.getName(),
+                        arguments,
+                        NodeBroker.ADDRESS,
+                        SelfSigned.PASSWORD,
+                        shell.home());
+    }
+
+    private static String deployment(String name, int replicas, String pod) {
+        return """
+                {apiVersion: apps/v1, kind: Deployment, metadata: {name: %s},
+                 spec: {replicas: %d, selector: {matchLabels: {app: %1$s}}, template: {%s}}}
+                """.formatted(name, replicas, pod);
+    }
+
+    private void create(String manifest) throws IOException {
+        // Without the first line, kubectl would take the file for JSON.
+        shell.write("manifest.yaml", "---\n" + manifest);
+        shell.run("kubectl apply -f manifest.yaml");
+    }
+
+    /** Waits until an application has exactly this many pods, all running with a sidecar, and returns their names. */
+    private List<String> awaitPods(String application, int count) {
+        String pods = "kubectl get pods -l app=" + application;
+        shell.expect(pods + " --no-headers", "\\A(\\S+ +2/2 +Running .*\n){" + count + "}\\z");
+        List<String> names = shell.run(pods + " -o name").lines().toList();
+        names.forEach(pod -> shell.expect("kubectl logs -c orders " + pod, "RUNNING"));
+        return names;
+    }
+
+    /** Returns the members and offsets of a group, as the broker itself reports them. */
+    private String inspect(String group) {
+        return shell.run("BOOTSTRAP_SERVERS=127.0.0.1:9092 SECURITY_PROTOCOL=PLAINTEXT TRUSTSTORE= TRUSTSTORE_PASSWORD="
+                + " java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp 'application:application/*' "
+                + OrdersApplication.class.getName() + " inspect " + group);
+    }
+}
