@@ -167,7 +167,7 @@ public enum Metric {
     THROTTLING(
             "topoxy_throttling",
             Kind.GAUGE,
-            "1 while garbage collection pauses exceed their limit, so that large requests are throttled."),
+            "1 while the large requests of a client are throttled, because garbage collection pauses exceed their limit."),
     AGGREGATION_BUDGET(
             "topoxy_aggregation_budget_bytes",
             Kind.GAUGE,

@@ -452,9 +452,8 @@ class GroupApiTest extends AbstractApiTest {
         throttle.setMaxPausePerMinute(Duration.ofMillis(1));
         await().until(() -> {
             System.gc();
-            return throttle.isActive();
+            return !throttle.tryAcquire("the admin port", Long.MAX_VALUE);
         });
-        assertThat(throttle.tryAcquire("the admin port", Long.MAX_VALUE)).isTrue();
 
         HttpResponse<String> large = get(groupPath("g") + "/topology.txt");
         assertThat(large.statusCode()).isEqualTo(503);

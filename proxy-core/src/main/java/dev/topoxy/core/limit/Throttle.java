@@ -45,6 +45,9 @@ public final class Throttle {
     /** The time at which each bucket is full again, in nanoseconds since {@link #startNanos}. */
     private final long[] fullAt = new long[BUCKETS];
 
+    /** The time at which the buckets of all clients that were refused are full again. */
+    private long throttledUntil;
+
     private double maxPauseMsPerMinute;
 
     /** The pauses that have not been made up for yet. At most twice the budget of one minute. */
@@ -106,6 +109,7 @@ public final class Throttle {
         long refillNanos = (long) (REFILL_NANOS * Math.min(1, (double) heapBytes / BUCKET_BYTES));
         long full = Math.max(now, fullAt[bucket]) + refillNanos;
         if (full - now > REFILL_NANOS) {
+            throttledUntil = Math.max(throttledUntil, fullAt[bucket]);
             return false;
         }
         fullAt[bucket] = full;
@@ -125,8 +129,9 @@ public final class Throttle {
         return debtMs > maxPauseMsPerMinute;
     }
 
-    /** Returns whether the pauses exceed their budget, so that large requests are throttled. */
+    /** Returns whether a client is throttled: it was refused, its bucket has not filled up, and the pauses go on. */
     public synchronized boolean isActive() {
-        return arePausesOverBudget(nanoTime.getAsLong() - startNanos);
+        long now = nanoTime.getAsLong() - startNanos;
+        return arePausesOverBudget(now) && now < throttledUntil;
     }
 }

@@ -108,19 +108,34 @@ class ThrottleTest {
     @Test
     void throttling_ends_a_minute_after_the_last_pause_however_long_it_was() {
         pausesMs.set(1_000_000);
-        assertThat(throttle.isActive()).isTrue();
+        assertThat(admitted("busy", LARGE)).isLessThan(ATTEMPTS);
 
         elapse(60);
+        assertThat(throttle.isActive()).isFalse();
         assertThat(admitted("busy", LARGE)).isEqualTo(ATTEMPTS);
     }
 
     @Test
     void many_short_pauses_do_not_make_up_for_a_later_long_one() {
         pausesMs.set(-1_000_000);
-        assertThat(throttle.isActive()).isFalse();
+        assertThat(admitted("busy", LARGE)).isEqualTo(ATTEMPTS);
 
         pausesMs.addAndGet(500);
+        assertThat(admitted("busy", LARGE)).isLessThan(ATTEMPTS);
+    }
+
+    @Test
+    void long_pauses_alone_throttle_nobody() {
+        pausesMs.set(500);
+        assertThat(throttle.tryAcquire("modest", LARGE)).isTrue();
+        assertThat(throttle.isActive()).isFalse();
+
+        assertThat(admitted("busy", LARGE)).isLessThan(ATTEMPTS);
         assertThat(throttle.isActive()).isTrue();
+
+        elapse(200);
+        pausesMs.addAndGet(5_000);
+        assertThat(throttle.isActive()).as("after the client has stopped").isFalse();
     }
 
     @Test

@@ -56,7 +56,7 @@ class ThrottledRequestsTest extends AbstractFilteredRelayTest {
         TestProxy proxy = TestProxy.limited(broker, limits, heartbeats((request, call) -> record(request)));
         await().until(() -> {
             System.gc();
-            return throttle.isActive();
+            return !throttle.tryAcquire("another client", Long.MAX_VALUE);
         });
         return proxy;
     }
