@@ -31,17 +31,27 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs {@link EveryStore} with the internal topics that Kafka Streams creates by itself. Their proxy, a discovery and an
- * audit must all find no risk, after they have checked all that they can.
+ * audit must all find no risk, after they have checked all that they can. With the classic protocol, only the proxy knows
+ * which changelogs are those of window stores.
  */
 @Tag("long")
 class DefaultTopicsIT {
 
     private static final Map<String, String> STREAMS_PROTOCOL = Map.of("group.protocol", "streams");
 
+    /** Those of {@link EveryStore}, apart from joins. */
+    private static final int WINDOW_STORES = 4;
+
     @TempDir
     Path directory;
 
-    private record Variant(String id, String version, Map<String, String> settings) {}
+    private record Variant(String id, String version, Map<String, String> settings) {
+
+        /** Returns the number of changelogs of which the brokers do not show the kind of store. */
+        int inDoubt() {
+            return settings.equals(STREAMS_PROTOCOL) ? 0 : WINDOW_STORES;
+        }
+    }
 
     @Test
     void default_topics_on_a_development_broker_have_no_risk() throws Exception {
@@ -80,20 +90,41 @@ class DefaultTopicsIT {
                 applications.forEach(ClassicApp::awaitRunning);
                 try (ProxyProcess discovery = start(cluster, discoveryAdmin, "--discover")) {
                     for (Variant variant : variants) {
-                        awaitNoRisk(new ShownApplication(proxyAdmin, variant.id()), applications);
-                        awaitNoRisk(new ShownApplication(discoveryAdmin, variant.id()), applications);
+                        awaitNoRisk(new ShownApplication(proxyAdmin, variant.id()), applications, 0);
+                        awaitNoRisk(
+                                new ShownApplication(discoveryAdmin, variant.id()), applications, variant.inDoubt());
                     }
                     discovery.stop();
                 }
-                AuditRun audit = AuditRun.of("--bootstrap-servers", cluster.bootstrap(), "--format", "json");
-                assertThat(audit.exitCode()).as(audit.out() + audit.err()).isZero();
-                assertThat(audit.json().path("applications"))
-                        .hasSameSizeAs(variants)
-                        .allSatisfy(DefaultTopicsIT::assertCheckedWithoutRisk);
+                assertAuditNeedsWindowsConfirmed(cluster, variants);
             } finally {
                 applications.forEach(ClassicApp::close);
             }
         }
+    }
+
+    private static void assertAuditNeedsWindowsConfirmed(KafkaCluster cluster, Variant... variants) throws Exception {
+        AuditRun first = AuditRun.of("--bootstrap-servers", cluster.bootstrap(), "--format", "json");
+        List<String> windowed = first.json()
+                .path("applications")
+                .valueStream()
+                .flatMap(each -> inDoubt(each).stream())
+                .toList();
+        assertThat(first.exitCode()).as(first.out() + first.err()).isOne();
+        assertThat(windowed)
+                .hasSize(Stream.of(variants).mapToInt(Variant::inDoubt).sum());
+
+        AuditRun audit = AuditRun.of(
+                "--bootstrap-servers",
+                cluster.bootstrap(),
+                "--format",
+                "json",
+                "--windowed",
+                String.join(",", windowed));
+        assertThat(audit.exitCode()).as(audit.out() + audit.err()).isZero();
+        assertThat(audit.json().path("applications"))
+                .hasSameSizeAs(variants)
+                .allSatisfy(each -> assertCheckedWithoutRisk(each, 0));
     }
 
     private ProxyProcess start(KafkaCluster cluster, int admin, String... options) {
@@ -136,7 +167,7 @@ class DefaultTopicsIT {
     }
 
     /** Fails at once on a risk or a crash. Otherwise waits until all input is processed and all stores are checked. */
-    private static void awaitNoRisk(ShownApplication shown, List<ClassicApp> applications) {
+    private static void awaitNoRisk(ShownApplication shown, List<ClassicApp> applications, int inDoubt) {
         Awaitility.await()
                 .pollInterval(Duration.ofMillis(500))
                 .atMost(Duration.ofMinutes(3))
@@ -150,15 +181,25 @@ class DefaultTopicsIT {
                             .as(details.toString())
                             .isEqualTo("healthy");
                     assertThat(details.path("storeNames")).hasSizeGreaterThanOrEqualTo(14);
-                    assertCheckedWithoutRisk(details);
+                    assertCheckedWithoutRisk(details, inDoubt);
                 });
     }
 
-    private static void assertCheckedWithoutRisk(JsonNode application) {
+    private static List<String> inDoubt(JsonNode application) {
+        return application
+                .path("notChecked")
+                .valueStream()
+                .filter(each -> each.path("cause").asText().equals("uncertain"))
+                .flatMap(each -> each.path("topics").valueStream().map(JsonNode::asText))
+                .toList();
+    }
+
+    private static void assertCheckedWithoutRisk(JsonNode application, int inDoubt) {
+        assertThat(inDoubt(application)).hasSize(inDoubt);
         assertThat(application.path("risks").toString()).isEqualTo("[]");
         assertThat(application.path("notChecked"))
                 .allSatisfy(each -> assertThat(each.path("cause").asText())
                         .as(each.toString())
-                        .isEqualTo("not_proxied"));
+                        .isIn("not_proxied", "uncertain"));
     }
 }

@@ -41,6 +41,7 @@ final class AuditCommand extends Command {
     private static final List<String> FORMATS = List.of("text", "json");
     private static final String APPLICATIONS = "applications";
     private static final String IGNORE = "ignore";
+    private static final String WINDOWED = "windowed";
 
     /** A response may take the heap divided by this number. It is several times larger when it is decoded. */
     private static final int RESPONSE_DIVISOR = 16;
@@ -60,6 +61,10 @@ final class AuditCommand extends Command {
                 .addOption(CommandArguments.value(APPLICATIONS, "IDS", "Only these applications, separated by commas."))
                 .addOption(
                         CommandArguments.value(IGNORE, "KINDS", "Kinds of risks that you accept, separated by commas."))
+                .addOption(CommandArguments.value(
+                        WINDOWED,
+                        "TOPICS",
+                        "Changelogs that you know to be of window or session stores, separated by commas."))
                 .addOption(CommandArguments.choice("format", "FORMAT", FORMATS));
     }
 
@@ -81,6 +86,7 @@ final class AuditCommand extends Command {
         boolean json = choice(options, "format").equals("json");
         Set<Risk.Kind> ignored = ignored(options);
         Set<String> wanted = list(options, APPLICATIONS);
+        Set<String> windowed = list(options, WINDOWED);
         ClusterConfig cluster = cluster(options, environment);
         Optional<String> login =
                 Optional.ofNullable(options.getOptionValue(CommandLineSetting.COMMAND_CONFIG.option()));
@@ -90,6 +96,7 @@ final class AuditCommand extends Command {
             report = AuditReport.of(
                     audit(cluster, wanted),
                     ignored,
+                    windowed,
                     ModelClock.SYSTEM.instant().truncatedTo(ChronoUnit.SECONDS),
                     command -> ShellCommand.connecting(command, cluster.access().bootstrapServers(), login));
         } finally {

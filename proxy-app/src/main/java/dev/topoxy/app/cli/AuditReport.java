@@ -13,6 +13,7 @@ import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param complete false if a right or an answer of the brokers was missing, or if a doubt about data remains
  * @param gaps why applications or their topics may be missing, each with its fix
  * @param ignored the kinds of risks that the user has accepted
+ * @param windowed the changelogs that the user knows to be those of window stores
  * @param applications worst first
  */
 record AuditReport(
@@ -37,9 +39,13 @@ record AuditReport(
         boolean complete,
         List<String> gaps,
         List<String> ignored,
+        List<String> windowed,
         List<Entry> applications) {
 
     private static final String UNANSWERED = "The brokers have not returned the offsets of all partitions.";
+
+    private static final List<String> CHANGELOG_KINDS =
+            List.of(Records.word(Risk.Kind.CHANGELOG_NOT_COMPACTED), Records.word(Risk.Kind.CHANGELOG_EXPIRES));
 
     /** Applications with the worst risk come first, and then those with the most lag. */
     private static final Comparator<Audited> WORST_FIRST = Comparator.comparingInt(AuditReport::rank)
@@ -114,9 +120,15 @@ record AuditReport(
      *
      * @param connecting gives a shell command the address and the login of the audit
      */
-    static AuditReport of(ClusterAudit audit, Set<Risk.Kind> ignored, Instant time, UnaryOperator<String> connecting) {
+    static AuditReport of(
+            ClusterAudit audit,
+            Set<Risk.Kind> ignored,
+            Set<String> windowed,
+            Instant time,
+            UnaryOperator<String> connecting) {
         List<Entry> entries = audit.applications().stream()
-                .map(each -> new Audited(each.application(), each.risks().without(ignored::contains)))
+                .map(each -> new Audited(
+                        each.application(), confirming(windowed, each.risks().without(ignored::contains))))
                 .sorted(WORST_FIRST)
                 .map(each -> Entry.of(each, connecting))
                 .toList();
@@ -126,7 +138,47 @@ record AuditReport(
                 audit.gaps().isEmpty() && entries.stream().allMatch(Entry::complete),
                 audit.gaps(),
                 ignored.stream().sorted().map(Records::word).toList(),
+                windowed.stream().sorted().toList(),
                 entries);
+    }
+
+    /** Removes the doubt whether some changelogs may delete records. The risks that were found in them stay. */
+    private static RiskReport confirming(Set<String> windowed, RiskReport report) {
+        List<NotChecked> open = new ArrayList<>();
+        for (NotChecked each : report.notChecked()) {
+            List<String> topics = each.topics().stream()
+                    .filter(topic -> !windowed.contains(topic))
+                    .toList();
+            if (!isAboutKindOfStore(NotCheckedEntry.of(each))) {
+                open.add(each);
+            } else if (!topics.isEmpty()) {
+                open.add(new NotChecked(each.cause(), each.kinds(), topics, each.reason(), each.right()));
+            }
+        }
+        return new RiskReport(report.risks(), open, report.hasWindows());
+    }
+
+    private static boolean isAboutKindOfStore(NotCheckedEntry doubt) {
+        return doubt.cause().equals(Records.word(NotChecked.Cause.UNCERTAIN))
+                && !doubt.topics().isEmpty()
+                && CHANGELOG_KINDS.containsAll(doubt.kinds());
+    }
+
+    /** Returns the value of {@code --windowed} that confirms all changelogs that are in doubt, if there are any. */
+    Optional<String> toConfirm() {
+        List<String> inDoubt = applications.stream()
+                .flatMap(each -> each.notChecked.stream())
+                .filter(AuditReport::isAboutKindOfStore)
+                .flatMap(each -> each.topics().stream())
+                .toList();
+        return extended(windowed, inDoubt);
+    }
+
+    private static Optional<String> extended(List<String> given, List<String> more) {
+        return more.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        Stream.concat(given.stream(), more.stream()).distinct().collect(Collectors.joining(",")));
     }
 
     @SuppressWarnings("EnumOrdinal") // The kinds are declared worst first.
@@ -143,15 +195,15 @@ record AuditReport(
                 .sum();
     }
 
-    /** Returns the value of {@code --ignore} that accepts all kinds of risks that are in doubt, if there are any. */
+    /** Returns the value of {@code --ignore} that accepts all other kinds of risks that are in doubt, if there are any. */
     Optional<String> toIgnore() {
         List<String> inDoubt = applications.stream()
-                .flatMap(each -> each.inDoubt.stream())
-                .distinct()
+                .flatMap(each -> each.notChecked.stream()
+                        .filter(doubt -> !isAboutKindOfStore(doubt))
+                        .flatMap(doubt -> doubt.kinds().stream())
+                        .filter(each.inDoubt::contains))
                 .toList();
-        return inDoubt.isEmpty()
-                ? Optional.empty()
-                : Optional.of(Stream.concat(ignored.stream(), inDoubt.stream()).collect(Collectors.joining(",")));
+        return extended(ignored, inDoubt);
     }
 
     /** Returns the verdict as one clause, which also says how much the audit has seen. */

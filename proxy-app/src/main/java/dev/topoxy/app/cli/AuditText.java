@@ -101,6 +101,13 @@ final class AuditText {
         report.gaps().forEach(gap -> text.paragraph(INDENT, gap));
         byReason.forEach((reason, omission) ->
                 text.notChecked(reason, List.copyOf(omission.kinds), List.copyOf(omission.places)));
+        report.toConfirm().ifPresent(topics -> {
+            text.paragraph(
+                    INDENT,
+                    "Look up the store of each of these changelogs in its application's code. A key-value store loses"
+                            + " keys: see docs/risks.md#changelog_expires. Confirm only the window and session stores:");
+            text.add(INDENT + INDENT + "--windowed " + topics);
+        });
         report.toIgnore().ifPresent(kinds -> {
             text.paragraph(
                     INDENT,

@@ -62,7 +62,8 @@ class AuditCommandTest {
         var entry = new AuditReport.Entry(
                 name, "classic", 0, 1, null, 0, "Unknown.", true, List.of(), List.of(risk), List.of());
 
-        String text = AuditText.of(new AuditReport(Instant.EPOCH, true, true, List.of(), List.of(), List.of(entry)));
+        String text = AuditText.of(
+                new AuditReport(Instant.EPOCH, true, true, List.of(), List.of(), List.of(), List.of(entry)));
 
         assertThat(text).doesNotContain("\u001b").endsWith("\nResult: 1 of 1 application may lose data.\n");
         assertThat(text.lines())
@@ -78,7 +79,8 @@ class AuditCommandTest {
                         Application.builder(name, Instant.EPOCH).build(),
                         new RiskReport(List.of(), List.of(omitted), false)))
                 .toList();
-        return AuditReport.of(new ClusterAudit(applications, List.of()), ignored, Instant.EPOCH, command -> command);
+        return AuditReport.of(
+                new ClusterAudit(applications, List.of()), ignored, Set.of(), Instant.EPOCH, command -> command);
     }
 
     @ParameterizedTest
@@ -94,5 +96,35 @@ class AuditCommandTest {
         assertThat(auditWithout(cause, kind, Set.of(kind)).verdict())
                 .startsWith("found no risk")
                 .endsWith("ignoring " + Records.word(kind));
+    }
+
+    private static AuditReport auditOfTwoChangelogs(NotChecked.Cause cause, String... windowed) {
+        var doubt = new NotChecked(
+                cause,
+                List.of(Risk.Kind.CHANGELOG_EXPIRES),
+                List.of("a-changelog", "b-changelog"),
+                "",
+                Optional.empty());
+        var audited = new ClusterAudit.Audited(
+                Application.builder("orders", Instant.EPOCH).build(), new RiskReport(List.of(), List.of(doubt), false));
+        return AuditReport.of(
+                new ClusterAudit(List.of(audited), List.of()), Set.of(), Set.of(windowed), Instant.EPOCH, same -> same);
+    }
+
+    @Test
+    void a_changelog_that_deletes_is_in_doubt_until_it_is_confirmed_by_name() {
+        AuditReport half = auditOfTwoChangelogs(NotChecked.Cause.UNCERTAIN, "b-changelog");
+
+        assertThat(half.complete()).isFalse();
+        assertThat(AuditText.of(half))
+                .contains("changelog_expires in a-changelog\n", "--windowed b-changelog,a-changelog\n")
+                .doesNotContain("--ignore");
+        assertThat(auditOfTwoChangelogs(NotChecked.Cause.UNCERTAIN, "a-changelog", "b-changelog")
+                        .complete())
+                .isTrue();
+        assertThat(auditOfTwoChangelogs(NotChecked.Cause.DENIED, "a-changelog", "b-changelog")
+                        .complete())
+                .as("settings that were not read")
+                .isFalse();
     }
 }

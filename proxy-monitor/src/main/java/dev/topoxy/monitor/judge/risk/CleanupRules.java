@@ -98,9 +98,8 @@ final class CleanupRules {
         boolean expiresAnyway = requested
                 .filter(policy -> policy.compacts() && policy.retention().isPresent())
                 .isPresent();
-        // The settings only show the kind of store if Kafka Streams has chosen them.
-        boolean isOfWindows =
-                hasRetentionOfWindows && (isJoin || (actual.compacts() && settings.hasOwnTimestampType()));
+        // Anybody can give a changelog the settings of a window store. Only the name of a join shows its kind.
+        boolean isOfWindows = hasRetentionOfWindows && isJoin;
         if (requested.map(policy -> policy.retention().isPresent()).orElse(isOfWindows)) {
             inspection.foundWindows();
         }

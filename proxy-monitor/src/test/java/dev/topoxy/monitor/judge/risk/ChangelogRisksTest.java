@@ -36,7 +36,7 @@ class ChangelogRisksTest extends RiskFixture {
         KSTREAM-OUTEROTHER-0000000005-store      | cleanup.policy=delete retention.ms=86520000              |                         | false
         paid-outer-other-join-store              | cleanup.policy=delete retention.ms=86520000              |                         | false
         duplicates                               | cleanup.policy=delete retention.ms=86520000              |                         | true
-        windows                                  | cleanup.policy=compact,delete retention.ms=86520000 message.timestamp.type=CreateTime | | false
+        windows                                  | cleanup.policy=compact,delete retention.ms=86520000 message.timestamp.type=CreateTime | | true
         made-by-hand                             | cleanup.policy=compact,delete retention.ms=604800000     |                         | true
         made-by-hand                             | cleanup.policy=delete retention.ms=604800000             |                         | true
         windows                                  | cleanup.policy=compact,delete                            |                         | true
@@ -143,13 +143,14 @@ class ChangelogRisksTest extends RiskFixture {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        cleanup.policy=delete retention.ms=604800000                                          | false
-        cleanup.policy=compact,delete retention.ms=604800000                                  | false
-        cleanup.policy=compact,delete retention.ms=86520000 message.timestamp.type=CreateTime | true
+        counts                            | cleanup.policy=delete retention.ms=604800000 | false
+        counts                            | cleanup.policy=compact,delete retention.ms=86520000 message.timestamp.type=CreateTime | false
+        KSTREAM-JOINTHIS-0000000004-store | cleanup.policy=delete retention.ms=86520000  | true
         """)
-    void a_retention_only_shows_windows_if_kafka_streams_has_chosen_it(String actual, boolean hasWindows) {
-        brokers.configs.put(COUNTS, config(actual));
-        Application shop = classic("shop", COUNTS).build();
+    void settings_alone_show_no_windows(String store, String actual, boolean hasWindows) {
+        String topic = "shop-" + store + "-changelog";
+        brokers.configs.put(topic, config(actual));
+        Application shop = classic("shop", topic).build();
         diagnose(shop, 2);
 
         assertThat(checks.report(shop).hasWindows()).isEqualTo(hasWindows);
