@@ -2,15 +2,22 @@ package dev.topoxy.incident;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.Topology;
 
-/** Copies the input of a scene in a JVM that only has Kafka Streams. Two values make it fail or hang. */
+/** Copies the input of a scene in a JVM that only has Kafka Streams. Some values make it fail or hang. */
 public final class FragileCopy implements Function<String, Topology> {
 
     static final String POISON = "poison";
     static final String SLOW = "slow";
+
+    /** Each value with this prefix fails once in a process. */
+    static final String FLAKY = "flaky-";
+
+    private static final Set<String> FAILED = ConcurrentHashMap.newKeySet();
 
     /** Longer than the default timeout of a transaction. */
     static final Duration DELAY = Duration.ofSeconds(15);
@@ -26,7 +33,7 @@ public final class FragileCopy implements Function<String, Topology> {
     }
 
     private static void process(String value) {
-        if (value.equals(POISON)) {
+        if (value.equals(POISON) || (value.startsWith(FLAKY) && FAILED.add(value))) {
             throw new IllegalArgumentException("Invalid record");
         }
         if (value.equals(SLOW)) {

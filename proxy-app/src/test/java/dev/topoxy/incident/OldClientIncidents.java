@@ -6,6 +6,7 @@ import dev.topoxy.testkit.ClassicApp;
 import dev.topoxy.testkit.KafkaArtifacts;
 import java.time.Duration;
 import java.util.List;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.awaitility.Awaitility;
 
 /** Incidents with Kafka Streams 3.9. It has an older transaction protocol, and reports no metrics of its own. */
@@ -13,18 +14,22 @@ final class OldClientIncidents {
 
     static final List<Incident> ALL = List.of(
             Incident.of("old-client-poison", CLASSIC, OldClientIncidents::restartsAtOneRecord),
+            new Incident("old-client-threads", CLASSIC, Duration.ofMinutes(1), OldClientIncidents::replacesThreads),
             Incident.of("old-client-transaction", CLASSIC.exactlyOnce(), OldClientIncidents::transactionTimesOut),
             Incident.of("old-client-missing-input", CLASSIC, OldClientIncidents::inputIsMissing));
 
     private OldClientIncidents() {}
 
     private static ClassicApp start(Scene scene) {
+        boolean replacesThreads = scene.onFailure == Instance.OnFailure.REPLACE_THREAD;
         String brokers = scene.clientSettings().getProperty("bootstrap.servers");
         ClassicApp app = ClassicApp.start(
                 ClassicApp.Setup.of(KafkaArtifacts.V3_9, brokers, scene.name)
                         .withTopology(FragileCopy.class)
                         .withSetting("session.timeout.ms", "10000")
                         .withSetting("poll.ms", "500")
+                        .withSetting("num.stream.threads", replacesThreads ? "2" : "1")
+                        .withSetting(ClassicApp.ON_FAILURE, replacesThreads ? "REPLACE_THREAD" : "SHUTDOWN_CLIENT")
                         .withSetting(
                                 "processing.guarantee",
                                 scene.setup.isExactlyOnce() ? "exactly_once_v2" : "at_least_once"),
@@ -52,6 +57,20 @@ final class OldClientIncidents {
         scene.watch.expect("restart_loop", scene.input, "partition 0");
         restarting.cancel(false);
         scene.watch.expectOffset(scene.input, scene.committed());
+    }
+
+    /** Both threads keep failing together. They do not leave the group, so their successors join together, too. */
+    private static void replacesThreads(Scene scene) throws Exception {
+        scene.onFailure = Instance.OnFailure.REPLACE_THREAD;
+        ClassicApp app = run(scene);
+        var unused = scene.every(Duration.ofSeconds(25), () -> {
+            for (int partition : List.of(0, 1)) {
+                var sent = scene.stage.producer.send(
+                        new ProducerRecord<>(scene.input, partition, "key", FragileCopy.FLAKY + System.nanoTime()));
+            }
+            scene.watch.repetition(app);
+        });
+        scene.watch.expect("thread_loop", "keeps replacing its threads");
     }
 
     private static void transactionTimesOut(Scene scene) throws Exception {

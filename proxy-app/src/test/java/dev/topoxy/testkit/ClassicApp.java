@@ -24,6 +24,9 @@ public final class ClassicApp implements AutoCloseable {
     /** The shortest session timeout that brokers allow by default. */
     public static final Duration SESSION_TIMEOUT = Duration.ofSeconds(6);
 
+    /** The setting that names a {@code StreamThreadExceptionResponse}. By default, an exception ends the process. */
+    public static final String ON_FAILURE = "test.on.failure";
+
     /**
      * Setup of an instance.
      *

@@ -39,7 +39,9 @@ final class ClassicAppMain {
         Topology topology = builder(args[1]).apply(settings.getProperty("application.id"));
         write(directory.resolve(DESCRIPTION), topology.describe().toString());
         KafkaStreams streams = new KafkaStreams(topology, settings);
-        streams.setUncaughtExceptionHandler((Throwable failure) -> StreamThreadExceptionResponse.SHUTDOWN_CLIENT);
+        StreamThreadExceptionResponse response =
+                StreamThreadExceptionResponse.valueOf(settings.getProperty(ClassicApp.ON_FAILURE, "SHUTDOWN_CLIENT"));
+        streams.setUncaughtExceptionHandler((Throwable failure) -> response);
         streams.setGlobalStateRestoreListener(
                 new SlowRestore(Long.parseLong(settings.getProperty(SlowRestore.SETTING, "0"))));
         Runtime.getRuntime().addShutdownHook(new Thread(() -> streams.close(Duration.ofSeconds(20))));

@@ -194,7 +194,7 @@ final class RestartDiagnosis {
 
     /**
      * Returns whether the process has gone on, and has started another thread. A restart may keep the process id, but it
-     * ends all threads, and starts them together with the same numbers.
+     * ends all threads, and starts them together, from number 1 on.
      */
     private boolean isReplacedThread(Run ended) {
         List<Run> ofProcess = runs.stream()
@@ -210,16 +210,18 @@ final class RestartDiagnosis {
                 .map(Run::end)
                 .max(Comparator.naturalOrder())
                 .orElse(ended.end());
-        boolean startsAlone = later.stream()
-                .skip(1)
-                .allMatch(run -> run.follows(next) || Patience.SIMULTANEOUS.hasPassed(next.start(), run.start()));
-        // Only a process with one thread starts it alone. Runs between the two may have passed a proxy that is gone.
-        boolean hasOtherThreads =
-                Stream.of(ended, next).anyMatch(run -> run.client().thread().orElse(1) > 1);
-        return (startsAlone && hasOtherThreads)
+        return Stream.of(ended, next).anyMatch(run -> startsWithoutFirstThread(run, ofProcess))
                 || later.stream()
                         .map(Run::start)
                         .anyMatch(start -> start.isAfter(ended.end()) && start.isBefore(othersEnd));
+    }
+
+    private static boolean startsWithoutFirstThread(Run run, List<Run> ofProcess) {
+        return run.start().isAfter(Instant.EPOCH)
+                && ofProcess.stream()
+                        .filter(other -> !other.follows(run) && !run.follows(other))
+                        .filter(other -> !Patience.SIMULTANEOUS.hasPassed(other.start(), run.start()))
+                        .noneMatch(other -> other.client().isFirstThread());
     }
 
     /** Returns as many of the runs as possible, of which each follows the previous one. */

@@ -57,6 +57,11 @@ public record MemberHistory(List<Run> runs, List<Rejoin> rejoins) {
             return id.equals(other.id) && (address.equals(other.address) || isInProcessOf(other));
         }
 
+        /** Returns whether each start of its process starts a thread with its number. */
+        public boolean isFirstThread() {
+            return thread.orElse(1) == 1;
+        }
+
         public boolean isInProcessOf(Client other) {
             return processId.isPresent() && processId.equals(other.processId);
         }
