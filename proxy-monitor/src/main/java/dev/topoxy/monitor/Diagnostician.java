@@ -183,7 +183,7 @@ final class Diagnostician {
                 application,
                 Optional.of(application.time()),
                 // A full share may have lost the evidence of a problem.
-                snapshots.shortage().or(() -> whyMembersUnknown).or(() -> doubt(application)),
+                snapshots.shortage(name).or(() -> whyMembersUnknown).or(() -> doubt(application)),
                 true,
                 whyMembersUnknown.isEmpty() && Diagnosis.isStopped(application),
                 findings(application, reported),

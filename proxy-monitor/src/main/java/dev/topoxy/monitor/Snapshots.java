@@ -1,6 +1,7 @@
 package dev.topoxy.monitor;
 
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.model.application.ActivityLog;
@@ -147,9 +148,9 @@ final class Snapshots {
                 && sources.discovered().find(name).isEmpty();
     }
 
-    /** Returns why facts about any application may have been dropped, and what to do. */
-    Optional<String> shortage() {
-        return share.shortage();
+    /** Returns why facts about an application may have been dropped, and what to do. */
+    Optional<String> shortage(String name) {
+        return share.shortage().or(() -> offsets.shortage(name));
     }
 
     /** Returns why members of a group may have been dropped, and what to do. */
@@ -159,13 +160,9 @@ final class Snapshots {
         }
         return share.part(MonitorHeapParts.SUMMARIES)
                 .shortage()
-                .or(() -> share.part(MonitorHeapParts.PLAIN_CONSUMERS)
-                        .shortage()
-                        .filter(any -> !isStreams(fleet.membership(name))));
-    }
-
-    private static boolean isStreams(Membership membership) {
-        return !membership.equals(Membership.NONE) && !membership.isPlainConsumer();
+                .or(() -> fleet.groups()
+                        .shortage(name)
+                        .filter(any -> !fleet.membership(name).kind().equals(Optional.of(GroupKind.STREAMS))));
     }
 
     /** Adds the present to the past of an application, and returns a snapshot. */

@@ -5,10 +5,12 @@ import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * charges them to a heap share. All maps on one share use its memory together. When the share is full, the least recently
  * used entry of all these maps is evicted.
  *
+ * <p>That suits a cache, but not a map whose entries are all used in turn: each would evict the next, and none would stay.
+ * Such a map is created with {@link #firstCome}.
+ *
  * <p>An entry is measured when it is put or computed. A mutable value may therefore only grow inside {@link #compute}.
  * Changes that keep its size, such as a new time, are cheaper after {@link #use}.
  *
@@ -29,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class BoundedMap<K, V> {
 
     /** Size of the objects that the map creates for each entry. */
-    private static final int BYTES_PER_ENTRY = 112;
+    private static final int BYTES_PER_ENTRY = 128;
 
     /** An entry that has not been used for this time decides nothing any more, so its eviction is not reported. */
     private static final long STALE_NANOS = Duration.ofMinutes(15).toNanos();
@@ -37,10 +42,17 @@ public final class BoundedMap<K, V> {
     private static final class Entry<V> {
         private final V value;
         private final long bytes;
+        private final long addedNanos;
+
+        /** Orders the entries by when their keys were added. */
+        private final long rank;
+
         private long usedNanos;
         private long use;
 
-        private Entry(V value, long bytes) {
+        private Entry(V value, long bytes, long addedNanos, long rank) {
+            this.addedNanos = addedNanos;
+            this.rank = rank;
             this.value = value;
             this.bytes = bytes;
         }
@@ -70,6 +82,7 @@ public final class BoundedMap<K, V> {
     private final MapReference member;
     private final long expiryNanos;
     private final LongSupplier nanoTime;
+    private final boolean isFirstCome;
 
     /** Entries in the order of their last use. */
     private final LinkedHashMap<K, Entry<V>> entries = new LinkedHashMap<>();
@@ -86,6 +99,19 @@ public final class BoundedMap<K, V> {
      * @param nanoTime clock like {@link System#nanoTime}
      */
     public BoundedMap(HeapShare share, Duration expiry, LongSupplier nanoTime) {
+        this(share, expiry, nanoTime, false);
+    }
+
+    /**
+     * Creates a map in which an entry that does not fit displaces no established one. It only evicts stale entries, and
+     * those that were added after it and less than a minute ago. Otherwise it is not kept.
+     */
+    public static <K, V> BoundedMap<K, V> firstCome(HeapShare share, Duration expiry, LongSupplier nanoTime) {
+        return new BoundedMap<>(share, expiry, nanoTime, true);
+    }
+
+    private BoundedMap(HeapShare share, Duration expiry, LongSupplier nanoTime, boolean isFirstCome) {
+        this.isFirstCome = isFirstCome;
         this.share = share;
         this.evictionGroup = share.evictionGroup();
         this.member = new MapReference(this, evictionGroup);
@@ -130,9 +156,9 @@ public final class BoundedMap<K, V> {
             V changed = change.apply(known == null ? null : known.value);
             remove(key);
             if (changed != null) {
-                long bytes = sizeOf(key, changed);
-                if (share.tryAcquireQuietly(bytes) || makeRoom(bytes)) {
-                    add(key, changed, bytes);
+                Entry<V> entry = newEntry(changed, sizeOf(key, changed), known);
+                if (share.tryAcquireQuietly(entry.bytes) || makeRoom(entry)) {
+                    add(key, entry);
                 }
             }
             return changed;
@@ -166,7 +192,7 @@ public final class BoundedMap<K, V> {
             }
             entries.remove(key);
             member.bytes -= bytes - more;
-            add(key, value, bytes);
+            add(key, newEntry(value, bytes, known));
             return true;
         }
     }
@@ -175,9 +201,15 @@ public final class BoundedMap<K, V> {
         return BYTES_PER_ENTRY + HeapSize.of(Map.entry(key, value));
     }
 
-    private void add(K key, V value, long bytes) {
-        putLast(key, new Entry<>(value, bytes));
-        member.bytes += bytes;
+    private Entry<V> newEntry(V value, long bytes, @Nullable Entry<V> replaced) {
+        return replaced == null
+                ? new Entry<>(value, bytes, nanoTime.getAsLong(), evictionGroup.uses)
+                : new Entry<>(value, bytes, replaced.addedNanos, replaced.rank);
+    }
+
+    private void add(K key, Entry<V> entry) {
+        putLast(key, entry);
+        member.bytes += entry.bytes;
         evictionGroup.members.add(member);
     }
 
@@ -188,7 +220,8 @@ public final class BoundedMap<K, V> {
     }
 
     /** Evicts entries until the memory can be acquired. Returns false if that is impossible. Reports any loss once. */
-    private boolean makeRoom(long bytes) {
+    private boolean makeRoom(Entry<V> entry) {
+        long bytes = entry.bytes;
         boolean isLoss = false;
         boolean fits = false;
         while (!fits && bytes <= share.capacity()) {
@@ -202,17 +235,50 @@ public final class BoundedMap<K, V> {
             if (next.entries.isEmpty()) {
                 break;
             }
-            if (!isLoss && next.nanoTime.getAsLong() - next.eldest().usedNanos < STALE_NANOS) {
+            boolean isStale = next.nanoTime.getAsLong() - next.eldest().usedNanos >= STALE_NANOS;
+            if (isStale || !isFirstCome) {
+                next.removeEldest();
+            } else if (!removeNewcomerAfter(entry)) {
+                break;
+            }
+            if (!isLoss && !isStale) {
                 isLoss = true;
                 share.reject(bytes);
             }
-            next.removeEldest();
             fits = share.tryAcquireQuietly(bytes);
         }
         if (!fits && !isLoss) {
             share.reject(bytes);
         }
         return fits;
+    }
+
+    /** Removes the entry that was added last, if that was after another one and it is not established. */
+    private boolean removeNewcomerAfter(Entry<V> earlier) {
+        if (earlier.rank == evictionGroup.uses) {
+            // A flood of new keys must not cause a search for each.
+            return false;
+        }
+        Optional<K> newest = entries.entrySet().stream()
+                .filter(each -> each.getValue().rank > earlier.rank && !isEstablished(each.getValue()))
+                .max(Comparator.comparingLong(each -> each.getValue().rank))
+                .map(Map.Entry::getKey);
+        newest.ifPresent(this::remove);
+        return newest.isPresent();
+    }
+
+    private boolean isEstablished(Entry<V> entry) {
+        return nanoTime.getAsLong() - entry.addedNanos >= HeapShare.FULL_NANOS;
+    }
+
+    /** Returns the {@linkplain HeapShare#shortage shortage} of the share, unless the entry of a key has outlasted it. */
+    public Optional<String> shortage(K key) {
+        return share.shortage().filter(any -> {
+            synchronized (evictionGroup) {
+                Entry<V> entry = entries.get(key);
+                return entry == null || !isEstablished(entry);
+            }
+        });
     }
 
     private void releaseCollected() {

@@ -22,7 +22,7 @@ public final class HeapShare {
             new RateLimitedLog(LoggerFactory.getLogger(HeapShare.class), Duration.ofMinutes(1));
 
     /** The time for which a share counts as full after a rejection. */
-    private static final long FULL_NANOS = Duration.ofMinutes(1).toNanos();
+    static final long FULL_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final String name;
     private final String effect;

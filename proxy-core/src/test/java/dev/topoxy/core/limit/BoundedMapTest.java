@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,49 @@ class BoundedMapTest {
         map.put("next", new byte[6_000]);
 
         assertThat(share.shortage()).isPresent();
+    }
+
+    private BoundedMap<String, byte[]> firstCome(String... keys) {
+        BoundedMap<String, byte[]> map = BoundedMap.firstCome(share, Duration.ofDays(1), now::get);
+        List.of(keys).forEach(key -> map.put(key, new byte[3_000]));
+        return map;
+    }
+
+    @Test
+    void entries_that_are_used_in_turn_keep_their_places_if_they_came_first() {
+        BoundedMap<String, byte[]> map = firstCome();
+        for (int round = 0; round < 3; round++) {
+            now.addAndGet(Duration.ofMinutes(1).toNanos());
+            List.of("a", "b", "c", "d").forEach(key -> map.put(key, new byte[3_000]));
+
+            assertThat(map.keys()).containsExactly("a", "b", "c");
+        }
+        assertThat(map.shortage("a")).isEmpty();
+        assertThat(map.shortage("d")).isPresent();
+    }
+
+    @Test
+    void an_entry_that_grows_only_displaces_later_ones_that_are_not_established() {
+        BoundedMap<String, byte[]> map = firstCome("a", "b", "c");
+
+        map.put("a", new byte[4_000]);
+        assertThat(map.keys()).containsExactlyInAnyOrder("a", "b");
+
+        now.addAndGet(Duration.ofMinutes(1).toNanos());
+        map.put("a", new byte[8_000]);
+        assertThat(map.keys()).containsExactly("b");
+    }
+
+    @Test
+    void a_stale_entry_gives_way_although_it_came_first() {
+        BoundedMap<String, byte[]> map = firstCome("a", "b", "c");
+        now.addAndGet(Duration.ofMinutes(16).toNanos());
+        map.use("a");
+
+        map.put("d", new byte[3_000]);
+
+        assertThat(map.keys()).containsExactlyInAnyOrder("a", "c", "d");
+        assertThat(share.shortage()).isEmpty();
     }
 
     @Test

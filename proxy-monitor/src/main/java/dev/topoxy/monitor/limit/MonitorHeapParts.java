@@ -18,13 +18,13 @@ public final class MonitorHeapParts {
             new HeapPart("restores", "traffic", 25, Loss.OWN_GROUPS, "Restores may go unnoticed");
 
     public static final HeapPart OFFSETS =
-            new HeapPart("offsets", "groups", 10, Loss.EVIDENCE, "Commits and lag may be missing");
+            new HeapPart("offsets", "groups", 10, Loss.OWN_GROUPS, "Commits and lag may be missing");
     public static final HeapPart PENDING_COMMITS =
             new HeapPart("pending_commits", "offsets", 25, Loss.EVIDENCE, "Commits in transactions may be missing");
     public static final HeapPart EARLY_FETCHES = new HeapPart("early_fetches", "offsets", 12);
 
     public static final HeapPart PROGRESS =
-            new HeapPart("progress", "groups", 17, Loss.EVIDENCE, "Blocked partitions may go unnoticed");
+            new HeapPart("progress", "groups", 17, Loss.OWN_GROUPS, "Blocked partitions may go unnoticed");
     public static final HeapPart LEDGERS = new HeapPart(
             "ledgers",
             "groups",

@@ -38,7 +38,7 @@ import org.apache.kafka.common.protocol.Errors;
 /** Records the joins and leaves of each group, and shares them with other proxies. Thread-safe. */
 public final class MemberLog {
 
-    /** The threads of an instance join within this time. Two of them stand for all. */
+    /** The threads of an instance join within this time. Two of them and the first one stand for all. */
     private static final Duration TOGETHER = Duration.ofSeconds(2);
 
     private static final int MAX_CHARS = 200;
@@ -57,7 +57,8 @@ public final class MemberLog {
 
     /** Creates a log that listens to the groups of a fleet. */
     public MemberLog(Fleet fleet, HeapShare groupsShare, ModelClock clock) {
-        this.groups = new BoundedMap<>(groupsShare.part(MonitorHeapParts.RESTARTS), Retention.RECENT, clock::nanoTime);
+        this.groups =
+                BoundedMap.firstCome(groupsShare.part(MonitorHeapParts.RESTARTS), Retention.RECENT, clock::nanoTime);
         this.clock = clock;
         this.elsewhere = fleet.share("turnover", Section.class, new Shared.Source<>(this::section));
         fleet.groups().subscribe(this::record);
@@ -152,7 +153,7 @@ public final class MemberLog {
                 .filter(each -> each.client().isInProcessOf(change.client())
                         && known.lastOf(each.member()).equals(Optional.of(each)))
                 .count();
-        return siblings >= 2;
+        return siblings >= 2 && !change.client().isFirstThread();
     }
 
     private static Client client(Origin origin, Profile profile) {

@@ -63,7 +63,7 @@ public final class ClusterOffsets {
         this.fleet = fleet;
         this.mode = mode;
         HeapShare share = groups.part(MonitorHeapParts.PROGRESS);
-        this.progress = new BoundedMap<>(share, Retention.RECENT, clock::nanoTime);
+        this.progress = BoundedMap.firstCome(share, Retention.RECENT, clock::nanoTime);
         this.ledgers = new Ledgers(groups.part(MonitorHeapParts.LEDGERS), clock);
 
         this.recall = new GroupRecall(tracker, fleet, mode, share, clock);
@@ -83,6 +83,11 @@ public final class ClusterOffsets {
     /** Sets the source of the offsets for older proxies, which expect them to be judged. */
     public void sendToOlderProxies(Function<String, Optional<GroupOffsets>> offsets) {
         exported = offsets;
+    }
+
+    /** Returns why a group is not watched in full, because it does not fit into the heap. */
+    public Optional<String> shortage(String group) {
+        return tracker.shortage(group).or(() -> progress.shortage(group));
     }
 
     public Ledger ledger(String group) {

@@ -31,7 +31,7 @@ final class Ledgers {
     private volatile Consumer<String> onNews = name -> {};
 
     Ledgers(HeapShare share, ModelClock clock) {
-        entries = new BoundedMap<>(share, Retention.BEYOND_OFFSETS, clock::nanoTime);
+        entries = BoundedMap.firstCome(share, Retention.BEYOND_OFFSETS, clock::nanoTime);
         maxPartitions = (int) Math.min(Integer.MAX_VALUE, share.capacity() / SHARE_BYTES_PER_PARTITION);
     }
 

@@ -44,7 +44,7 @@ public final class ChangelogReaders implements ObservingFeature {
         this.traffic = traffic;
         this.clock = clock;
         HeapShare part = share.part(MonitorHeapParts.TRAFFIC).part(MonitorHeapParts.RESTORES);
-        groups = new BoundedMap<>(part);
+        groups = BoundedMap.firstCome(part, Retention.GROUP, clock::nanoTime);
         beforeRestart = new BoundedMap<>(part, Retention.RECENT, clock::nanoTime);
         elsewhere = fleet.share(
                 "restores", GroupReaders.class, new Shared.Source<>(this::groupIds, this::isLoading, this::here));

@@ -33,8 +33,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The members and rebalances of one cluster's groups, with all protocols. It learns them from {@link MemberEvent}s, and
- * {@link Memberships} says for how long. When memory is low, the least recently seen groups are evicted, and learned again
- * when they return.
+ * {@link Memberships} says for how long. When memory is low, groups that have stopped give way, and are learned again when
+ * they return.
  *
  * <p>Thread-safe; no method blocks.
  */
@@ -242,5 +242,10 @@ public final class GroupRegistry implements ObservingFeature {
     /** Returns the time for members and rebalances. */
     public Instant now() {
         return clock.instant().truncatedTo(ChronoUnit.MILLIS);
+    }
+
+    /** Returns why the members of a plain consumer group may have been dropped. */
+    public Optional<String> shortage(String groupId) {
+        return memberships.shortage(groupId);
     }
 }

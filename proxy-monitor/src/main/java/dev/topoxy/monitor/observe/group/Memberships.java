@@ -111,8 +111,8 @@ final class Memberships {
     private final PauseDetector pauses;
 
     Memberships(HeapShare share, LongSupplier nanoTime, InstantSource clock, PauseDetector pauses) {
-        this.applications = new BoundedMap<>(share, Retention.GROUP, nanoTime);
-        this.others = new BoundedMap<>(share.part(MonitorHeapParts.PLAIN_CONSUMERS), Retention.GROUP, nanoTime);
+        this.applications = BoundedMap.firstCome(share, Retention.GROUP, nanoTime);
+        this.others = BoundedMap.firstCome(share.part(MonitorHeapParts.PLAIN_CONSUMERS), Retention.GROUP, nanoTime);
         this.nanoTime = nanoTime;
         this.clock = clock;
         this.pauses = pauses;
@@ -223,6 +223,11 @@ final class Memberships {
     synchronized void remove(String groupId) {
         applications.remove(groupId);
         others.remove(groupId);
+    }
+
+    /** Returns why a group that is no Streams application may have been dropped. */
+    Optional<String> shortage(String groupId) {
+        return others.shortage(groupId);
     }
 
     /** Returns the ids of the listed groups. */

@@ -2,6 +2,7 @@ package dev.topoxy.monitor.observe.offset;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.observe.group.Retention;
 import java.time.Duration;
 import java.time.Instant;
@@ -58,9 +59,9 @@ public final class OffsetTracker {
      */
     public OffsetTracker(
             HeapShare share, Supplier<Optional<String>> whyNoQueries, LongSupplier nanoTime, InstantSource clock) {
-        this.groups = new BoundedMap<>(share, Retention.GROUP, nanoTime);
-        this.deletions = new BoundedMap<>(share, DELETION_KNOWN, nanoTime);
-        this.toolDeletions = new BoundedMap<>(share, DELETION_KNOWN, nanoTime);
+        this.groups = BoundedMap.firstCome(share, Retention.GROUP, nanoTime);
+        this.deletions = BoundedMap.firstCome(share, DELETION_KNOWN, nanoTime);
+        this.toolDeletions = BoundedMap.firstCome(share, DELETION_KNOWN, nanoTime);
         this.maxPartitions = (int) Math.min(Integer.MAX_VALUE, share.capacity() / SHARE_BYTES_PER_PARTITION);
         this.share = share;
         this.stopped = new StoppedGroups(this, maxPartitions);
@@ -74,6 +75,11 @@ public final class OffsetTracker {
     /** Returns the groups with offsets. */
     public List<String> groupIds() {
         return groups.keys().stream().filter(this::hasOffsets).toList();
+    }
+
+    /** Returns why offsets of a group may have been dropped. */
+    public Optional<String> shortage(String groupId) {
+        return share.part(MonitorHeapParts.PENDING_COMMITS).shortage().or(() -> groups.shortage(groupId));
     }
 
     public boolean hasOffsets(String groupId) {

@@ -44,7 +44,7 @@ final class TrafficStore {
 
     TrafficStore(Attribution attribution, HeapShare share, LongSupplier nanoTime) {
         this.attribution = attribution;
-        this.groups = new BoundedMap<>(share, Retention.GROUP, nanoTime);
+        this.groups = BoundedMap.firstCome(share, Retention.GROUP, nanoTime);
         // Clients that have not logged in fill this map, so it must not evict any other.
         this.strangers = new BoundedMap<>(share.part(MonitorHeapParts.UNKNOWN_CLIENTS), STRANGER_EXPIRY, nanoTime);
     }

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapPart;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.monitor.Applications.Status;
 import dev.topoxy.monitor.Verdict;
 import dev.topoxy.monitor.limit.MonitorHeapParts;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,12 +43,7 @@ class ProofOfHealthTest {
     }
 
     static List<HeapPart> partsWithEvidence() {
-        return List.of(
-                MonitorHeapParts.TRAFFIC,
-                MonitorHeapParts.OFFSETS,
-                MonitorHeapParts.PROGRESS,
-                MonitorHeapParts.RESTARTS,
-                MonitorHeapParts.SUMMARIES);
+        return List.of(MonitorHeapParts.TRAFFIC, MonitorHeapParts.RESTARTS, MonitorHeapParts.SUMMARIES);
     }
 
     @ParameterizedTest
@@ -55,6 +53,37 @@ class ProofOfHealthTest {
         world.diagnoseNow();
 
         assertThat(verdict().whyUnknown().orElseThrow()).contains("-Xmx");
+    }
+
+    static List<HeapPart> partsWithOffsets() {
+        return List.of(MonitorHeapParts.OFFSETS, MonitorHeapParts.PROGRESS, MonitorHeapParts.PLAIN_CONSUMERS);
+    }
+
+    @ParameterizedTest
+    @MethodSource("partsWithOffsets")
+    void groups_that_do_not_fit_are_unknown_and_displace_nobody(HeapPart part) {
+        HeapShare share = world.proxy.share.part(part);
+        assertThat(share.tryAcquire(share.capacity() - 4 * share.used())).isTrue();
+        List<String> others =
+                IntStream.range(0, 10).mapToObj(each -> "other-" + each).toList();
+        for (String name : others) {
+            world.readers.put(name, name);
+            world.start(List.of(new TopicPartition(name, 0), new TopicPartition(name, 1)));
+        }
+
+        world.run(90);
+
+        assertThat(verdict().status()).isEqualTo(Status.HEALTHY);
+        assertThat(others.stream().map(world.proxy.applications::verdictOn))
+                .filteredOn(other -> other.status() != Status.HEALTHY)
+                .hasSizeGreaterThan(2)
+                .allSatisfy(
+                        other -> assertThat(other.whyUnknown().orElseThrow()).contains("-Xmx"));
+
+        world.consumers.get(0).blocked = true;
+        world.run(90);
+
+        assertThat(verdict().status()).isEqualTo(Status.CRITICAL);
     }
 
     @Test
