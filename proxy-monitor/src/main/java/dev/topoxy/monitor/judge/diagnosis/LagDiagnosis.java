@@ -233,6 +233,7 @@ final class LagDiagnosis {
                         .orElse("") + ". "
                 + rate(trend.arrivingPerSecond()) + " arrive per second, and " + rate(trend.consumedPerSecond())
                 + " are processed" + scope + ". "
+                + (trend.shrinks() ? "That has not made up for the earlier input. " : "")
                 + application
                         .norm()
                         .maxDelay()

@@ -46,6 +46,14 @@ final class WaitingDiagnosis {
         return partition.minimumBacklog().map(Backlog::stalled).orElse(Patience.WAITING.duration());
     }
 
+    private static boolean isAbandoned(Application application, String topic) {
+        return application.hasLiveMembers()
+                && application.discovered().isEmpty()
+                && application.offsets().partitions().stream()
+                        .noneMatch(each ->
+                                each.topic().equals(topic) && (each.member().isPresent() || each.readElsewhere()));
+    }
+
     private static Problem problem(Application application, GroupOffsets late, PartitionOffsets first) {
         boolean stands = Patience.BLOCKED.isOverAfter(stalled(first));
         String evidence = first.minimumBacklog()
@@ -54,7 +62,11 @@ final class WaitingDiagnosis {
                         + ", the oldest for " + HumanReadable.duration(backlog.age()))
                 .orElse("Records arrive in partition " + first.partition() + ", which the group has never committed");
         String reason = UnknownStatus.obstacle(application, late)
-                .orElse("Topoxy cannot see why. Look at the application's log.");
+                .orElse(
+                        isAbandoned(application, first.topic())
+                                ? "No member reads this topic. If its consumer has ended, start it again. To retire the topic,"
+                                        + " replace all instances or delete its offsets: see docs/problems.md#retire-a-topic."
+                                : "Topoxy cannot see why. Look at the application's log.");
         // The subjects are those of LagDiagnosis, so that a problem goes on when its explanation changes.
         return Problem.of(
                         stands ? Kind.NO_PROGRESS : Kind.FALLING_BEHIND,

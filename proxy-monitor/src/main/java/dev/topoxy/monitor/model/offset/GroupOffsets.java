@@ -206,10 +206,10 @@ public record GroupOffsets(
 
     /**
      * Returns how long the group needs to catch up at its recent rates, which is the time of its slowest member. Empty
-     * unless it is behind, all other partitions are current, and each member that is behind gains on its input.
+     * unless it is behind, all other partitions are current, and each member that is behind catches up.
      */
     public Optional<Duration> timeToCatchUp() {
-        if (!isCurrentOrBehind()) {
+        if (!isKeepingUp()) {
             return Optional.empty();
         }
         List<Optional<Duration>> ofMembers = in(PartitionState.BEHIND).stream()
@@ -236,10 +236,6 @@ public record GroupOffsets(
                 .filter(PartitionOffsets.Trend::shrinks)
                 .map(trend -> Duration.ofSeconds(
                         (long) Math.ceil(records / (trend.consumedPerSecond() - trend.arrivingPerSecond()))));
-    }
-
-    private boolean isCurrentOrBehind() {
-        return isKnown(each -> each.state() == PartitionState.CURRENT || each.state() == PartitionState.BEHIND);
     }
 
     /** Returns the time without a commit after which a member that has records is blocked. */

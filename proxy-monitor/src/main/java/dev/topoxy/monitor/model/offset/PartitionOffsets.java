@@ -125,7 +125,7 @@ public record PartitionOffsets(
     /** How the wait of records compares with the delay that was declared or learned for their topic. */
     public enum Timeliness {
         ON_TIME,
-        /** They wait for longer, but their member processes more than arrives. */
+        /** They wait for longer, but no limit was declared, and their member gains on its input over the whole wait. */
         CATCHING_UP,
         /** They wait for longer, and nothing shows that they are being caught up. */
         LATE,
@@ -167,11 +167,13 @@ public record PartitionOffsets(
                 .orElse(last.end()));
     }
 
-    /** Returns whether fresh offsets prove that the partition is current, catches up, or has its normal delay. */
+    /** Returns whether fresh offsets prove that the partition is current, catches up, or has its normal delay. A rebalance does no
+     * harm while no record is overdue. */
     public boolean isKeepingUp() {
         return state == PartitionState.CURRENT
-                || (state == PartitionState.BEHIND
-                        && backlog.isPresent()
-                        && (timeliness == Timeliness.ON_TIME || timeliness == Timeliness.CATCHING_UP));
+                || (backlog.isPresent()
+                        && (state == PartitionState.BEHIND || state == PartitionState.REBALANCING)
+                        && (timeliness == Timeliness.ON_TIME
+                                || (timeliness == Timeliness.CATCHING_UP && state == PartitionState.BEHIND)));
     }
 }

@@ -30,10 +30,9 @@ import org.apache.kafka.common.TopicPartition;
 
 /** How the merged offsets of one group have changed. It turns the latest facts into a snapshot. Thread-safe. */
 final class GroupProgress {
-    private static final String TOO_MANY = "The group reads more partitions than fit into Topoxy's heap. Raise -Xmx.";
-
     private final long createdAt;
     private final Map<TopicPartition, PartitionProgress> partitions = new HashMap<>();
+    private final Map<String, List<String>> companions = new HashMap<>();
     private final Habits habits = new Habits();
     private JobSchedule schedule = JobSchedule.NONE;
 
@@ -82,6 +81,7 @@ final class GroupProgress {
     /** Adds what an earlier run of this proxy has learned. */
     synchronized void restore(SavedProgress saved, Uptime now) {
         addPast(saved.waiting());
+        saved.companions().forEach(companions::putIfAbsent);
         committedBeforeStart = saved.commits();
         saved.normalDelays()
                 .forEach(
@@ -108,6 +108,7 @@ final class GroupProgress {
                         isShareGroup,
                         commits,
                         List.copyOf(waiting.values()),
+                        companions,
                         Map.of(),
                         habits.list(now),
                         SavedProgress.Job.of(schedule, now)))
@@ -122,11 +123,18 @@ final class GroupProgress {
         commits = group.commits();
         hasHadMembers = group.hasHadMembers();
         isShareGroup = group.isShareGroup();
-        PartitionSelection selection = new PartitionSelection(group, partitions);
+        PartitionSelection selection = new PartitionSelection(
+                group,
+                partitions,
+                companions,
+                earlier.keySet().stream().filter(name -> companions.containsKey(name.topic())));
         List<ReadPartition> selected =
                 selection.partitions(mode).limit(maxPartitions + 1L).toList();
         List<ReadPartition> read = selected.subList(0, Math.min(selected.size(), maxPartitions));
         partitions.keySet().retainAll(read.stream().map(ReadPartition::name).collect(Collectors.toSet()));
+        companions
+                .keySet()
+                .retainAll(read.stream().map(each -> each.name().topic()).collect(Collectors.toSet()));
 
         habits.expire(group.now().millis());
         CommitRhythm rhythm = habits.rhythm();
@@ -287,7 +295,7 @@ final class GroupProgress {
         GroupFacts facts = group.facts();
         Uptime now = group.now();
         Optional<String> whyIncomplete =
-                isCut ? Optional.of(TOO_MANY) : facts.whyUnknown().filter(any -> facts.incomplete());
+                isCut ? Optional.of(GroupFacts.TOO_MANY) : facts.whyUnknown().filter(any -> facts.incomplete());
         return new GroupOffsets(
                 judged.stream().map(PartitionAssessment::snapshot).toList(),
                 facts.outputs(),

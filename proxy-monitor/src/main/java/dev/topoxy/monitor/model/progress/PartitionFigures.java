@@ -437,6 +437,11 @@ final class PartitionFigures {
                 Math.min(Patience.WAITING.duration().toMillis(), Math.max(SHORTEST_TREND_MS, ageMillis() / 3)));
     }
 
+    /** Returns how the backlog has changed during this wait, which may begin now. */
+    CatchUp catchUp() {
+        return progress.catchUp().orElse(new CatchUp(records(), records(), records()));
+    }
+
     /** Returns the recent rates, with the worst case for one that is unknown. */
     Trend provenRates() {
         return new Trend(

@@ -63,6 +63,7 @@ final class PartitionProgress {
 
     private final Map<Condition, Long> since = new EnumMap<>(Condition.class);
     private LateTime lateTime = LateTime.NONE;
+    private Optional<CatchUp> catchUp = Optional.empty();
     private @Nullable EndedTransaction endedTransaction;
 
     /** A transaction that began at an offset, and was open between two times. */
@@ -95,7 +96,7 @@ final class PartitionProgress {
         memberId = partition.memberId();
         isMemberGuessed = partition.isGuessed();
         if (readAt != Uptime.NEVER && Patience.BLOCKED.isOverAfter(Duration.ofMillis(partition.readAt() - readAt))) {
-            lateTime = lateTime.afterReturn();
+            returned();
         }
         readAt = partition.readAt();
 
@@ -135,6 +136,7 @@ final class PartitionProgress {
         }
         if (lastMove != Move.ADVANCED) {
             measureAnew();
+            catchUp = catchUp.filter(any -> isFirst || isForward);
         } else if (isFirstPositionOld && holds(Condition.OVERDUE)) {
             // The rate would be too high, and prove that a slow group catches up.
             positions.clear();
@@ -169,7 +171,21 @@ final class PartitionProgress {
     void resume() {
         measureAnew();
         baseOffset = -1;
+        returned();
+    }
+
+    /** The backlog of an outage is not held against the reader that works it off. */
+    private void returned() {
         lateTime = lateTime.afterReturn();
+        catchUp = Optional.empty();
+    }
+
+    Optional<CatchUp> catchUp() {
+        return catchUp;
+    }
+
+    void catchUp(Optional<CatchUp> next) {
+        catchUp = next;
     }
 
     /** Notes the last progress of the member in any partition. Measured at the same times, their rates add up to its own. */

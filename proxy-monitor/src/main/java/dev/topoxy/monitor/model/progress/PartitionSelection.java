@@ -9,6 +9,7 @@ import dev.topoxy.monitor.observe.offset.Uptime;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
 import dev.topoxy.monitor.share.fleet.Mode;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,9 @@ import org.apache.kafka.common.TopicPartition;
  * Decides which partitions a group reads. A topic counts with all its partitions, also with those that no proxy has
  * seen, so that a total never shrinks because a part is unknown. Only a sidecar leaves out the partitions of instances
  * that it does not hear of, because each of them would otherwise ask the brokers for all.
+ *
+ * <p>A topic without a reader counts until its offsets are deleted, or a deployment has dropped it ({@link
+ * TopicCompanions}).
  */
 final class PartitionSelection {
     /** Kafka deletes an empty group without offsets within this time. */
@@ -32,26 +36,32 @@ final class PartitionSelection {
     private final Application application;
     private final Map<TopicPartition, PartitionProgress> history;
     private final PartitionOwners owners;
+    private final TopicCompanions companions;
     private final Map<TopicPartition, ReadPartition> known = new HashMap<>();
     private final long lastReadAt;
 
     /** Whether all instances of the group are known, or none runs. */
     private final boolean seesAllInstances;
 
-    PartitionSelection(GroupSituation group, Map<TopicPartition, PartitionProgress> history) {
+    /** @param recalled partitions of topics with companions, whose records waited before this proxy started */
+    PartitionSelection(
+            GroupSituation group,
+            Map<TopicPartition, PartitionProgress> history,
+            Map<String, List<String>> companions,
+            Stream<TopicPartition> recalled) {
         this.group = group;
         this.history = history;
         application = group.application();
+        this.companions = new TopicCompanions(application, companions);
         owners = new PartitionOwners(application.membership().members(), application.observed());
         seesAllInstances = !group.hasMembers()
                 || (application.membership().processes().isPresent()
                         && !application.instances().isPartial());
         group.facts().partitions().forEach(facts -> known.put(facts.name(), withOwner(facts)));
-        owners.assigned().stream()
+        Stream.concat(owners.assigned().stream(), recalled)
                 .filter(name -> LegalTopicNames.isLegal(name.topic()) && name.partition() >= 0)
                 .forEach(name -> known.computeIfAbsent(name, this::unseen));
-        lastReadAt =
-                known.values().stream().mapToLong(ReadPartition::readAt).max().orElse(Uptime.NEVER);
+        lastReadAt = readAt(known.values());
     }
 
     private ReadPartition unseen(TopicPartition name) {
@@ -85,9 +95,18 @@ final class PartitionSelection {
                 .collect(Collectors.groupingBy(each -> each.facts().topic()))
                 .values()
                 .stream()
-                .filter(ofTopic ->
-                        isStillRead(ofTopic, isSubscribed(ofTopic.get(0).facts().topic())))
+                .filter(ofTopic -> isStillRead(ofTopic, isWanted(ofTopic)))
                 .flatMap(this::withUnseen);
+    }
+
+    /** Returns whether a topic counts even if the group runs without reading it. */
+    private boolean isWanted(List<ReadPartition> ofTopic) {
+        String topic = ofTopic.get(0).facts().topic();
+        return companions.update(topic, ofTopic, group.now().toInstant(readAt(ofTopic))) || isSubscribed(topic);
+    }
+
+    private static long readAt(Collection<ReadPartition> partitions) {
+        return partitions.stream().mapToLong(ReadPartition::readAt).max().orElse(Uptime.NEVER);
     }
 
     /** Returns whether a present member has asked for a topic, and no later join can have been missed. */
@@ -114,16 +133,22 @@ final class PartitionSelection {
     }
 
     /** Returns whether the group reads any of these partitions, or will when it runs again. */
-    private boolean isStillRead(List<ReadPartition> partitions, boolean isSubscribed) {
-        if (partitions.stream().anyMatch(each -> each.member().isPresent() && !each.isGuessed())) {
+    private boolean isStillRead(List<ReadPartition> partitions, boolean isWanted) {
+        if (partitions.stream().anyMatch(each -> each.provenMember().isPresent())) {
             return true;
         }
-        long readAt = partitions.stream().mapToLong(ReadPartition::readAt).max().orElseThrow();
-        boolean runsWithoutThem = !isSubscribed
+        long readAt = readAt(partitions);
+        boolean runsWithoutThem = !isWanted
                 && group.hasHadMembers()
                 && Patience.RESTART.isOverAfter(Duration.ofMillis(lastReadAt - readAt));
+        // Of a recalled partition, nothing is known until the brokers have answered.
+        boolean isRecalled = isWanted && readAt == Uptime.NEVER;
         return !runsWithoutThem
-                && (partitions.stream().anyMatch(each -> each.facts().committed() >= 0)
+                && (partitions.stream()
+                                .anyMatch(each -> each.facts()
+                                        .commit()
+                                        .map(commit -> commit.offset() >= 0)
+                                        .orElse(isRecalled))
                         || awaitFirstCommit(partitions, readAt));
     }
 

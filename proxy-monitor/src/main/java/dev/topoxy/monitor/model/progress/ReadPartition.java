@@ -18,6 +18,10 @@ record ReadPartition(PartitionFacts facts, Optional<Member> member, boolean isGu
         return facts.name();
     }
 
+    Optional<Member> provenMember() {
+        return member.filter(any -> !isGuessed);
+    }
+
     String memberId() {
         return member.map(Member::id).orElse("");
     }

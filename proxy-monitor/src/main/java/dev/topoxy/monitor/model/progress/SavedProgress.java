@@ -7,12 +7,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The section of a checkpoint for a group that has used a proxy and has offsets. The names of the components are its format.
  *
  * @param hasHadMembers false for consumers that assign their partitions themselves
  * @param commits false if only its fetches show its progress. A group that has stopped to commit looks the same.
+ * @param companions the {@link TopicCompanions} of the topics whose records wait
  * @param normalDelays by topic. Earlier releases wrote them instead of habits.
  */
 record SavedProgress(
@@ -20,6 +22,7 @@ record SavedProgress(
         boolean isShareGroup,
         boolean commits,
         List<WaitingRecords> waiting,
+        Map<String, List<String>> companions,
         Map<String, Duration> normalDelays,
         List<Habit> habits,
         Optional<Job> job) {
@@ -51,5 +54,9 @@ record SavedProgress(
                 .sorted(OfPartition.BY_NAME)
                 .limit(MAX_PARTITIONS)
                 .toList();
+        companions = new TreeMap<>(companions);
+        companions
+                .keySet()
+                .retainAll(waiting.stream().map(WaitingRecords::topic).toList());
     }
 }

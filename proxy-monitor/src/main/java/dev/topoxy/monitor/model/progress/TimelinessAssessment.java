@@ -47,10 +47,13 @@ final class TimelinessAssessment {
                 .reduce(Trend::plus)
                 .filter(Trend::shrinks)
                 .isPresent();
-        for (PartitionFigures each : late) {
+        boolean catchesUp = followWait(judged, gains);
+        // A declared delay is a limit, whatever the trend.
+        for (PartitionFigures each :
+                group.application().norm().maxDelay().isEmpty() ? late : List.<PartitionFigures>of()) {
             if (awaitsAdvancingRestore(each)) {
                 judged.put(each, Timeliness.CATCHING_UP);
-            } else if (gains) {
+            } else if (catchesUp) {
                 // Until a group is known to commit rarely, its fetches prove nothing. A client that hangs may fetch
                 // ahead.
                 judged.put(each, each.memberCommits() || rhythm.isRare() ? Timeliness.CATCHING_UP : Timeliness.UNKNOWN);
@@ -59,6 +62,25 @@ final class TimelinessAssessment {
             }
         }
         return judged;
+    }
+
+    /** Updates the {@link CatchUp} of each partition, and returns whether the member catches up over the whole wait. */
+    private static boolean followWait(Map<PartitionFigures, Timeliness> ofMember, boolean gains) {
+        if (ofMember.values().stream().allMatch(Timeliness.ON_TIME::equals)) {
+            ofMember.keySet().forEach(each -> each.progress().catchUp(Optional.empty()));
+            return false;
+        }
+        List<PartitionFigures> known =
+                ofMember.keySet().stream().filter(PartitionFigures::isKnown).toList();
+        long lag = known.stream().mapToLong(PartitionFigures::records).sum();
+        CatchUp all = known.stream().map(PartitionFigures::catchUp).reduce(new CatchUp(0, 0, 0), CatchUp::plus);
+        long target = 0;
+        for (PartitionFigures each : known) {
+            CatchUp next = each.catchUp().after(each.records(), all, lag, gains);
+            each.progress().catchUp(Optional.of(next));
+            target += next.target();
+        }
+        return gains && lag <= target;
     }
 
     private Timeliness byWait(PartitionFigures figures) {

@@ -22,7 +22,13 @@ import org.apache.kafka.common.TopicPartition;
  * @param lateFor the count of {@link LateTime}, which a proxy that keeps restarting would otherwise never complete
  */
 record WaitingRecords(
-        String topic, int partition, long offset, Optional<Instant> stalledSince, List<End> ends, Duration lateFor)
+        String topic,
+        int partition,
+        long offset,
+        Optional<Instant> stalledSince,
+        List<End> ends,
+        Duration lateFor,
+        Optional<CatchUp> catchUp)
         implements OfPartition {
 
     record End(Instant time, long offset) {}
@@ -35,7 +41,8 @@ record WaitingRecords(
                 first.offset(),
                 Optional.empty(),
                 List.of(new End(first.time(), first.offset() + 1)),
-                Duration.ZERO);
+                Duration.ZERO,
+                Optional.empty());
     }
 
     /** Returns what a checkpoint must keep. Records that have only waited briefly would change it all the time. */
@@ -50,7 +57,13 @@ record WaitingRecords(
                 .toList();
         Optional<Instant> stalledSince = now.toOptional(progress.since(Condition.WAITING));
         return Optional.of(new WaitingRecords(
-                name.topic(), name.partition(), progress.offset(), stalledSince, ends, progress.lateFor()));
+                name.topic(),
+                name.partition(),
+                progress.offset(),
+                stalledSince,
+                ends,
+                progress.lateFor(),
+                progress.catchUp()));
     }
 
     /** Extends the progress of the partition to the time before the start, unless the group has passed these records. */
@@ -60,6 +73,7 @@ record WaitingRecords(
             return;
         }
         progress.markDated();
+        progress.catchUp(catchUp.or(progress::catchUp));
         Uptime now = group.now();
         progress.ends()
                 .prepend(ends.stream()

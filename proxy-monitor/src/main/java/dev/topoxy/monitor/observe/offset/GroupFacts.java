@@ -34,6 +34,8 @@ public record GroupFacts(
         boolean incomplete,
         Optional<String> whyUnknown) {
 
+    public static final String TOO_MANY = "The group reads more partitions than fit into Topoxy's heap. Raise -Xmx.";
+
     /** A group of which nothing is known. */
     public static final GroupFacts NONE = merge(List.of());
 

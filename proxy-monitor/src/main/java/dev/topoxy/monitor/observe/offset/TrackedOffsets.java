@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * and must not use the map of groups meanwhile.
  */
 final class TrackedOffsets {
-    private static final String TOO_MANY = "The group reads more partitions than fit into Topoxy's heap. Raise -Xmx.";
-
     /** Measuring visits every partition, so a larger group waits for the next tick unless it has grown by an eighth. */
     private static final int ALWAYS_MEASURED = 100;
 
@@ -246,6 +244,6 @@ final class TrackedOffsets {
                 isShareGroup,
                 queries.members(now),
                 incomplete,
-                incomplete ? Optional.of(TOO_MANY) : whyNoQueries.or(queries::refusal));
+                incomplete ? Optional.of(GroupFacts.TOO_MANY) : whyNoQueries.or(queries::refusal));
     }
 }

@@ -114,7 +114,7 @@ final class SimulatedConsumer {
     private final String group;
     private final String id;
     private final boolean isMember;
-    private final List<TopicPartition> partitions;
+    private List<TopicPartition> partitions;
     private final Map<TopicPartition, Long> fetched = new HashMap<>();
     private final Map<TopicPartition, Long> processed = new HashMap<>();
     private final Map<TopicPartition, Long> uncommitted = new HashMap<>();
@@ -383,9 +383,35 @@ final class SimulatedConsumer {
 
     /** Tells the coordinator what it is, and that its session lasts for some time. */
     void join(GroupKind kind, Duration session, String... topics) {
+        join(kind, Trigger.STARTED, session, topics);
+    }
+
+    /** Joins under a new member id, as a classic consumer does after the coordinator has removed it. */
+    void rejoin() {
+        proxy.groups.record(new MemberEvent.Rejected(origin, Errors.UNKNOWN_MEMBER_ID));
+        origin = new MemberEvent.Origin(
+                group, origin.memberId() + "+", origin.protocol(), origin.connection(), origin.client());
+        join(GroupKind.CONSUMER, Trigger.RETURNED, Duration.ofSeconds(45));
+    }
+
+    /** Gets other partitions from the coordinator. */
+    void reassign(TopicPartition... next) {
+        commit();
+        List<TopicPartition> before = partitions;
+        partitions = List.of(next);
+        partitions.stream().filter(each -> !before.contains(each)).forEach(this::findPosition);
+        connect(proxy);
+        namesPartitions = true;
+        var work = MemberEvent.Work.of(Partitions.of(partitions));
+        var assignment = new MemberEvent.Assignment(work, Optional.of(Duration.ofSeconds(3)), Optional.empty());
+        proxy.groups.record(new MemberEvent.Accepted(
+                origin, 1, Optional.empty(), Optional.of(assignment), Optional.of(work), Optional.empty(), false));
+    }
+
+    private void join(GroupKind kind, Trigger trigger, Duration session, String... topics) {
         var join = new MemberEvent.Join(
                 kind,
-                Trigger.STARTED,
+                trigger,
                 MemberEvent.Profile.ofConsumer(Optional.empty(), List.of(topics)),
                 Optional.empty(),
                 Optional.of(session),

@@ -3,13 +3,16 @@ package dev.topoxy.monitor.observe.offset;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.group.GroupKind;
-import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.monitor.Applications.Status;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.monitor.model.expectation.Norm;
+import dev.topoxy.monitor.model.expectation.Norms;
+import dev.topoxy.monitor.testkit.LastingRecords;
 import java.time.Duration;
 import java.util.List;
-import org.apache.kafka.common.TopicPartition;
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -160,22 +163,76 @@ class WaitingRecordsTest {
         assertThat(world.shop().offsets().age().orElseThrow().toSeconds()).isBetween(260L, 270L);
     }
 
-    @Test
-    void a_topic_that_nobody_reads_is_reported_until_the_subscription_drops_it() {
-        world.protocol = Protocol.CLASSIC;
-        SimulatedConsumer leaving = running(0, 1);
-        TopicPartition refunds = new TopicPartition("refunds", 0);
-        SimulatedConsumer staying = world.start(List.of(refunds));
-        world.input = world.input.andThen(second -> world.log(refunds).append(1));
+    @ParameterizedTest
+    @CsvSource({"80, 30", "95, 30", "95, 5"})
+    void a_reader_that_manages_most_of_its_input_falls_behind(int percent, int commitInterval) {
+        SimulatedConsumer consumer = running(0, 1);
+        consumer.commitInterval = commitInterval;
+        world.input(20);
         world.run(120);
+        consumer.speed = percent / 5;
 
-        leaving.stop();
-        staying.join(GroupKind.CONSUMER, Duration.ofMinutes(1), "payments", "refunds");
-        assertThat(expectAlarm().title()).isEqualTo("Records wait in payments");
+        // Until then, no record is overdue.
+        world.run(2_000 / (100 - percent));
 
-        staying.join(GroupKind.CONSUMER, Duration.ofMinutes(1), "refunds");
-        world.run(30);
-        assertThat(world.problems()).isEmpty();
-        assertThat(status()).isEqualTo(Status.HEALTHY);
+        assertThat(expectAlarm().kind()).isEqualTo(Kind.FALLING_BEHIND);
+    }
+
+    /** Starts a consumer that reads ten records a second, and gets a batch now and every five minutes. */
+    private SimulatedConsumer readingBatches(int size, int commitInterval) {
+        SimulatedConsumer consumer = running(0);
+        world.run(120);
+        consumer.commitInterval = commitInterval;
+        consumer.speed = 10;
+        world.input = second -> world.log(0).append(second % 300 == 121 ? size : 0);
+        return consumer;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6000, 5", "6000, 30", "3600, 5", "3600, 30"})
+    void a_reader_that_only_gains_between_batches_falls_behind(int size, int commitInterval) {
+        SimulatedConsumer consumer = readingBatches(size, commitInterval);
+        world.run(300);
+
+        assertThat(expectAlarm().kind()).isEqualTo(Kind.FALLING_BEHIND);
+        assertThat(world.shop().offsets().timeToCatchUp()).isEmpty();
+
+        consumer.speed = 40;
+        assertThat(world.secondsUntil(() -> status() == Status.HEALTHY)).isLessThan(360);
+    }
+
+    @Test
+    void a_restart_of_the_proxy_between_two_batches_is_no_recovery() {
+        world.checkpoints = Optional.of(LastingRecords.likeFiles(world::now));
+        world.restartProxy();
+        readingBatches(6_000, 5);
+        world.run(760);
+
+        world.restartProxy();
+
+        world.run(600, () -> assertThat(status()).as("at %s", world.now()).isNotEqualTo(Status.HEALTHY));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2400, 5", "2400, 30", "2900, 5", "2900, 30"})
+    void a_reader_that_finishes_each_batch_in_time_stays_quiet(int size, int commitInterval) {
+        readingBatches(size, commitInterval);
+
+        world.run(
+                1_800,
+                () -> assertThat(world.problems()).as("at %s", world.now()).isEmpty());
+    }
+
+    @Test
+    void a_declared_delay_is_a_limit_even_while_the_backlog_shrinks() {
+        Norm twoMinutes = new Norm(Optional.of(Duration.ofMinutes(2)), Optional.empty(), Set.of());
+        world.proxy.model.declare(new Norms(List.of(new Norms.Entry(Simulation.GROUP, twoMinutes))));
+        running(0).speed = 10;
+        world.run(120);
+        world.input(0);
+        world.log(0).append(12_000);
+        world.run(110, () -> assertThat(world.problems()).isEmpty());
+
+        assertThat(expectAlarm().text()).contains("They may wait for 2 min.");
     }
 }

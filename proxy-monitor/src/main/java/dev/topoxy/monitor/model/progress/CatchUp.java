@@ -1,0 +1,36 @@
+package dev.topoxy.monitor.model.progress;
+
+/**
+ * Follows a backlog over its whole wait, because the recent rates make any reader look good between two batches. A backlog
+ * that has shrunk, and has then grown to a new peak, only catches up once it is smaller than it had already been.
+ *
+ * <p>For example, a reader works off 6,000 records down to 3,000, and then gets another 6,000. It catches up below 3,000.
+ * If the next batch arrives at 6,000, that is the new target.
+ *
+ * <p>All numbers are the waiting records of one partition. A member may work off one partition after another, so their
+ * sums decide. Checkpoints contain this record, so the names of its components must stay.
+ *
+ * @param peak when the backlog of the member was largest
+ * @param trough when the member last gained on its input since then, or else the peak
+ * @param target the trough before that peak until the member has passed it, or else the peak
+ */
+record CatchUp(long peak, long trough, long target) {
+
+    CatchUp plus(CatchUp other) {
+        return new CatchUp(peak + other.peak, trough + other.trough, target + other.target);
+    }
+
+    /**
+     * Returns these numbers after a diagnosis.
+     *
+     * @param all the sum for the member
+     * @param gains whether the member has lately processed more than has arrived
+     */
+    CatchUp after(long lag, CatchUp all, long allLag, boolean gains) {
+        if (allLag > all.peak) {
+            long unreached = all.target < all.peak ? target : lag;
+            return new CatchUp(lag, lag, all.trough < all.peak ? trough : unreached);
+        }
+        return new CatchUp(peak, gains ? lag : trough, allLag < all.target ? peak : target);
+    }
+}

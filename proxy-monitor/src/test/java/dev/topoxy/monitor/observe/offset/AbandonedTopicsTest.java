@@ -1,0 +1,186 @@
+package dev.topoxy.monitor.observe.offset;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.filters.group.GroupKind;
+import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.monitor.Applications.Status;
+import dev.topoxy.monitor.judge.diagnosis.Problem;
+import dev.topoxy.monitor.testkit.LastingRecords;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Records keep coming in a topic whose last reader has gone. That is a problem, unless a deployment has dropped it. */
+@Tag("long")
+class AbandonedTopicsTest {
+
+    private static final TopicPartition CLICKS = new TopicPartition("clicks", 0);
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+    private static final TopicPartition MORE_ORDERS = new TopicPartition("orders", 1);
+
+    private final Simulation world = new Simulation();
+
+    @BeforeEach
+    void feed() {
+        world.protocol = Protocol.CLASSIC;
+        world.input = second -> List.of(CLICKS, ORDERS, MORE_ORDERS)
+                .forEach(each -> world.log(each).append(5));
+    }
+
+    private SimulatedConsumer start(TopicPartition... partitions) {
+        SimulatedConsumer consumer = world.start(List.of());
+        consumer.commitInterval = 5;
+        consumer.join(
+                GroupKind.CONSUMER,
+                Duration.ofSeconds(45),
+                Stream.of(partitions).map(TopicPartition::topic).distinct().toArray(String[]::new));
+        consumer.reassign(partitions);
+        return consumer;
+    }
+
+    private Status status() {
+        return world.proxy.applications.verdictOn(Simulation.GROUP).status();
+    }
+
+    private void expectAlarm(int seconds) {
+        world.run(
+                seconds,
+                () -> assertThat(world.problems())
+                        .as("at %s", world.now())
+                        .extracting(Problem::title)
+                        .containsExactly("Records wait in clicks"));
+    }
+
+    private void expectDropped() {
+        world.run(
+                300, () -> assertThat(world.problems()).as("at %s", world.now()).isEmpty());
+        assertThat(status()).isEqualTo(Status.HEALTHY);
+    }
+
+    /** Ends one of two listeners, waits for the alarm, and returns the other one. */
+    private SimulatedConsumer abandonClicks(int secondsBetweenStarts) {
+        SimulatedConsumer clicks = start(CLICKS);
+        world.run(secondsBetweenStarts);
+        SimulatedConsumer orders = start(ORDERS, MORE_ORDERS);
+        world.run(120);
+
+        clicks.stop();
+        world.run(55);
+        world.run(125, () -> assertThat(status()).as("at %s", world.now()).isNotEqualTo(Status.HEALTHY));
+        expectAlarm(60);
+        return orders;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CLASSIC, 1", "CLASSIC, 300", "CONSUMER, 30"})
+    void a_listener_that_ends_is_missed_for_good(Protocol protocol, int secondsBetweenStarts) {
+        world.protocol = protocol;
+        abandonClicks(secondsBetweenStarts);
+
+        // The history of members only covers an hour.
+        expectAlarm(secondsBetweenStarts == 1 ? 3_700 : 60);
+        assertThat(world.problems().get(0).text()).contains("No member reads", "#retire-a-topic");
+    }
+
+    @Test
+    void so_is_one_that_ends_soon_after_a_rolling_deployment() {
+        List<SimulatedConsumer> old = List.of(start(CLICKS), start(ORDERS, MORE_ORDERS));
+        world.run(120);
+        old.forEach(SimulatedConsumer::reassign);
+
+        SimulatedConsumer clicks = start(CLICKS);
+        world.run(5);
+        start(ORDERS, MORE_ORDERS);
+        old.forEach(SimulatedConsumer::stop);
+        world.run(60);
+        clicks.stop();
+        world.run(180);
+
+        expectAlarm(60);
+    }
+
+    @Test
+    void a_member_that_returns_under_a_new_id_is_no_deployment() {
+        SimulatedConsumer orders = abandonClicks(1);
+
+        orders.rejoin();
+        orders.reassign(ORDERS, MORE_ORDERS);
+
+        expectAlarm(300);
+    }
+
+    @Test
+    void a_store_keeps_the_topic_across_a_restart_of_the_proxy() {
+        world.checkpoints = Optional.of(LastingRecords.likeFiles(world::now));
+        world.restartProxy();
+        abandonClicks(1);
+
+        world.restartProxy();
+        world.run(10);
+
+        world.run(400, () -> assertThat(status()).as("at %s", world.now()).isEqualTo(Status.CRITICAL));
+    }
+
+    @Test
+    void deleting_its_offsets_retires_the_topic() {
+        abandonClicks(1);
+
+        world.committed.remove(CLICKS);
+        world.run(30);
+
+        expectDropped();
+    }
+
+    @Test
+    void so_does_replacing_the_other_members() {
+        abandonClicks(1).stop();
+
+        start(ORDERS, MORE_ORDERS);
+        world.run(30);
+
+        expectDropped();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_rolling_deployment_may_drop_a_topic(boolean lastReaderKeepsOrders) {
+        SimulatedConsumer first = start(CLICKS, ORDERS);
+        SimulatedConsumer last = start(MORE_ORDERS);
+        world.run(120);
+
+        first.stop();
+        if (lastReaderKeepsOrders) {
+            last.reassign(CLICKS, MORE_ORDERS);
+        } else {
+            last.reassign(CLICKS);
+        }
+        SimulatedConsumer successor = lastReaderKeepsOrders ? start(ORDERS) : start(ORDERS, MORE_ORDERS);
+        world.run(240);
+        last.stop();
+        successor.reassign(ORDERS, MORE_ORDERS);
+
+        expectDropped();
+    }
+
+    @Test
+    void so_may_one_whose_new_member_is_idle_until_the_old_one_leaves() {
+        SimulatedConsumer old = start(CLICKS, ORDERS, MORE_ORDERS);
+        world.run(120);
+
+        SimulatedConsumer successor = start();
+        world.run(30);
+        old.stop();
+        successor.reassign(ORDERS, MORE_ORDERS);
+
+        expectDropped();
+    }
+}
