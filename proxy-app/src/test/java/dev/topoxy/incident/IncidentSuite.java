@@ -54,6 +54,7 @@ public final class IncidentSuite {
 
     /** Those that take longest start first. */
     static final List<Incident> ALL = Stream.of(
+                    BacklogIncidents.ALL,
                     SlowRhythms.ALL,
                     QuietSituations.ALL,
                     RestoreSituations.ALL,

@@ -2,6 +2,7 @@ package dev.topoxy.monitor.replay;
 
 import dev.topoxy.monitor.Applications.Status;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
+import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.recording.Mark;
 import dev.topoxy.monitor.recording.Mark.Fault;
 import dev.topoxy.monitor.recording.Mark.Recovered;
@@ -31,6 +32,7 @@ final class Expectations {
     }
 
     private final Recording recording;
+    private final TrueBacklog backlog;
     private final Laws laws;
     private final Sight sight;
     private final Consumer<Violation> violations;
@@ -38,8 +40,9 @@ final class Expectations {
     private final Map<ReplayedProxy, Long> listedSince = new HashMap<>();
     private final Map<Naming, Named> events = new HashMap<>();
 
-    Expectations(Recording recording, Laws laws, Sight sight, Consumer<Violation> violations) {
-        this.recording = recording;
+    Expectations(Tape tape, Laws laws, Sight sight, Consumer<Violation> violations) {
+        recording = tape.recording();
+        backlog = tape.backlog();
         this.laws = laws;
         this.sight = sight;
         this.violations = violations;
@@ -60,6 +63,43 @@ final class Expectations {
                 .anyMatch(healthy -> healthy.at() <= shown.at() && shown.at() <= healthy.until())) {
             checkHealthy(shown);
         }
+        shown.alarms().forEach(alarm -> checkAlarm(alarm, shown));
+        shown.problems().forEach(problem -> checkRuledOut(problem, shown));
+    }
+
+    /** A healthy application gets no alarm, even one that is true by the brokers' offsets. */
+    private void checkAlarm(Problem alarm, Shown shown) {
+        if (laws.faultsBehind(shown).isEmpty() && !isInFirstDelay(shown)) {
+            report(shown, Violation.Type.FALSE_ALARM, "no alarm", alarm);
+        } else if (alarm.kind() == Kind.STOPPED && !laws.isExplained(alarm, shown) && !leavesCauseOpen(alarm, shown)) {
+            report(shown, Violation.Type.WRONG_CAUSE, "that it may also hang", alarm);
+        }
+    }
+
+    /**
+     * Returns whether the application delays its records on purpose, but no record has passed within the proxy's memory.
+     * Until one has, nothing tells it from an application that hangs, and the manual announces an alarm.
+     */
+    private boolean isInFirstDelay(Shown shown) {
+        return recording.marks(Mark.Rhythm.class).stream().anyMatch(rhythm -> rhythm.habit() == Mark.Habit.DELAY)
+                && !(sight.isAsRecorded() && recording.isQuietAt(shown.at()))
+                && backlog.firstPassage(sight.remembersSince(shown)).orElse(Long.MAX_VALUE) > laws.lately(shown);
+    }
+
+    /** A proxy that has never known a member passes on that the brokers list none, and leaves open whether one hangs. */
+    private boolean leavesCauseOpen(Problem alarm, Shown shown) {
+        return alarm.kind() == Kind.STOPPED
+                && sight.hasOnlyFoundEmptyGroup(shown)
+                && alarm.title().equals("No instance is reading")
+                && alarm.text().contains(" hang");
+    }
+
+    /** A script rules out a kind of problem that could be an effect of its fault, but is not. */
+    private void checkRuledOut(Problem problem, Shown shown) {
+        recording.marks(Mark.Never.class).stream()
+                .filter(never -> never.at() <= shown.at() && shown.at() <= never.until())
+                .filter(never -> Plan.word(problem.kind()).equals(never.kind()) && !leavesCauseOpen(problem, shown))
+                .forEach(never -> report(shown, Violation.Type.WRONG_CAUSE, "never " + never.kind(), problem));
     }
 
     private boolean mustList(Shown shown) {

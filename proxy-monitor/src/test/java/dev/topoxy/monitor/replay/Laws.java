@@ -17,15 +17,18 @@ import java.util.function.Consumer;
  *
  * <ol>
  *   <li>An application is never healthy while records are overdue and are not being caught up.
- *   <li>After three minutes of that within the proxy's sight, it has a problem.
+ *   <li>After three minutes of that within the proxy's sight, it has an alarm.
  *   <li>During a fault, each alarm is its cause, an effect of it, or says truly that records wait.
- *   <li>Without a fault, there is no alarm.
+ *   <li>Without a fault, no alarm says anything else. {@link Expectations} forbids that one, too.
  * </ol>
+ *
+ * <p>The first two know only the brokers' offsets, and what a proxy can have seen of them. None looks at a text, or at what
+ * a proxy believes to know.
  */
 final class Laws {
 
     /** From a change at the brokers to a verdict about it: the age of a proxy's offsets, and two diagnoses. */
-    private static final long NOTICING = 30_000;
+    static final long NOTICING = 30_000;
 
     /** Frames may be this far ahead of the truth. */
     private static final long TRUTH_DELAY = 2_000;
@@ -52,7 +55,6 @@ final class Laws {
         checkHealthy(shown);
         checkSilence(shown);
         shown.alarms().forEach(alarm -> checkAlarm(alarm, shown));
-        checkRuledOut(shown);
         checkDuplicates(shown);
         checkDeclaredStop(shown);
     }
@@ -66,36 +68,41 @@ final class Laws {
     }
 
     private void checkHealthy(Shown shown) {
-        if (shown.is(Status.HEALTHY) && backlog.isNeglected(lately(shown), shown.at() + TRUTH_DELAY)) {
+        if (shown.is(Status.HEALTHY) && isNeglectedSince(lately(shown), shown)) {
             violations.accept(shown.violates(Violation.Type.WRONG_HEALTHY, "another status while records are overdue"));
         }
     }
 
+    private boolean isNeglectedSince(long time, Shown shown) {
+        return backlog.isNeglected(time, shown.at() + TRUTH_DELAY, sight.watchedFrom(shown));
+    }
+
     /** Returns the earliest time that a verdict may still be about. */
-    private long lately(Shown shown) {
+    long lately(Shown shown) {
         return shown.at() - NOTICING - sight.summaryDelay();
     }
 
     private void checkSilence(Shown shown) {
-        if (!backlog.isNeglected(shown.at(), shown.at() + TRUTH_DELAY) || !sight.showsOffsets(shown)) {
+        if (!isNeglectedSince(shown.at(), shown) || !sight.showsOffsets(shown)) {
             neglectSeenSince.remove(shown.proxy());
             return;
         }
         long since = neglectSeenSince.computeIfAbsent(shown.proxy(), first -> shown.at());
         if (shown.at() - Math.max(since, sight.unbrokenSince(shown)) >= LONGEST_SILENCE
-                && shown.problems().isEmpty()) {
+                && shown.alarms().isEmpty()) {
             violations.accept(shown.violates(
-                    Violation.Type.SILENT, "a problem, as records are overdue since " + Plan.seconds(since)));
+                    Violation.Type.SILENT, "an alarm, as records are overdue since " + Plan.seconds(since)));
         }
     }
 
     private void checkAlarm(Problem alarm, Shown shown) {
+        if (isExplained(alarm, shown) || isTrueSymptom(alarm, shown)) {
+            return;
+        }
         List<Fault> faults = faultsBehind(shown);
         if (faults.isEmpty()) {
-            if (!isTrueSymptom(alarm, shown) || !isInFirstDelay(shown)) {
-                violations.accept(shown.violates(Violation.Type.FALSE_ALARM, "no alarm", alarm));
-            }
-        } else if (faults.stream().noneMatch(fault -> explains(fault, alarm.kind())) && !isTrueSymptom(alarm, shown)) {
+            violations.accept(shown.violates(Violation.Type.FALSE_ALARM, "no alarm", alarm));
+        } else {
             List<String> causes =
                     faults.stream().flatMap(fault -> fault.kinds().stream()).toList();
             violations.accept(shown.violates(Violation.Type.WRONG_CAUSE, "only " + causes + " and effects", alarm));
@@ -122,6 +129,11 @@ final class Laws {
                 .orElse(fault.until());
     }
 
+    /** Returns whether an alarm is the cause or an effect of a fault. */
+    boolean isExplained(Problem alarm, Shown shown) {
+        return faultsBehind(shown).stream().anyMatch(fault -> explains(fault, alarm.kind()));
+    }
+
     private static boolean explains(Fault fault, Kind kind) {
         return fault.kinds().isEmpty()
                 || fault.kinds().stream()
@@ -129,43 +141,12 @@ final class Laws {
                         .anyMatch(cause -> kind == cause || kind.isEffectOf(cause));
     }
 
-    /** Returns whether an alarm only says that records wait, and they do. */
+    /** Returns whether an alarm only says what the brokers do: that records wait, or that they wait for an empty group. */
     private boolean isTrueSymptom(Problem alarm, Shown shown) {
         return (alarm.kind() == Kind.NO_PROGRESS
                         || alarm.kind() == Kind.FALLING_BEHIND
-                        || onlySaysNoMember(alarm, shown))
+                        || (alarm.kind() == Kind.STOPPED && sight.hasOnlyFoundEmptyGroup(shown)))
                 && (backlog.hasWaited(shown.at()) || backlog.hasWaited(lately(shown)));
-    }
-
-    /** A proxy that has never known a member passes on that the brokers list none, and leaves open whether one hangs. */
-    private boolean onlySaysNoMember(Problem alarm, Shown shown) {
-        return alarm.kind() == Kind.STOPPED
-                && sight.hasOnlyFoundEmptyGroup(shown)
-                && alarm.title().equals("No instance is reading")
-                && alarm.text().contains(" hang");
-    }
-
-    /**
-     * Returns whether the application delays its records on purpose, but no record has passed within the proxy's memory.
-     * Until one has, nothing tells it from an application that hangs, so its records are overdue like any others.
-     */
-    private boolean isInFirstDelay(Shown shown) {
-        return recording.marks(Mark.Rhythm.class).stream().anyMatch(rhythm -> rhythm.habit() == Mark.Habit.DELAY)
-                && !(sight.isAsRecorded() && recording.isQuietAt(shown.at()))
-                && backlog.firstPassage(sight.remembersSince(shown)).orElse(Long.MAX_VALUE) > lately(shown);
-    }
-
-    /** A script rules out a kind of problem that could be an effect of its fault, but is not. */
-    private void checkRuledOut(Shown shown) {
-        for (Mark.Never never : recording.marks(Mark.Never.class)) {
-            if (never.at() <= shown.at() && shown.at() <= never.until()) {
-                shown.problems().stream()
-                        .filter(problem ->
-                                Plan.word(problem.kind()).equals(never.kind()) && !onlySaysNoMember(problem, shown))
-                        .forEach(problem -> violations.accept(
-                                shown.violates(Violation.Type.WRONG_CAUSE, "never " + never.kind(), problem)));
-            }
-        }
     }
 
     /** A declaration must not hide a false alarm: a proxy that may ask knows when a job has left no records. */

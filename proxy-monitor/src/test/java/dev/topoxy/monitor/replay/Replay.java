@@ -12,10 +12,12 @@ import dev.topoxy.monitor.testkit.LastingRecords;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -48,6 +50,8 @@ final class Replay {
     /** The first violation of each type, in the order of time. */
     private final Map<Violation.Type, Violation> violations = new LinkedHashMap<>();
 
+    private final Set<Violation.Type> brokenLaws = EnumSet.noneOf(Violation.Type.class);
+
     private Replay(Tape tape, Plan plan, Consumer<Shown> onlooker) {
         this.onlooker = onlooker;
         this.tape = tape;
@@ -60,10 +64,13 @@ final class Replay {
         clients = new ReplayedClients(tape, random.split(), this::now);
         fleet = new MemoryFleet(recording, random.split(), this::now);
         Sight sight = new Sight(tape, plan, runs);
-        laws = new Laws(tape, sight, this::add);
-        expectations = new Expectations(recording, laws, sight, this::add);
+        laws = new Laws(tape, sight, violation -> {
+            brokenLaws.add(violation.type());
+            add(violation);
+        });
+        expectations = new Expectations(tape, laws, sight, this::add);
         exports = new ExportCheck(recording, plan, sight, this::add);
-        restarts = new RestartCheck(recording, plan, this::add);
+        restarts = new RestartCheck(recording, plan, sight, this::add);
         journal = new Journal(recording, plan);
     }
 
@@ -90,6 +97,11 @@ final class Replay {
         return violations.values().stream()
                 .filter(each -> each.type() != Violation.Type.VAGUE)
                 .toList();
+    }
+
+    /** Returns the violations that the {@link Laws} have found by themselves. */
+    Set<Violation.Type> brokenLaws() {
+        return brokenLaws;
     }
 
     boolean isVague() {

@@ -7,17 +7,26 @@ import dev.topoxy.monitor.recording.Mark;
 import dev.topoxy.monitor.recording.Mark.Fault;
 import dev.topoxy.monitor.recording.Recording;
 import dev.topoxy.monitor.recording.RecordingFiles;
+import dev.topoxy.monitor.recording.Truth;
 import dev.topoxy.monitor.recording.WireEvent;
 import dev.topoxy.monitor.replay.Plan.Disturbance;
 import dev.topoxy.monitor.share.fleet.Mode;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Shows that replays can fail, by giving real recordings wrong marks, and that they are faithful. */
 @Tag("long")
@@ -79,6 +88,40 @@ class ReplayTest {
         // Without its rhythm, this healthy application lets its records wait ten times too long.
         assertThat(types(play(RecordingFiles.PROJECT.read("checkpoints-5min"))))
                 .containsExactlyInAnyOrder(Violation.Type.WRONG_HEALTHY, Violation.Type.SILENT);
+    }
+
+    /** The proxy sees the traffic of a reader that keeps up, and so stays silent. The brokers tell another story. */
+    @ParameterizedTest
+    @ValueSource(ints = {80, 95})
+    void the_laws_alone_demand_an_alarm_for_a_reader_that_manages_most_of_its_input(int percent) {
+        Recording steady = RecordingFiles.PROJECT.read("ordinary-steady");
+        List<Truth> truths = LongStream.rangeClosed(0, steady.length() / 1_000)
+                .mapToObj(second -> withSlowReader(steady.truthAt(second * 1_000), second, percent))
+                .toList();
+        Tape tape = new Tape(new Recording(
+                steady.name(), steady.start(), steady.length(), true, steady.events(), truths, List.of()));
+
+        assertThat(Replay.play(tape, Plan.asRecorded(tape)).brokenLaws())
+                .contains(Violation.Type.WRONG_HEALTHY, Violation.Type.SILENT);
+    }
+
+    /** Adds an input that gets 100 records a second, has a backlog, and is committed every 30 seconds. */
+    private static Truth withSlowReader(Truth truth, long second, int percent) {
+        TopicPartition slow = new TopicPartition("slow", 0);
+        long end = 10_000 + 100 * second;
+        Map<TopicPartition, Truth.Log> logs = new HashMap<>(truth.logs());
+        logs.put(slow, new Truth.Log(0, end, end));
+        Map<TopicPartition, OffsetAndMetadata> commits =
+                new HashMap<>(truth.commits().orElse(Map.of()));
+        commits.put(slow, new OffsetAndMetadata(second / 30 * 30 * percent));
+        return new Truth(
+                second * 1_000,
+                truth.brokers(),
+                truth.topics(),
+                logs,
+                Optional.of(commits),
+                truth.descriptions(),
+                truth.transactions());
     }
 
     @Test

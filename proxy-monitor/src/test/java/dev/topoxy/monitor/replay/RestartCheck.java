@@ -31,14 +31,16 @@ final class RestartCheck {
 
     private final Recording recording;
     private final Plan plan;
+    private final Sight sight;
     private final Consumer<Violation> violations;
 
     /** By the number of the proxy. */
     private final Map<Integer, Naming> namings = new HashMap<>();
 
-    RestartCheck(Recording recording, Plan plan, Consumer<Violation> violations) {
+    RestartCheck(Recording recording, Plan plan, Sight sight, Consumer<Violation> violations) {
         this.recording = recording;
         this.plan = plan;
+        this.sight = sight;
         this.violations = violations;
     }
 
@@ -74,7 +76,8 @@ final class RestartCheck {
 
     private void checkSuccessor(Naming last, Shown shown) {
         boolean isSaved = plan.store() != Plan.Store.MEMORY && last.until - last.since >= DIAGNOSIS;
-        if (shown.is(Status.HEALTHY) && (isSaved || isAboutWaitingRecords(last.problem))) {
+        if (shown.is(Status.HEALTHY)
+                && (isSaved || (isAboutWaitingRecords(last.problem) && !sight.hasMissedHistory(shown)))) {
             report(shown, last, Violation.Type.WRONG_HEALTHY, "not healthy");
         } else if (isSaved
                 && knowsApplication(shown)

@@ -38,6 +38,9 @@ final class Sight {
     /** From the end of a disturbance to a healthy status, unless two commits take longer. */
     private static final long CALMING = 120_000;
 
+    private static final Set<ApiKeys> OFFSET_APIS =
+            Set.of(ApiKeys.OFFSET_COMMIT, ApiKeys.TXN_OFFSET_COMMIT, ApiKeys.OFFSET_FETCH);
+
     private final Tape tape;
     private final Plan plan;
     private final List<ReplayedProxy> runs;
@@ -93,7 +96,7 @@ final class Sight {
     /**
      * Returns whether the evidence of a fault has ended with the proxies that saw it. That is the case for an event, for an
      * application that has sent nothing since, and for errors that no running proxy has seen for the fault's bound.
-     * Waiting records are evidence that lasts, as long as the brokers can be asked for them.
+     * Waiting records are evidence that lasts, as long as the brokers can be asked, and their history does not matter.
      */
     boolean isEvidenceLost(Fault fault, Shown shown) {
         OptionalLong restarted = disturbances(shown)
@@ -105,7 +108,7 @@ final class Sight {
             return false;
         }
         if (fault.lasts() && fault.bound() > ERROR_BOUND) {
-            return plan.rights() != Plan.Rights.ALL;
+            return plan.rights() != Plan.Rights.ALL || hasMissedHistory(shown);
         }
         long latest = shown.at() - fault.bound() - summaryDelay();
         Set<Errors> evidence = errors(runs.stream(), fault.began(), fault.at() + fault.bound());
@@ -168,6 +171,18 @@ final class Sight {
                 .reduce(shown.proxy().startedAt(), Math::max);
     }
 
+    /** Returns the time from which a proxy has watched the offsets itself. */
+    long watchedFrom(Shown shown) {
+        return shown.proxy().startedAt();
+    }
+
+    /** Returns whether only what has happened before the start of a proxy shows that the waiting records are neglected. */
+    boolean hasMissedHistory(Shown shown) {
+        long lately = shown.at() - Laws.NOTICING - summaryDelay();
+        return tape.backlog().isNeglected(shown.at(), shown.at(), 0)
+                && !tape.backlog().isNeglected(lately, shown.at(), watchedFrom(shown));
+    }
+
     /** Returns the time before which a proxy knows nothing, not even from a store. */
     long remembersSince(Shown shown) {
         return plan.store() == Plan.Store.MEMORY ? shown.proxy().startedAt() : 0;
@@ -190,8 +205,13 @@ final class Sight {
                                         .truthAt(shown.at())
                                         .brokers()
                                         .isEmpty()
-                        : Shown.figure(shown.proxy(), plan.recording(), Mark.Quantity.LAG)
-                                .isPresent());
+                        : hasCarriedOffsets(shown));
+    }
+
+    /** Without queries, the ends of partitions come from recent fetches, and the offsets from a commit or a lookup. */
+    private boolean hasCarriedOffsets(Shown shown) {
+        return tape.lastResponse(Set.of(ApiKeys.FETCH), shown.at()) > shown.at() - LISTING
+                && tape.lastResponse(OFFSET_APIS, shown.at()) > unbrokenSince(shown) + RECONNECTING;
     }
 
     /** Returns whether any proxy has been away so recently that partitions may still change hands. */

@@ -3,17 +3,28 @@ package dev.topoxy.monitor.replay;
 import dev.topoxy.monitor.recording.Mark;
 import dev.topoxy.monitor.recording.Recording;
 import dev.topoxy.monitor.recording.Truth;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Which records really wait for the application of a recording, by the brokers' truth alone. It shares no code with the
  * monitor. Times are in milliseconds.
+ *
+ * <p>Overdue records are neglected if the lag has not fallen between the last commits, or if it has risen to a new peak
+ * after a fall, and is still above the end of that fall.
  */
 final class TrueBacklog {
 
@@ -23,15 +34,19 @@ final class TrueBacklog {
     /** Kafka's default, for which a transaction may hold back records in addition. */
     private static final long TRANSACTION_TIMEOUT = 60_000;
 
+    /** A lag that has fallen for this long is more than the sawtooth of commits. */
+    private static final long FALL = 120_000;
+
     /** This many offsets at the end of a partition may be markers of transactions. */
     static final long MARKERS = 2;
 
     private static final int SECOND = 1_000;
 
-    private record Offsets(long committed, long lastStable, long end) {}
+    /** @param committedAt when the committed offset last changed */
+    private record Offsets(long committed, long committedAt, long lastStable, long end) {}
 
     /** The offsets of a partition in each second. */
-    private record Input(List<Offsets> seconds) {
+    private record Input(String topic, List<Offsets> seconds) {
 
         Offsets at(long time) {
             return seconds.get((int) Math.max(0, Math.min(time / SECOND, seconds.size() - 1)));
@@ -50,16 +65,38 @@ final class TrueBacklog {
             long readable = Math.min(at(time - limit).lastStable, at(time).end) - at(time).committed;
             return Math.max(readable, olderThan(limit + TRANSACTION_TIMEOUT, time)) > MARKERS;
         }
+
+        /** Returns the growth of the lag per millisecond, from commit to commit if a period has two. */
+        double growth(long period, long time) {
+            long last = at(time).committedAt;
+            long first = last;
+            while (first > 0 && at(first - SECOND).committedAt >= Math.max(SECOND, last - period)) {
+                first = at(first - SECOND).committedAt;
+            }
+            return first < last && last > time - period
+                    ? (double) (lag(last) - lag(first)) / (last - first)
+                    : (double) (lag(time) - lag(time - period)) / period;
+        }
     }
 
+    private final Recording recording;
     private final List<Input> inputs;
-    private final long length;
     private final long overdueAfter;
 
+    /** The seconds with neglected records, by the time from which they are watched. */
+    private final Map<Long, BitSet> neglect = new HashMap<>();
+
     TrueBacklog(Recording recording) {
-        length = recording.length();
+        this.recording = recording;
+        Set<String> topics = Stream.concat(
+                        Stream.of("in." + recording.name()),
+                        recording.truths().stream()
+                                .flatMap(truth -> truth.commits().orElse(Map.of()).keySet().stream())
+                                .map(TopicPartition::topic))
+                .collect(Collectors.toSet());
         inputs = recording.truths().stream()
-                .flatMap(truth -> truth.commits().orElse(Map.of()).keySet().stream())
+                .flatMap(truth -> truth.logs().keySet().stream())
+                .filter(partition -> topics.contains(partition.topic()))
                 .distinct()
                 .map(partition -> follow(partition, recording))
                 .toList();
@@ -72,34 +109,102 @@ final class TrueBacklog {
 
     /** Offsets stay as they were while the brokers do not answer. Without a commit, all records wait. */
     private static Input follow(TopicPartition partition, Recording recording) {
-        List<Offsets> seconds = new ArrayList<>(List.of(new Offsets(0, 0, 0)));
+        List<Offsets> seconds = new ArrayList<>(List.of(new Offsets(0, 0, 0, 0)));
         Truth.Log log = new Truth.Log(0, 0, 0);
         long committed = 0;
+        long committedAt = 0;
         for (long time = SECOND; time <= recording.length(); time += SECOND) {
             Truth truth = recording.truthAt(time);
             log = truth.logs().getOrDefault(partition, log);
             if (truth.commits().isPresent()) {
                 var commit = truth.commits().get().get(partition);
-                committed = commit == null ? 0 : commit.offset();
+                long offset = commit == null ? 0 : commit.offset();
+                committedAt = offset == committed ? committedAt : time;
+                committed = offset;
             }
-            seconds.add(new Offsets(Math.max(committed, log.start()), log.lastStable(), log.end()));
+            seconds.add(new Offsets(Math.max(committed, log.start()), committedAt, log.lastStable(), log.end()));
         }
-        return new Input(seconds);
+        return new Input(partition.topic(), seconds);
     }
 
-    /** Returns whether records were overdue, and were not being caught up, during a whole period. */
-    boolean isNeglected(long from, long until) {
-        return IntStream.rangeClosed(0, (int) (until - from) / SECOND)
-                .allMatch(second -> isNeglected(from + (long) second * SECOND));
+    /**
+     * Returns whether records were overdue, and were not being caught up, during a whole period.
+     *
+     * @param watchedFrom what has happened before this time does not count
+     */
+    boolean isNeglected(long from, long until, long watchedFrom) {
+        BitSet seconds = neglect.computeIfAbsent(watchedFrom, this::findNeglect);
+        return from >= 0
+                && IntStream.rangeClosed((int) from / SECOND, (int) Math.min(until, recording.length()) / SECOND)
+                        .allMatch(seconds::get);
     }
 
-    private boolean isNeglected(long time) {
-        return inputs.stream()
-                .filter(input -> input.hasOverdue(overdueAfter, time))
-                .map(input -> input.lag(time) - input.lag(time - overdueAfter))
-                .reduce(Long::sum)
-                .filter(growth -> growth >= 0)
-                .isPresent();
+    private BitSet findNeglect(long watchedFrom) {
+        List<Input> known = inputs.stream()
+                .filter(input -> !wasLeftBy(watchedFrom, input.topic))
+                .toList();
+        BitSet seconds = new BitSet();
+        Wait wait = new Wait();
+        for (long now = 0; now <= recording.length(); now += SECOND) {
+            long time = now;
+            List<Input> overdue = known.stream()
+                    .filter(input -> input.hasOverdue(overdueAfter, time))
+                    .toList();
+            boolean commits = known.stream().anyMatch(input -> input.at(time).committedAt > time - overdueAfter);
+            if (overdue.isEmpty() || !commits || time < watchedFrom) {
+                wait = new Wait();
+            }
+            boolean hasLostGround =
+                    wait.add(known.stream().mapToLong(input -> input.lag(time)).sum(), time);
+            double growth = overdue.stream()
+                    .mapToDouble(input -> input.growth(overdueAfter, time))
+                    .sum();
+            seconds.set((int) time / SECOND, !overdue.isEmpty() && (growth >= 0 || hasLostGround));
+        }
+        return seconds;
+    }
+
+    /** The total lag of an application that commits, since its records became overdue. */
+    private static final class Wait {
+        private long peak = -1;
+        private long peakAt;
+        private long lowest = Long.MAX_VALUE;
+        private long lowestBeforePeak = Long.MAX_VALUE;
+
+        /** Returns whether the lag is higher than it was before its last peak. */
+        boolean add(long lag, long time) {
+            if (lag > peak) {
+                lowestBeforePeak = lowest == Long.MAX_VALUE ? lowestBeforePeak : lowest;
+                lowest = Long.MAX_VALUE;
+                peak = lag;
+                peakAt = time;
+            } else if (time - peakAt >= FALL) {
+                lowest = Math.min(lowest, lag);
+            }
+            lowestBeforePeak = lag <= lowestBeforePeak ? Long.MAX_VALUE : lowestBeforePeak;
+            return lag > lowestBeforePeak;
+        }
+    }
+
+    /**
+     * Returns whether a classic group has only read other topics since a time. To the brokers, such a topic looks like one
+     * that a deployment has dropped.
+     */
+    private boolean wasLeftBy(long time, String topic) {
+        List<String> assigned = recording.truths().stream()
+                .filter(truth -> time > 0 && truth.at() >= time + COMMIT_INTERVAL)
+                .map(truth -> truth.descriptions().get(ApiKeys.DESCRIBE_GROUPS))
+                .flatMap(Stream::ofNullable)
+                .flatMap(response -> ((DescribeGroupsResponseData) response).groups().stream())
+                .flatMap(group -> group.members().stream())
+                .filter(member -> member.memberAssignment().length > 0)
+                .flatMap(member ->
+                        ConsumerProtocol.deserializeAssignment(ByteBuffer.wrap(member.memberAssignment()))
+                                .partitions()
+                                .stream())
+                .map(TopicPartition::topic)
+                .toList();
+        return !assigned.isEmpty() && !assigned.contains(topic);
     }
 
     /** Returns whether anything has waited for longer than a default commit interval, even if that is usual here. */
@@ -114,7 +219,7 @@ final class TrueBacklog {
 
     /** Returns when a record that arrives after some time is first committed, which shows how long records wait. */
     OptionalLong firstPassage(long from) {
-        return Stream.iterate(from, time -> time <= length, time -> time + SECOND)
+        return Stream.iterate(from, time -> time <= recording.length(), time -> time + SECOND)
                 .mapToLong(Long::longValue)
                 .filter(time -> inputs.stream().anyMatch(input -> input.at(time).committed > input.at(from).end))
                 .findFirst();

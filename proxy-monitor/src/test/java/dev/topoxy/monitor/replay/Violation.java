@@ -10,7 +10,7 @@ record Violation(long at, Type type, String detail) {
     enum Type {
         FALSE_ALARM,
         WRONG_CAUSE,
-        /** Records have been overdue for three minutes without a problem. */
+        /** Records have been overdue for three minutes without an alarm. */
         SILENT,
         NOT_NAMED,
         WRONG_WORDS,
