@@ -216,6 +216,8 @@ final class Memberships {
         Entry entry = find(groupId).orElseGet(() -> new Entry(groupId, nanoTime.getAsLong(), clockOffset()));
         change.accept(entry);
         boolean isApplication = entry.isApplication();
+        // Console consumers must not keep out the groups that are meant to last.
+        shortage(groupId).ifPresent(full -> others.removeEldestIf(eldest -> eldest.isSingleUse));
         (isApplication ? applications : others).put(groupId, entry);
         (isApplication ? others : applications).remove(groupId);
     }
