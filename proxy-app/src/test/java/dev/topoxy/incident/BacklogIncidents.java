@@ -47,7 +47,7 @@ final class BacklogIncidents {
         String clicks = "clicks." + scene.name;
         scene.createTopic(clicks, 1, Map.of());
         var unused = scene.every(Duration.ofMillis(500), () -> {
-            var sent = scene.stage.producer.send(new ProducerRecord<>(clicks, "key", "ordinary"));
+            var unusedResult = scene.stage.producer.send(new ProducerRecord<>(clicks, "key", "ordinary"));
         });
         scene.feed(2);
         AtomicBoolean runs = new AtomicBoolean(true);

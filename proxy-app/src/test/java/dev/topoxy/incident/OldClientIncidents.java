@@ -65,7 +65,7 @@ final class OldClientIncidents {
         ClassicApp app = run(scene);
         var unused = scene.every(Duration.ofSeconds(25), () -> {
             for (int partition : List.of(0, 1)) {
-                var sent = scene.stage.producer.send(
+                var unusedResult = scene.stage.producer.send(
                         new ProducerRecord<>(scene.input, partition, "key", FragileCopy.FLAKY + System.nanoTime()));
             }
             scene.watch.repetition(app);
