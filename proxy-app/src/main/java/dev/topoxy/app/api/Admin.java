@@ -37,7 +37,11 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.LoggerFactory;
 
-/** The admin server. Serves health checks from the start, and everything else from {@link #serve} on. */
+/**
+ * Assembles the admin port: starts its HTTP server, lists its routes, and runs the background checks of the brokers.
+ * Health checks are served from the start. The web page, the API and metrics are served once {@link #serve} has been
+ * called.
+ */
 public final class Admin implements AutoCloseable {
 
     private static final RateLimitedLog log =

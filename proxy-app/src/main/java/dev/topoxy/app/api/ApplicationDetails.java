@@ -28,7 +28,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that is known about an application.
+ * The API response with everything that Topoxy knows about one Streams application: its status, topics, tasks, members,
+ * rebalances and waiting deployment.
  *
  * @param notChecked the kinds of risks that may be missing from the summary
  * @param learned sentences about what Topoxy has learned to be normal for it

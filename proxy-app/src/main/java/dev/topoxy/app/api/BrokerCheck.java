@@ -14,8 +14,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Checks whether at least one bootstrap server or known broker of a cluster accepts connections. Running clients need no
- * bootstrap server, so its failure must not take the proxy away from them. Runs periodically.
+ * A periodic readiness check of whether at least one bootstrap server or known broker of a cluster accepts TCP
+ * connections. Known brokers count because running clients need no bootstrap server: the proxy must stay ready for them
+ * when only the bootstrap servers are down.
  */
 final class BrokerCheck implements Runnable {
 

@@ -4,7 +4,8 @@ import dev.topoxy.monitor.observe.activity.BrokerTime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long a broker has taken to respond to an application in the last minute.
+ * Part of the API response about an application: how long one broker has taken to respond to the application's clients
+ * in the last minute.
  *
  * @param responseMs the usual time; null if the broker has only answered long polls, or nothing
  * @param overdueMs how long the oldest open request is overdue

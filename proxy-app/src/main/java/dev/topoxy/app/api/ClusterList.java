@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The clusters of a proxy.
+ * The API response that lists the Kafka clusters behind this proxy.
  *
  * @param shortages effect and fix for each bound on memory that has been reached
  */

@@ -18,8 +18,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Finds the cluster, group and version that a request names. Responds with status 404 if there is no match. Endpoints get
- * all their data here, restricted to the applications that the caller may view. The others seem not to exist.
+ * Looks up the cluster, group and topology version that an API request names, and responds with status 404 if there is
+ * no match.
+ *
+ * <p>Endpoints get all their data here, restricted to the applications that the caller may view. To the caller, other
+ * applications seem not to exist.
  */
 final class Clusters {
 

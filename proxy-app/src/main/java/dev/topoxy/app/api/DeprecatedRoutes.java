@@ -3,7 +3,10 @@ package dev.topoxy.app.api;
 import dev.topoxy.app.http.Route;
 import java.util.List;
 
-/** The deprecated routes {@code outline.*}. An outline is the former name of a partial topology. */
+/**
+ * Keeps the deprecated API paths {@code outline.*} working, as aliases of {@code partial-topology.*}. A partial
+ * topology has the topics of an application, but not its processors.
+ */
 final class DeprecatedRoutes {
 
     private DeprecatedRoutes() {}

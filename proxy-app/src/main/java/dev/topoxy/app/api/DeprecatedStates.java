@@ -5,7 +5,10 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Former names of the states of a group. They remain valid in queries, and as keys of the counts of a cluster. */
+/**
+ * Former API names for the states of a group's topology description. They remain valid in the query parameter
+ * {@code state}, and as keys in a cluster's counts of groups.
+ */
 final class DeprecatedStates {
 
     static final Map<String, DescriptionState> BY_NAME = Collections.unmodifiableMap(new TreeMap<>(Map.of(

@@ -14,7 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The differences between two descriptions, and their consequences.
+ * The API response with the differences between two topology descriptions, and the consequences of deploying the
+ * change, such as lost state.
  *
  * @param partial true if only topics were compared, because a version has no description
  */

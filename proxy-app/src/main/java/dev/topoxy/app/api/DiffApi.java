@@ -18,7 +18,7 @@ import dev.topoxy.filters.topology.diff.TopologyDiff;
 import java.util.List;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
-/** API endpoints that compare two descriptions, of one group or of two groups. */
+/** API endpoints that compare two topology descriptions: two versions of one group, or those of two groups. */
 record DiffApi(Clusters clusters, Drawings drawings) {
 
     /** The memory for a comparison and its text, as a multiple of the size of one description. */

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Marks an application that is only known from the brokers.
+ * Part of the API response about an application that does not connect through Topoxy, and that was found by querying
+ * the brokers. Tells the user how to connect the application, and why.
  *
  * @param time when they last described it
  * @param gains what Topoxy would add if the application connected through it

@@ -12,7 +12,10 @@ import dev.topoxy.core.limit.HeapShare;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Converts diagrams to text, or lays them out for the web page and for images. Caches layouts. Thread-safe. */
+/**
+ * Turns diagrams of topologies into API responses: DOT or Mermaid text, an SVG image, or a layout for the web page.
+ * Caches the layouts. Thread-safe.
+ */
 final class Drawings {
 
     /** Measured heap for each of ELK's nodes, with its ports and edges. */

@@ -28,7 +28,8 @@ import java.util.function.Supplier;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
- * API endpoints for clusters, their groups, and the descriptions of each group.
+ * API endpoints that list the clusters and their streams groups, and return the topology descriptions of a group in
+ * several formats.
  *
  * @param shortages returns the bounds on memory that have been reached
  * @param maxListBytes limit for the heap size of the names of topics and stores in a list of groups

@@ -8,7 +8,10 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The versions of a group that have run, newest first, those that were rejected, and those that wait to run. */
+/**
+ * The API response with the versions of a group's topology: those that have run, newest first, those that the review of
+ * a deployment has rejected, and those that were published but have not run yet.
+ */
 public record GroupHistory(
         String group,
         List<Version> versions,

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import java.util.List;
 
 /**
- * One page of the groups of a cluster.
+ * The API response with one page of the streams groups of a cluster.
  *
  * @param skipped number of descriptions that a search could not read
  * @param shortages effect and fix for each bound on memory that has been reached

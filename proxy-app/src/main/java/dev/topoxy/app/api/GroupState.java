@@ -11,7 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group and the state of its description.
+ * The API response about one streams group: whether its topology description is stored, why, and an overview of that
+ * description.
  *
  * @param problem reason why a stored description cannot be read, or why names are omitted
  * @param topologyChanges null for a classic application, whose deployments are not reviewed

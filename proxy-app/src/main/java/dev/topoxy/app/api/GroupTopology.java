@@ -13,7 +13,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Source;
 import org.jspecify.annotations.Nullable;
 
-/** One version of a group's topology. */
+/** The API response with one version of a group's topology description: its subtopologies, nodes and global stores. */
 record GroupTopology(@JsonUnwrapped GroupHistory.Version version, String group, Description topology) {
 
     record Description(List<Subtopology> subtopologies, List<GlobalStore> globalStores) {}

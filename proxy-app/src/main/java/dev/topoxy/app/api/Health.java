@@ -18,15 +18,20 @@ import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports whether the proxy can serve clients, and what does not work. A load balancer stops using a proxy that is not
- * ready. Readiness therefore depends only on conditions without which the relay cannot work. Thread-safe.
+ * Serves the probes {@code /livez}, {@code /startupz} and {@code /readyz}. Thread-safe.
+ *
+ * <p>A load balancer stops using a proxy that is not ready, so readiness depends only on conditions without which no
+ * traffic can be relayed. Other failed conditions, such as an unavailable description store, are reported as degraded.
  */
 public final class Health implements MetricSource {
 
     private static final RateLimitedLog log =
             new RateLimitedLog(LoggerFactory.getLogger(Health.class), Duration.ofMinutes(1));
 
-    /** Clients have given up their requests by then, and no load delays a timer for so long. */
+    /**
+     * How long an event loop may be stuck before the liveness probe fails. Clients have given up their requests by
+     * then, and mere load does not delay a timer for so long.
+     */
     private static final Duration MAX_STUCK = Duration.ofMinutes(1);
 
     /** The effect of a failed condition. */

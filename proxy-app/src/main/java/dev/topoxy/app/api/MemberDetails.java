@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of an application, as its heartbeats and its metrics show it.
+ * Part of the API response about an application: one member of its group, as the member's heartbeats and client metrics
+ * show it.
  *
  * @param waitingSince time since which a member of a new version waits
  */
@@ -68,7 +69,10 @@ public record MemberDetails(
                     member.partitions().map(Partitions::names).orElse(null));
         }
 
-        /** The metrics of a member outlive it. It is only known to be gone if all members of its group are known. */
+        /**
+         * Returns the state of a member that has reported metrics, but is not listed in the group. Metrics outlive
+         * their member, so the member counts as gone, but only if all members of the group are known.
+         */
         static Heartbeats ofUnlisted(Application application) {
             return application.membership().equals(Membership.NONE)
                             || application.instances().isPartial()

@@ -7,7 +7,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Kinds of risks that an application may have, although they are not listed.
+ * Part of the API response about an application: kinds of risks that Topoxy could not check, and why. The application
+ * may have these risks, although they are not listed.
  *
  * @param right what Topoxy's user lacks
  */

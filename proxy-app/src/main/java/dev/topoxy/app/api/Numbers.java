@@ -9,7 +9,9 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Rounds the numbers of responses. A number that is unknown becomes null. */
+/**
+ * Rounds numbers and times for API responses. An unknown value becomes null, which leaves its field out of the JSON.
+ */
 final class Numbers {
 
     private Numbers() {}

@@ -14,7 +14,10 @@ import java.util.HashSet;
 import java.util.Set;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
-/** API endpoint that takes the description of an application whose clients cannot push it. */
+/**
+ * API endpoint to which users upload the output of {@code Topology#describe()}, for an application whose clients cannot
+ * push their topology description.
+ */
 record PublishApi(Clusters clusters) {
 
     /** The id of an application is a prefix of the names of its topics. */

@@ -8,7 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stores that one thread brings up to date for one purpose.
+ * Part of the API response about an application: the progress of one thread in restoring state stores from their
+ * topics, for one role, such as active or standby tasks.
  *
  * @param thread null for global tables
  * @param remaining offsets, of which a compacted topic has more than records

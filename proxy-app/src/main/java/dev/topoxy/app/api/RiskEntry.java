@@ -10,7 +10,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Harm that has not begun.
+ * One risk of an application, in API responses and in {@code topoxy audit}. A risk is a condition that has done no harm
+ * yet, but can, such as a topic setting that may lose data.
  *
  * @param deadline when it can begin, if time alone brings it about
  * @param command for the first of the topics

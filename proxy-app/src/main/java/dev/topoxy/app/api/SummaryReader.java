@@ -7,7 +7,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Reads the summaries of many groups. Counts descriptions that cannot be read instead of failing. */
+/**
+ * Reads the names of the topics and state stores that groups use, for API requests that search many groups. A topology
+ * description that cannot be read is counted as skipped, and does not fail the request.
+ */
 final class SummaryReader {
 
     private final GroupCatalog cluster;

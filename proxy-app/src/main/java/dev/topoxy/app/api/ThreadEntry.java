@@ -7,7 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a stream thread or a consumer has done in the last minutes.
+ * Part of the API response about an application: what one stream thread or consumer has done or waited for in the last
+ * minutes.
  *
  * @param spans oldest first, so that the last one is its present activity
  */

@@ -18,7 +18,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has happened to an application between two times.
+ * The API response with the timeline of an application: its events, such as rebalances and problems, and its lag
+ * between two times.
  *
  * @param durable whether the events survive a restart of the proxy
  * @param incomplete why events are missing

@@ -24,7 +24,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A topic that an application reads or writes.
+ * Part of the API response about an application: one topic that it reads or writes, with the rates and the lag in each
+ * partition.
  *
  * @param estimates names of the numbers that are not exact
  * @param partitions those whose lag is known

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Node;
 
-/** Whether the addresses that the brokers and the proxy advertise can be reached from this machine. */
+/**
+ * The checks of {@code topoxy doctor} for whether this machine can reach the addresses that the brokers and the proxy
+ * advertise.
+ */
 record AddressChecks(ClusterConfig cluster) {
 
     private static final String BROKERS = "broker addresses";

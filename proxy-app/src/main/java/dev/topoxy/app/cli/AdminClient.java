@@ -29,7 +29,10 @@ import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Option;
 import org.apache.commons.cli.Options;
 
-/** Sends requests to the admin server of a proxy. */
+/**
+ * The HTTP client with which commands such as {@code topoxy top} call the admin port of a running proxy. Turns failures
+ * into messages that name the fix.
+ */
 final class AdminClient {
 
     /** For the help of commands that use the admin server. */

@@ -16,7 +16,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What a new version of an application is compared with.
+ * The topologies with which {@code topoxy check-topology} compares a new version of an application: the running one and
+ * its predecessors, from a proxy or from a file.
  *
  * @param earlier the versions that have run before the running one
  * @param allowed the group's {@code topology.changes}; empty for a file, and for a proxy that is too old to report it

@@ -25,7 +25,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The requests that a broker answers before a login, over blocking sockets. */
+/**
+ * Sends the requests that a broker answers before a login, ApiVersions and SaslHandshake, over blocking sockets. For
+ * {@code topoxy ping} and {@code topoxy doctor}.
+ */
 final class BrokerSockets {
     private static final short API_VERSIONS_VERSION = 3;
     private static final short HANDSHAKE_VERSION = 1;

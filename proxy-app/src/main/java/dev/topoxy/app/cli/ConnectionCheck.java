@@ -23,8 +23,9 @@ import javax.net.ssl.SSLSocketFactory;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 
 /**
- * A connection to one broker up to the login. Kafka's clients would retry until their timeout, and not tell which step
- * fails.
+ * The check of {@code topoxy doctor} that connects to one broker and sends ApiVersions, without a login. It uses a
+ * socket directly, because Kafka's clients would retry until their timeout, and not tell whether DNS, TCP or TLS has
+ * failed.
  *
  * @param versions the broker's response, if there is one
  */

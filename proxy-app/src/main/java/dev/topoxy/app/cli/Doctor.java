@@ -25,7 +25,11 @@ import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnsupportedSaslMechanismException;
 
-/** Examines one cluster without changing it. Stops at the first step that all later ones depend on. */
+/**
+ * Runs the checks of {@code topoxy doctor} against one cluster, without changing it: connection, broker features,
+ * login, addresses, rights and Topoxy's topics. If the connection or the login fails, the checks that depend on it are
+ * skipped.
+ */
 final class Doctor {
 
     private static final String LOGIN = "login";

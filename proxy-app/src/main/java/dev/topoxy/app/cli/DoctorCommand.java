@@ -10,7 +10,10 @@ import java.util.Map;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Options;
 
-/** Prints what will work with a cluster and what is missing. It takes the options that run the proxy. */
+/**
+ * The command {@code topoxy doctor}: prints which features of Topoxy will work with a cluster, and how to fix the
+ * others. It takes the same configuration options as the proxy.
+ */
 final class DoctorCommand extends Command {
 
     DoctorCommand() {

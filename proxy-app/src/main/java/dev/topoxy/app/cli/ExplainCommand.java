@@ -13,7 +13,10 @@ import java.util.Optional;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Options;
 
-/** Prints what has happened to an application, and why. */
+/**
+ * The command {@code topoxy explain}: fetches the problems, lag and timeline of one application from a running proxy,
+ * and prints them as text for a ticket, or as JSON.
+ */
 final class ExplainCommand extends Command {
 
     private static final List<String> FORMATS = List.of("text", "json");

@@ -12,7 +12,10 @@ import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.FinalizedFeatureKey;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** What a broker's ApiVersions response says about the features of Topoxy. */
+/**
+ * The checks of {@code topoxy doctor} that need only a broker's ApiVersions response: the Kafka release, and whether
+ * the streams protocol, client metrics and deployments of changed topologies will work.
+ */
 record FeatureChecks(ClusterConfig cluster, ApiVersionsResponseData broker) {
 
     private static final String METADATA_VERSION = "metadata.version";

@@ -3,7 +3,7 @@ package dev.topoxy.app.cli;
 import java.util.Locale;
 
 /**
- * One line of {@code topoxy doctor}.
+ * The result of one check of {@code topoxy doctor}: yes, no or unknown, with an explanation and a fix.
  *
  * @param fix what to do; empty if nothing
  * @param isRequired whether the configuration depends on it

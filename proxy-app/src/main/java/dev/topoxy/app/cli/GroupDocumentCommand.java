@@ -7,7 +7,10 @@ import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Option;
 import org.apache.commons.cli.Options;
 
-/** Prints a document of the API about one group: its topology, or the changes between two of its topologies. */
+/**
+ * The commands {@code topoxy describe} and {@code topoxy diff}. They fetch a group's topology, or the changes between
+ * two of its versions, from the API of a running proxy, and print the response.
+ */
 final class GroupDocumentCommand extends Command {
 
     private final String document;

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the log off the screen while a command uses Kafka's clients, unless the user has asked for it. */
+/**
+ * Turns logging off while a command uses Kafka's clients, so that their messages do not mix with the command's output.
+ * Does nothing if the user has set {@code TOPOXY_LOG_LEVEL}.
+ */
 final class MutedLog {
 
     private final Map<Logger, Level> levels = new HashMap<>();

@@ -7,7 +7,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** A text for a terminal or a ticket. The names in it cannot control the terminal, or pass for a command. */
+/**
+ * Builds the text output of {@code topoxy explain} and {@code topoxy audit}. Names in the text come from Kafka clients,
+ * so control characters are replaced. A leading {@code $} is escaped, so that a name cannot look like a suggested shell
+ * command.
+ */
 final class PlainText {
 
     static final String INDENT = "  ";

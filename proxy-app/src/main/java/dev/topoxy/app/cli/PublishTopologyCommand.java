@@ -8,7 +8,10 @@ import java.util.Map;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Options;
 
-/** Gives a proxy the description of an application whose clients cannot push it. */
+/**
+ * The command {@code topoxy publish-topology}: uploads the output of {@code Topology#describe()} to a proxy, for an
+ * application whose clients cannot push their topology description.
+ */
 final class PublishTopologyCommand extends Command {
 
     private static final String TOPOLOGY = "topology";

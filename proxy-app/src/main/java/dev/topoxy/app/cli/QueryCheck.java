@@ -10,7 +10,10 @@ import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.common.errors.AuthorizationException;
 
-/** Whether Topoxy's user has the rights for its own queries and for discovery. */
+/**
+ * The check of {@code topoxy doctor} for whether Topoxy's Kafka user may list groups and topics, and read committed
+ * offsets. Topoxy needs these rights to query lag and to discover applications.
+ */
 record QueryCheck(ClusterConfig cluster, Admin admin) {
 
     private static final String SUBJECT = "own queries";

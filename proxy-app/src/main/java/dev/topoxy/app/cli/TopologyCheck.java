@@ -23,7 +23,8 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 
 /**
- * The verdict on a topology from a file, and what would happen in a deployment.
+ * The result of {@code topoxy check-topology}: how a new topology differs from the running one, and whether a
+ * deployment would be accepted.
  *
  * @param diff the changes, with the consequences of the verdict and what has to be done before a deployment
  * @param forecast empty if the group's {@code topology.changes} is unknown or the version cannot join

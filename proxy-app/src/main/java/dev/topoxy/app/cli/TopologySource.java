@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The file, URL or standard input that {@code --topology} names. */
+/**
+ * Reads the output of {@code Topology#describe()} for {@code topoxy publish-topology}, from the file, URL or standard
+ * input that {@code --topology} names.
+ */
 record TopologySource(String location) {
 
     static final String AUTHORIZATION_VARIABLE = "TOPOXY_URL_AUTHORIZATION";

@@ -9,7 +9,8 @@ import java.util.Optional;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
- * The value of {@code bootstrap.servers}.
+ * The parsed value of the setting {@code bootstrap.servers}: the addresses of brokers, and the security protocol if
+ * they name one.
  *
  * @param protocol the scheme of addresses such as {@code SASL_SSL://broker1:9093}
  */

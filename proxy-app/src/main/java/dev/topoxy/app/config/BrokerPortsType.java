@@ -8,7 +8,10 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A port range such as {@code 19093-19101}, or a map of node ids to ports. */
+/**
+ * Parses the setting {@code brokers.ports}, the proxy's ports on which clients reach the brokers: a range such as
+ * {@code 19093-19101}, or a map of node ids to ports.
+ */
 final class BrokerPortsType implements ValueType<NodePorts> {
     private static final Pattern RANGE = Pattern.compile("\\s*(\\d{1,5})\\s*-\\s*(\\d{1,5})\\s*");
 

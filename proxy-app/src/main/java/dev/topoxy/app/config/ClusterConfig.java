@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The settings of one cluster.
+ * The validated settings of one Kafka cluster behind the proxy.
  *
  * @param access how Topoxy's own Kafka clients reach the cluster
  * @param maxConnections the maximum number of client connections, or 0 for no limit

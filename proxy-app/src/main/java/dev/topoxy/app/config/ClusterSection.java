@@ -30,7 +30,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The settings of a cluster. */
+/**
+ * Defines and reads an entry of {@code clusters} in the configuration file: the brokers of one Kafka cluster, the
+ * listener for its clients, and its features.
+ */
 final class ClusterSection {
 
     private static final int MAX_PORT = 65535;

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Collects errors and warnings, so that the user sees all of them at once. */
+/**
+ * Collects the errors and warnings that are found while the configuration is read, with their positions, so that the
+ * user sees all of them at once.
+ */
 final class ConfigErrors {
 
     private static final Comparator<Message> BY_POSITION = Comparator.comparingInt(

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A setting.
+ * The definition of one setting in the configuration file: its name, type, default and documentation.
  *
  * @param defaultValue the default as text. Empty if there is none or if it depends on other settings
  * @param defaultNote the default in words

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Reads a key such as {@code telemetry.enabled} as a path. Names contain dots too, so only the schema tells where a path
- * divides.
+ * Expands a dotted key of the configuration file, such as {@code telemetry.enabled}, into a section and a key inside
+ * it. The names of settings contain dots too, so only the schema tells at which dot to split.
  */
 final class DottedKeys {
 

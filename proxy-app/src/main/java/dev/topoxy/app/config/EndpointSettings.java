@@ -17,7 +17,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** A section with the settings of an HTTP server that Topoxy sends data to. */
+/**
+ * Defines and reads a section of the configuration file for an HTTP server that Topoxy sends data to, such as a
+ * webhook, an OpenTelemetry collector or a data catalog: URL, credentials, headers, TLS and timeout.
+ */
 final class EndpointSettings {
 
     private static final String AUTHORIZATION = "Authorization";

@@ -6,9 +6,9 @@ import dev.topoxy.monitor.share.fleet.Mode;
 import java.util.List;
 
 /**
- * The division of the heap. All shares together take 67 % of it, and each {@link HeapPart} divides
- * one of them further. The rest is for the program, for garbage, and for what is bounded by a number of threads and the size of their
- * input.
+ * Divides the Java heap into shares, each of which bounds the memory of one part of the proxy. All shares together take
+ * 67 % of the heap, and a {@link HeapPart} divides a share further. The rest is for the program, for garbage, and for
+ * work whose memory is bounded by its number of threads and the size of its input.
  *
  * @param connections connections with their filters and pending requests
  * @param requests what filters hold while they handle a request: the request, the broker's responses and descriptions

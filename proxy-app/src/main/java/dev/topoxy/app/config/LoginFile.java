@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Reads the login in {@code command.config} for each new client, so that a changed password needs no restart. */
+/**
+ * Reads the SASL login from the file {@code command.config} again whenever Topoxy creates a Kafka client of its own, so
+ * that a changed password needs no restart.
+ */
 record LoginFile(Path file, KafkaAccess.Plugins plugins) implements Supplier<Optional<ClientLogin>> {
 
     /** Returns a login that follows this file, unless other settings have contributed to it. */

@@ -6,7 +6,10 @@ import dev.topoxy.core.limit.DecodeBudget;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds configured limits that the proxy cannot reach, because its memory is full before. */
+/**
+ * Warns of configured limits, such as {@code max.connections}, that the proxy can never reach because its heap or
+ * direct memory would be full first.
+ */
 public final class MemoryWarnings {
     private static final long MIB = 1 << 20;
 

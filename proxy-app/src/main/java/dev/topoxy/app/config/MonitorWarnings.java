@@ -4,7 +4,10 @@ import dev.topoxy.monitor.model.expectation.Norms;
 import dev.topoxy.monitor.report.alert.AlertSettings;
 import java.util.stream.Stream;
 
-/** Warns of settings that need the monitor. They are no errors, so that one change is enough to turn it off. */
+/**
+ * Warns of settings that have no effect because {@code monitor.applications} is false. They are not errors, so that
+ * users can turn monitoring off by changing that one setting.
+ */
 final class MonitorWarnings {
 
     private static final String NO_EFFECT =

@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Writes the lines of the configuration file that declare an alarm normal. */
+/**
+ * Writes the YAML that a user can paste into the section {@code normal} of the configuration file, to declare a
+ * reported problem or risk of an application intended, and so stop its alerts.
+ */
 public final class NormalLines {
 
     /** Limits that leave room for jobs that run every hour, day or week. */

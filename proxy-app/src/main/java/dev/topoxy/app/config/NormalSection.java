@@ -16,7 +16,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The settings that say what is normal for applications. */
+/**
+ * Defines and reads the section {@code normal} of the configuration file. In it, users declare for some applications
+ * how long records may wait, how long the application may be stopped, and which problems and risks to ignore.
+ */
 final class NormalSection {
 
     static final String NAME = "normal";
@@ -67,7 +70,7 @@ final class NormalSection {
                         .orElseGet(() -> "use one of " + String.join(", ", KINDS)));
     }
 
-    /** Returns the norms of each of the clusters with these names. */
+    /** Returns the declared limits of each of the clusters with these names. */
     static Map<String, Norms> read(SectionReader root, List<String> clusters) {
         Map<String, List<Norms.Entry>> entries = new HashMap<>();
         clusters.forEach(cluster -> entries.put(cluster, new ArrayList<>()));

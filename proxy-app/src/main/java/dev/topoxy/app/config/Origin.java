@@ -1,7 +1,7 @@
 package dev.topoxy.app.config;
 
 /**
- * The origin of a value, for messages.
+ * Where a value of the configuration was written, so that error messages can point to it.
  *
  * @param source a file, an environment variable, or a command line option with its dashes
  * @param line the line in the source, starting with 1, or 0 if the source is a single value

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** Ports on one host. */
+/** A set of ports on one host, to detect listeners in the configuration that would bind the same address. */
 record PortSet(String host, BitSet ports) {
     private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0", "*");
     private static final Set<String> LOOPBACK = Set.of("127.0.0.1", "localhost", "::1");

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A valid and complete configuration.
+ * The complete, validated configuration of the proxy.
  *
  * @param clusters at least one. Their names and ports are distinct
  * @param relay the settings that all clusters share

@@ -13,8 +13,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Finds the clusters and the protections that a changed configuration removes. A file that is only partly written looks like
- * such a change.
+ * Finds the clusters and the security settings, such as TLS, that a changed configuration file removes. A file that is
+ * only partly written looks like such a change, so the proxy applies it only after SIGHUP or a restart.
  */
 public final class Removals {
 

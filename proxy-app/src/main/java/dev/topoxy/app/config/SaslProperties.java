@@ -27,7 +27,10 @@ import org.apache.kafka.common.security.JaasUtils;
 import org.apache.kafka.common.security.oauthbearer.JwtBearerJwtRetriever;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler;
 
-/** The login in the {@code sasl.*} settings of a Kafka client. */
+/**
+ * Reads and validates the SASL login in the {@code sasl.*} settings of a Kafka client configuration, such as the file
+ * {@code command.config}.
+ */
 final class SaslProperties {
 
     /** The names in librdkafka, which consoles hand out for all languages but Java. */

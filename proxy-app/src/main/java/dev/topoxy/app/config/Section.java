@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A section of the configuration file. The reader, error messages and the reference documentation use it.
+ * The schema of one section of the configuration file: its settings and its nested sections. Parsing, error messages
+ * and the reference documentation are all based on it.
  *
  * @param path the path, such as {@code clusters[].brokers}. Empty for the top level
  * @param help a description for the reference

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads the settings of one section, and reports errors at their positions. */
+/**
+ * Reads the values of one section of the configuration file according to its schema, and reports errors with their line
+ * and column.
+ */
 final class SectionReader {
 
     /** A check that throws an exception with a message for the user. */

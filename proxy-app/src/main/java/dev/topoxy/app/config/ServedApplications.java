@@ -1,6 +1,9 @@
 package dev.topoxy.app.config;
 
-/** The applications that the admin port serves. A caller's roles select among them. */
+/**
+ * The values of the setting {@code admin.applications}: which Streams applications the admin port shows. A caller's
+ * roles can restrict them further.
+ */
 public enum ServedApplications {
     /** Also those that are known from the store, from other proxies or from the brokers. */
     ALL,

@@ -16,7 +16,11 @@ import java.util.regex.Pattern;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.config.SaslConfigs;
 
-/** Warns if the login or the certificate that clients get from the proxy gives them more than intended. */
+/**
+ * Warns of unsafe configurations in which relayed connections use the proxy's own SASL login or client certificate: if
+ * other machines can connect without a client certificate, or if clients would act as the user of the {@code kafka}
+ * description store.
+ */
 final class SharedLogin {
 
     private final SectionReader reader;

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.KafkaException;
 
-/** Checks and completes {@code plugin.config} for the built-in stores. */
+/**
+ * Validates the settings of a built-in description store in {@code plugin.config}, converts their units, and fills in
+ * the directory of the {@code file} description store.
+ */
 final class StoreConfig {
     /**
      * Kafka clients accept unknown settings. One that differs from a known setting by at most this many letters is an

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The settings for client metrics. */
+/**
+ * Defines and reads the section {@code telemetry} of a cluster's configuration: which metrics Topoxy requests from
+ * clients (KIP-714), and where it exports them.
+ */
 final class TelemetrySection {
 
     static final ConfigKey<Boolean> ENABLED = ConfigKey.of(

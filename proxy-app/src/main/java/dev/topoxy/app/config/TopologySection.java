@@ -23,7 +23,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The settings for topology descriptions. */
+/**
+ * Defines and reads the section {@code topology.description} of a cluster's configuration: the description store or
+ * plugin for KIP-1331, its limits, and the export to a data catalog.
+ */
 final class TopologySection {
 
     private static final String NO_PLUGIN = "none";

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** Value types of settings. */
+/** The parsers for the values of settings in the configuration file, such as durations, sizes, addresses and URLs. */
 final class Types {
 
     static final int HOUR_MS = 3_600_000;

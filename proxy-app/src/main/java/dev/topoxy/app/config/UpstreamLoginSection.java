@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 
-/** The login of relayed connections. Settings that also exist in Kafka have the same names. */
+/**
+ * Defines and reads the section {@code upstream.sasl} of a cluster's configuration: the credentials with which the
+ * proxy logs in to the brokers on behalf of its clients. Settings that also exist in Kafka have the same names.
+ */
 final class UpstreamLoginSection {
 
     private static final String OAUTHBEARER = "OAUTHBEARER";

@@ -15,9 +15,12 @@ import java.util.Optional;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
- * The settings for connections to brokers. The sections {@code tls} and {@code sasl} are for relayed connections, and
- * {@link ClientProperties} are for Topoxy's own clients. Each side uses the other's settings where it has none, except
- * that relayed connections only get credentials if the user says so.
+ * Defines and reads the section {@code upstream} of a cluster's configuration: how the proxy connects to the brokers.
+ *
+ * <p>The nested sections {@code tls} and {@code sasl} are for the connections that are relayed for clients.
+ * {@link ClientProperties} are for Topoxy's own Kafka clients. If one kind of connection has no settings, it uses those
+ * of the other kind. However, relayed connections only get the credentials of Topoxy's own clients with
+ * {@code client.login: shared}, because every client could then act as that user.
  */
 final class UpstreamSection {
 

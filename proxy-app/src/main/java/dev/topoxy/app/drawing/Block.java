@@ -13,8 +13,9 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Elements that the layout moves as one box: an element with its stores to the right, or the two sides of a join with
- * their stores between them. A store that several blocks use is a separate block.
+ * A group of elements in a topology drawing that the layout moves as one box: an element with its state stores to the
+ * right, or the two sides of a stream join with their state stores between them. A state store that several blocks use
+ * is a separate block.
  */
 final class Block {
 

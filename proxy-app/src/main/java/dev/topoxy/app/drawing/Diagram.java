@@ -16,7 +16,10 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
-/** A diagram of shapes and lines between them. Some shapes are inside frames. Names may contain any text. */
+/**
+ * The content of a picture of a topology, or of the lineage between applications, without positions: shapes, lines
+ * between them, and frames around the shapes of each subtopology. Names may contain any text.
+ */
 public final class Diagram {
 
     /** Suffix that distinguishes a removed element from a new one with the same name. */

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A chain of steps, or another single shape of a diagram, with its connections and the space that the page needs for
- * it. Each element becomes one shape of the drawing.
+ * One box in a topology drawing, with its size and its connections: a chain of consecutive topology nodes (steps), or a
+ * single topic, state store or application.
  */
 final class Element {
 

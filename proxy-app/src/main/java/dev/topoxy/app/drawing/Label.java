@@ -3,7 +3,10 @@ package dev.topoxy.app.drawing;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Prepares names for display. */
+/**
+ * Shortens, wraps and measures the names that a topology drawing shows, and replaces characters that are unsafe to
+ * display.
+ */
 final class Label {
 
     private static final int MAX_CHARS = 32;

@@ -6,7 +6,10 @@ import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
 
-/** Finds the links that close loops while a graph is built. Without them, the graph has no loops. */
+/**
+ * Detects the links that would close a cycle while the graph of a drawing is built. The layout draws these links
+ * upwards, and the other links form an acyclic graph.
+ */
 final class Loops {
 
     private final List<List<Integer>> next = new ArrayList<>();

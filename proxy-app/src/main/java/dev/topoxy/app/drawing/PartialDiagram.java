@@ -18,8 +18,9 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * Converts partial topologies to diagrams. They show the topics and stores of each subtopology, but not its steps. Those
- * whose subtopology is unknown belong to a frame of their own.
+ * Builds the diagram of an application that has no topology description, from the topics that Topoxy has observed. It
+ * shows the topics and state stores of each subtopology, but no processors. Topics and state stores whose subtopology
+ * is unknown are attached to a separate frame.
  */
 public final class PartialDiagram {
 

@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** The positions of elements and the routes of their connections. Groups elements into blocks and lays these out. */
+/**
+ * Computes the position of each element of a topology drawing, and the route of each connection. It groups the elements
+ * into blocks, and lays out the graph of these blocks.
+ */
 final class Placement {
 
     private final int frames;

@@ -8,8 +8,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Divides the steps of a diagram into chains. Within a chain, each step is the only successor of the previous one, and
- * has no other predecessor.
+ * Divides the steps of a diagram, which are the source, processor and sink nodes of a topology, into chains that are
+ * drawn as one box each. Within a chain, each step is the only successor of the previous one, and has no other
+ * predecessor.
  */
 final class StepChains {
 

@@ -21,9 +21,16 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * The open connections of the admin port, and the memory that they hold. If either runs out, the {@link Party} that
- * uses most of it loses a connection. A new connection is always accepted, so no party can lock out the others or
- * block health checks. Must be used only on the event loop of the admin port.
+ * Limits the open connections of the admin port, and the memory that they hold. Must be used only on the event loop of
+ * the admin port.
+ *
+ * <p>A new connection is always accepted, so that nobody can lock out other users or block health checks. If
+ * connections or memory run out, the {@link Party} (a token, a user, or an address without a login) that uses the most
+ * loses a connection. Parties without a login lose theirs first, as long as they together use more than a sixth of the
+ * capacity.
+ *
+ * <p>For example, the limit is 128 connections. One address without a login has 30 of them, and a token has 98. The
+ * next connection closes one of the 30. Once connections without a login are down to 21, the token loses one instead.
  */
 final class AdminConnections {
 

@@ -10,7 +10,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Who has sent a request, and what they may do. A user may have different roles for different applications.
+ * The identity behind a request to the admin port, and its roles. A user may have different roles for different
+ * applications.
  *
  * @param name name of the token or the user
  * @param grants each for exactly its role; see {@link #of}

@@ -4,8 +4,8 @@ import dev.topoxy.app.http.Caller.Login;
 import java.net.InetAddress;
 
 /**
- * One of the parties among which the admin port divides its connections, threads and memory: a token or user, or an
- * address without a login. Users behind one reverse proxy are therefore different parties.
+ * The unit by which the admin port shares its connections, threads and memory fairly: a token, a signed-in user, or the
+ * IP address of a caller without a login. Users behind one reverse proxy are therefore different parties.
  */
 record Party(Login login, String name) {
 

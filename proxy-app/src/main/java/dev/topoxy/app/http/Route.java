@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * An endpoint for requests with a certain method and path.
+ * Maps an HTTP method and a path of the admin port to an endpoint, with the role that callers need.
  *
  * @param pattern segments of the path; a segment in braces matches any text
  * @param role role that the caller needs; above {@link Role#VIEW}, for the {@code {application}} or {@code {group}} in

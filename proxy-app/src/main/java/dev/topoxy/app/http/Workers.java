@@ -17,9 +17,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The threads that handle requests. Each type of work has separate threads, so none waits for another. Parties take
- * turns, so one with many requests cannot make the others wait for all of them. The number of connections limits the
- * waiting requests, because each has at most one.
+ * The thread pools that handle requests to the admin port. Each type of work has its own pool, so that a slow drawing
+ * cannot delay a scrape of metrics. Within a pool, the callers (see {@link Party}) take turns, so that a caller with
+ * many requests cannot starve the others. The number of connections bounds the queues, because each connection has at
+ * most one waiting request.
  */
 final class Workers implements AutoCloseable {
 

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A response whose body has been written.
+ * A response of the admin port whose body has been serialized to bytes, and is ready to be sent.
  *
  * @param tag ETag with which a client can check whether the body has changed
  */

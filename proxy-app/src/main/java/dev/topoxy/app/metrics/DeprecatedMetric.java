@@ -3,7 +3,10 @@ package dev.topoxy.app.metrics;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Former names of metrics. Each is exported with the values of its successor. */
+/**
+ * Former names of Prometheus metrics, which are still exported so that existing dashboards keep working. Each has the
+ * values of the metric that replaces it.
+ */
 enum DeprecatedMetric {
     PUSHES_ASKED("topoxy_pushes_asked", Metric.PUSHES_REQUESTED, null),
     GATHER_BUDGET("topoxy_gather_budget_bytes", Metric.AGGREGATION_BUDGET, null),

@@ -4,7 +4,10 @@ import dev.topoxy.monitor.Applications;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import java.util.Map;
 
-/** Reports the problems of a cluster by kind, and the health of its diagnosis. Reports nothing while monitoring is off. */
+/**
+ * Exports how many problems of each kind the applications of a cluster have, and the duration, age and failures of the
+ * periodic diagnosis that finds them. Exports nothing while monitoring is off.
+ */
 public record DiagnosisMetrics(String cluster, Applications applications) implements MetricSource {
 
     @Override

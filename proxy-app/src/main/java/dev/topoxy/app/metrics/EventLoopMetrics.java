@@ -2,7 +2,7 @@ package dev.topoxy.app.metrics;
 
 import dev.topoxy.core.server.StallDetector;
 
-/** Reports how late the event loops of the relay are. */
+/** Exports how late the Netty event loops that relay traffic run their timers, and for how long one has been stuck. */
 public final class EventLoopMetrics implements MetricSource {
 
     private final StallDetector stalls;

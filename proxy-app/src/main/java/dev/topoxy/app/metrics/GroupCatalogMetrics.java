@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Reports the groups of a cluster by state, and the content and lag of its store. */
+/**
+ * Exports the number of a cluster's streams groups by the state of their topology description, and the size and the lag
+ * of the description store.
+ */
 public final class GroupCatalogMetrics implements MetricSource {
 
     /** Half of the default {@code scrape_timeout} of Prometheus. */

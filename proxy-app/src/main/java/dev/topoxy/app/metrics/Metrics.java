@@ -23,7 +23,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** The metrics of the process. Micrometer is only loaded for the first scrape. Thread-safe. */
+/**
+ * Collects the metrics of the proxy and its JVM for {@code /metrics}, in the Prometheus text format. Micrometer is not
+ * loaded before the first scrape. Thread-safe.
+ */
 public final class Metrics {
 
     /** The content type of {@link #scrape()}. */

@@ -32,10 +32,15 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Writes the live metrics of applications in the Prometheus text format. Values are summed over members and tasks, so
- * that a rebalance does not create new time series. Only stream time is by task. Writes one group at a time, so that the memory does not depend on
- * the number of groups. Exports only what clients have reported to this proxy, and the partitions that it answers for,
- * so that Prometheus can add up all proxies. Only problems, activities and the status are those of whole applications.
+ * Writes {@code /metrics/applications}: the lag, rates and problems of Streams applications in the Prometheus text
+ * format. Writes one group at a time, so that the memory does not depend on the number of groups.
+ *
+ * <p>Values are summed over members and tasks, so that a rebalance creates no new time series. Only stream time is
+ * exported by task.
+ *
+ * <p>Prometheus must be able to add up the values of all proxies. Each proxy therefore exports only the metrics that
+ * clients have reported to it, and only the partitions for which it is the responsible proxy. Problems, thread
+ * activities and the status describe a whole application, so several proxies may export the same ones.
  */
 public final class PrometheusExport {
 

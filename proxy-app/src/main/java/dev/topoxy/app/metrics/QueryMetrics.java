@@ -2,7 +2,7 @@ package dev.topoxy.app.metrics;
 
 import dev.topoxy.monitor.observe.offset.QueryBudget;
 
-/** Reports how much Topoxy asks the brokers of one cluster. */
+/** Exports the number of queries that Topoxy itself has sent to the brokers of one cluster, for example for offsets. */
 public record QueryMetrics(String cluster, QueryBudget budget) implements MetricSource {
     @Override
     public void collect(Samples out) {

@@ -3,7 +3,10 @@ package dev.topoxy.app.metrics;
 import dev.topoxy.filters.coordinator.repair.StreamsRepairs;
 import dev.topoxy.filters.coordinator.repair.StreamsRepairs.Repair;
 
-/** Counts the repairs of the streams protocol in one cluster. */
+/**
+ * Exports how many responses Topoxy has changed in one cluster to repair faults of the streams protocol, such as an
+ * assignment that was lost with a broken connection.
+ */
 public record RepairMetrics(String cluster, StreamsRepairs repairs) implements MetricSource {
 
     @Override

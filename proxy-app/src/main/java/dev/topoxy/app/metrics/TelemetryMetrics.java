@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 
-/** Counts the metrics that clients of one cluster push. */
+/**
+ * Counts the pushes of client metrics (KIP-714) in one cluster: those that were stored, dropped, or forwarded to an
+ * OpenTelemetry collector.
+ */
 public final class TelemetryMetrics extends ClusterMeters implements TelemetryListener {
     private final TimeHistogram stored = histogram(Metric.TELEMETRY);
     private final Function<DropReason, LongAdder> dropped =

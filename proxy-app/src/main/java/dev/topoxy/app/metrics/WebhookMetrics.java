@@ -3,7 +3,7 @@ package dev.topoxy.app.metrics;
 import dev.topoxy.monitor.report.alert.Delivery;
 import dev.topoxy.monitor.report.alert.Webhooks;
 
-/** Reports what has become of the messages about one cluster. */
+/** Exports how many webhook messages about the applications of one cluster were sent, rejected or dropped. */
 public record WebhookMetrics(String cluster, Webhooks webhooks) implements MetricSource {
 
     @Override

@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Shows what keeps the clients of one cluster from its brokers. Such a problem degrades the proxy, but leaves it ready:
- * it still serves the other brokers, and all other proxies would have the same problem.
+ * Reports to {@code /readyz} and to Prometheus the brokers of one cluster that clients cannot use through the proxy,
+ * for example because they are unreachable or have no port. Such a problem marks the proxy as degraded, but leaves it
+ * ready: it still serves the other brokers, and all other proxies would have the same problem.
  *
  * @param relay returns the relay's addresses of a cluster by name, or empty until the relay has started
  */

@@ -28,8 +28,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Connects the model of one cluster to the relay, and to the services of its coordinator and of its monitor.
- * One thread configures and closes this object, while others use the features and collect the metrics.
+ * Owns everything that the proxy does for one cluster beyond relaying: the coordinator for topology descriptions, the
+ * monitor, and their metrics. Hands them to the relay, and applies changed settings to them. One thread configures and
+ * closes this object, while other threads use the features and collect the metrics.
  */
 final class ClusterFeatures implements MetricSource, AutoCloseable {
 

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** The configuration file of a running proxy. Not thread-safe. */
+/** Watches the configuration file of a running proxy for changes, and reads it again. Not thread-safe. */
 public final class ConfigFile {
 
     private final Path path;

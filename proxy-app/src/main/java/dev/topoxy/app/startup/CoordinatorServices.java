@@ -16,7 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The coordinator of one cluster, and what it needs from the program: a description store or plugin, and metrics. */
+/**
+ * Creates Topoxy's coordinator for one cluster, which serves topology descriptions and reviews deployments, together
+ * with its description store or plugin and its metrics.
+ */
 final class CoordinatorServices implements AutoCloseable {
 
     private final String cluster;

@@ -3,8 +3,9 @@ package dev.topoxy.app.startup;
 import java.lang.management.ManagementFactory;
 
 /**
- * Makes resident memory follow the heap that is in use. The serial collector of Java 17 collects the old generation
- * whenever that has grown. Newer versions let garbage fill it up to the maximum heap first. Not thread-safe.
+ * Triggers a garbage collection when the heap has grown, so that the resident memory of the process stays close to the
+ * heap in use. The serial collector of Java 17 does that by itself. In newer versions, it first lets garbage fill the
+ * old generation up to the maximum heap. Does nothing with other collectors. Not thread-safe.
  */
 final class HeapGrowth {
     /** The size in bytes up to which the heap may always grow. */

@@ -31,7 +31,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the monitor of one cluster needs from the program: the brokers, the other proxies, webhooks and metrics. */
+/**
+ * Provides the monitor of one cluster with its connections to the outside: an admin client for the brokers, the topic
+ * shared with other proxies, webhooks, and metrics.
+ */
 final class MonitorServices implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(Topoxy.class);

@@ -21,8 +21,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether a changed configuration file is applied, and reports the result. One thread checks the file, while others
- * read the result.
+ * Applies a changed configuration file to the running proxy, and reports the result in the log, in {@code /readyz} and
+ * in metrics. One thread checks the file, while other threads read the result.
+ *
+ * <p>If the file is invalid or cannot be applied, the previous configuration stays in use. A file that removes a
+ * cluster or a security setting may be half written, so it is only applied after SIGHUP.
+ *
+ * <p>Revoking access to the admin port does not wait. For example, a file removes the token A, adds the token B, and
+ * has a misspelled setting. A stops working at once, and B works once the file is corrected. Only a file that is not
+ * even a YAML map revokes nothing.
  */
 final class Reloader implements MetricSource {
     private static final Logger log = LoggerFactory.getLogger(Topoxy.class);

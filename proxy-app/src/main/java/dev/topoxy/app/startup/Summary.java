@@ -22,7 +22,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
-/** Summarizes a configuration in sentences, for the log at startup and for {@code --check}. */
+/** Describes a configuration in a few lines, for the log at startup and for {@code topoxy check}. */
 public final class Summary {
 
     private Summary() {}

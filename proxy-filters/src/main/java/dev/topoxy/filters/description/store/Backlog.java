@@ -6,8 +6,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the memory of operations that wait for a slow store. Their callers give up after a timeout, so the number of
- * threads does not bound them. A single operation may have any size. Thread-safe and non-blocking.
+ * Bounds the memory of the operations that wait for a slow description store. Their callers give up after a timeout and
+ * start new operations, so the number of threads is no bound. An operation that exceeds the limit fails, unless no
+ * other operation is waiting. Thread-safe and non-blocking.
  */
 public final class Backlog {
 

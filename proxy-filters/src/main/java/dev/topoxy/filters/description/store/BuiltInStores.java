@@ -6,7 +6,10 @@ import dev.topoxy.filters.support.KafkaAccess;
 import java.util.List;
 import java.util.Optional;
 
-/** The built-in stores, by the names that the configuration uses. */
+/**
+ * Creates the built-in description stores {@code memory}, {@code file} and {@code kafka}, by their names in the
+ * configuration.
+ */
 public final class BuiltInStores {
 
     /** Keeps descriptions in the heap. The default store. */

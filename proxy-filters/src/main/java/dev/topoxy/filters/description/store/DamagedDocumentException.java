@@ -1,6 +1,9 @@
 package dev.topoxy.filters.description.store;
 
-/** Thrown when the stored document of a group cannot be read. The message never quotes the document. */
+/**
+ * Thrown when the stored JSON with the topology descriptions of a group is malformed or was altered. The message never
+ * quotes the JSON.
+ */
 public final class DamagedDocumentException extends Exception {
 
     public DamagedDocumentException(String message) {

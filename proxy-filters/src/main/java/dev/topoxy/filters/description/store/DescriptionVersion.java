@@ -18,7 +18,9 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One version of a group, with the member that pushed it or the person who published it.
+ * One version of a streams group's topology description, with the member that pushed it (KIP-1331) or the person who
+ * published it through the API. For an application that does neither, a version holds only the topics that Topoxy has
+ * observed.
  *
  * @param id the TopologyDescriptionId that the description is stored under
  * @param baseId the id of the described topology; differs from {@code id} if a restarted group replaced another
@@ -60,7 +62,10 @@ public record DescriptionVersion(
     static final PackedJson NO_DESCRIPTION =
             PackedJson.of("{\"subtopologies\":[],\"globalStores\":[]}".getBytes(StandardCharsets.UTF_8));
 
-    /** Stands in a document without pushes, because earlier releases take one without a version for damaged. */
+    /**
+     * The only pushed version in the document of a group whose clients have pushed nothing. Earlier releases treat a
+     * document without any version as damaged.
+     */
     static final DescriptionVersion PLACEHOLDER = new DescriptionVersion(
             Uuid.ZERO_UUID,
             Uuid.ZERO_UUID,
@@ -225,8 +230,8 @@ public record DescriptionVersion(
     }
 
     /**
-     * Returns this version with ids that no topology has. Every release therefore keeps it in the history, but does not
-     * serve it to a new group with the same topics.
+     * Returns this version with ids that match no topology, for a group that has ended. Every release of Topoxy then
+     * keeps the version in the history, but does not serve it to a new group with the same topics.
      */
     DescriptionVersion retired() {
         Uuid ownId = id.equals(baseId) ? DescriptionDigest.deriveId(baseId, digest) : id;

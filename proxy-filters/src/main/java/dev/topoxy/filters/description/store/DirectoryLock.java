@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The lock of a directory. The operating system releases it when the process ends, even after a crash. */
+/**
+ * An exclusive file lock that keeps two {@code file} description stores from using the same directory. The operating
+ * system releases the lock when the process ends, even after a crash.
+ */
 final class DirectoryLock implements AutoCloseable {
 
     static final String FILE = ".lock";

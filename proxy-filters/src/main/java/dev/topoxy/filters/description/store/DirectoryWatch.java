@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices that the directory of a store or some of its files were removed. Heartbeats only use the index of the store,
- * so their groups would not be asked for descriptions otherwise.
+ * Checks every two seconds whether the directory of the {@code file} description store, or a group's file in it, was
+ * removed. Heartbeats are answered from an index in memory. Without this check, a group whose file is gone would not be
+ * asked to push its topology description again.
  */
 final class DirectoryWatch implements AutoCloseable {
 

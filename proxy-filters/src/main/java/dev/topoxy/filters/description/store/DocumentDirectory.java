@@ -26,9 +26,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A directory with one file per group, which only one store at a time can open. Writes are atomic, and the file is on
- * disk when a write returns. Files of different groups can be used concurrently, but not the file of one group. All
- * methods block.
+ * The directory of the {@code file} description store, with one JSON file for the topology descriptions of each group.
+ * Only one description store at a time can open it.
+ *
+ * <p>Writes are atomic, and the file is on disk when a write returns. The files of different groups can be used
+ * concurrently, but the file of one group cannot. All methods block.
  */
 final class DocumentDirectory implements AutoCloseable {
 

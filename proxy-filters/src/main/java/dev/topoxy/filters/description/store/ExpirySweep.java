@@ -14,8 +14,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes the groups of a store that no proxy has seen within the expiry time. For the other groups, it stores the time
- * of the last heartbeat now and then, so that other proxies and this one after a restart keep them too.
+ * One pass over a description store that removes the groups from which no proxy has seen a heartbeat within the expiry
+ * time. For the other groups, the sweep stores the time of the last heartbeat, so that other proxies keep them too, and
+ * so does this proxy after a restart.
+ *
+ * <p>To save writes, the stored time may lag by an eighth of the expiry time, and the removal waits that much longer.
+ * With an expiry of 8 hours, an active group's time is stored at most once an hour, and a group is removed when its
+ * stored time is over 9 hours old.
  */
 final class ExpirySweep {
 

@@ -24,7 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one readable JSON file per group in a directory. For a single proxy whose descriptions must survive restarts.
+ * The {@code file} description store: keeps the topology descriptions of each group as one readable JSON file in a
+ * directory. It is for a single proxy whose descriptions must survive restarts.
  */
 public final class FileTopologyStore extends HistoryStore {
 

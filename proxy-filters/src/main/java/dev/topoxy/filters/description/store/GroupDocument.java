@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Everything that a store keeps about one group.
+ * Everything that a description store keeps about the topology of one streams group: the versions that have run, and
+ * those that a deployment review has rejected. It is read and written as a whole. Immutable.
  *
  * @param groupId the group
  * @param lastSeen the last time at which the group is known to have been alive; may lag behind

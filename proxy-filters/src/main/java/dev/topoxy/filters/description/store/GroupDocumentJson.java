@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads and writes documents as human-readable JSON. Descriptions use the field names of the protocol's JSON form.
- * Documents are streamed: reading packs each description without creating its objects.
+ * Defines the stored JSON format of a {@link GroupDocument}, the history of a group's topology descriptions.
+ * Descriptions use the field names of the Kafka protocol's JSON form. Reading is streamed, and compresses each
+ * description without creating its objects.
  *
- * <p>A later release can add fields without a new format, because unknown fields are kept. The format is the first
- * field, and nothing after a newer one is read.
+ * <p>A later release can add fields without raising the format number, because unknown fields are written back
+ * unchanged. The format number is the first field. If it is newer than this release supports, the rest of the document
+ * is not read.
  */
 public final class GroupDocumentJson {
 

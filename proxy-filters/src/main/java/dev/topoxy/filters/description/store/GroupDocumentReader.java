@@ -40,7 +40,10 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one document in the format of {@link GroupDocumentJson} from a parser, within a limit for the heap. */
+/**
+ * Parses the stored topology descriptions of one group, in the format of {@link GroupDocumentJson}. Fails if the result
+ * would exceed a limit for the heap.
+ */
 final class GroupDocumentReader {
 
     private static final Set<String> HEADER = Set.of(FORMAT, GROUP_ID, LAST_SEEN);

@@ -7,8 +7,9 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * Derives the file name of a group. The name has at most 78 characters and is valid on every file system for any
- * group id. It is unique for each group, even on case-insensitive file systems.
+ * Derives from a group id the name of the group's file in the {@code file} description store. For any group id, the
+ * name has at most 78 characters and is valid on every file system. It is unique for each group, even on
+ * case-insensitive file systems.
  */
 final class GroupFileName {
 

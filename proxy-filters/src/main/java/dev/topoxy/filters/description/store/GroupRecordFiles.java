@@ -14,7 +14,10 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Records of the {@code file} store: one file per group, in a subdirectory that earlier releases ignore. */
+/**
+ * Keeps the monitor's timelines or checkpoints (its saved state) in the {@code file} description store: one file for
+ * each group, in a subdirectory that earlier releases ignore.
+ */
 final class GroupRecordFiles implements GroupRecords {
 
     private static final int MAX_FILE_BYTES = 1 << 20;

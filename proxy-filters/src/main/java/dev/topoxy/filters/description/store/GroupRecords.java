@@ -5,7 +5,11 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The place where a description store keeps one record of some kind for each group, apart from its descriptions. Thread-safe. */
+/**
+ * Lets the monitor persist one byte array for each group in a description store, apart from the topology descriptions.
+ * One instance holds the timelines of applications, and another their checkpoints, which restore the monitor's state
+ * after a restart. Thread-safe.
+ */
 public interface GroupRecords {
 
     /** Returns whether the other methods can be used. Does not block. */

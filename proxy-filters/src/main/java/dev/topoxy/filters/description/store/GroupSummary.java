@@ -5,7 +5,8 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The part of a group's document that a store keeps in memory. Its size does not depend on the size of the document.
+ * The ids and times of a group's stored topology descriptions, without the descriptions. A description store keeps this
+ * in memory to answer heartbeats without I/O. Its size does not depend on the size of the descriptions.
  *
  * @param groupId the group
  * @param lastSeen the last time at which the group is known to have been alive

@@ -8,7 +8,10 @@ import java.util.List;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Adds versions to a history within its limits, and logs each time that a limit drops one. */
+/**
+ * Adds versions to the history of a group's topology descriptions, and drops the oldest ones when the history exceeds
+ * its limit in versions or in bytes. Logs the dropped versions.
+ */
 public final class HistoryLimits {
 
     /** Maximum size of a history as JSON, in bytes. A single description may be larger. */
@@ -70,7 +73,10 @@ public final class HistoryLimits {
         return trim(after, before);
     }
 
-    /** A history that an earlier release has let grow beyond the limit may keep its size. */
+    /**
+     * Drops versions until the history fits into {@link #MAX_JSON_BYTES}. If an earlier release has stored a larger
+     * history, that size is the limit instead.
+     */
     private GroupDocument trim(GroupDocument document, GroupDocument before) {
         long maxBytes = Math.max(MAX_JSON_BYTES, before.jsonBytes());
         GroupDocument trimmed = document.trimmed(maxBytes);

@@ -36,14 +36,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the last distinct descriptions of each group as one {@link GroupDocument}. This class keeps a
- * {@link GroupSummary} of each group in memory, which answers heartbeats without I/O. A subclass stores the documents.
- * When the heap share is full, pushes of new groups fail with {@link StoreFullException} and stored descriptions are
- * kept. Methods that return a future may block, and must not run on an event loop.
+ * Base class of the built-in description stores. Keeps the last distinct topology descriptions of each group as one
+ * {@link GroupDocument}, which a subclass stores in memory, in a file or in a topic. For example, with {@code history}
+ * set to 3, pushes of the descriptions A, B, B, C and A leave A, C and B, newest first.
  *
- * <p>{@link #put}, {@link #delete} and {@link #fetch} may block, but must complete. This class never calls them
- * concurrently for one group. A subclass reports changes that others make to the store with {@link #register} and
- * {@link #unregister}.
+ * <p>This class keeps a {@link GroupSummary} of each group in memory, to answer heartbeats without I/O. Summaries are
+ * never evicted: when the heap share is full, pushes of new groups fail with {@link StoreFullException}, and stored
+ * descriptions are kept.
+ *
+ * <p>A change reads the document, modifies it and writes it back. The operations of one group therefore run one at a
+ * time, and a document that cannot be read is not replaced. Methods that return a future may block, and must not run on
+ * an event loop.
+ *
+ * <p>A subclass implements {@link #put}, {@link #delete} and {@link #fetch}. They may block, but must complete, or the
+ * group's later operations wait forever. The subclass reports the changes that other proxies make with
+ * {@link #register} and {@link #unregister}.
  */
 public abstract class HistoryStore implements TopologyHistory, Configurable, AutoCloseable {
 
@@ -221,7 +228,10 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
         }
     }
 
-    /** Returns whether a heartbeat of this topology must be stored now, because it shows whose document the store has. */
+    /**
+     * Returns whether the time of this heartbeat must be stored at once, because the heartbeat proves that the stored
+     * document belongs to this cluster. That only matters if several clusters can share the description store.
+     */
     protected boolean claim(String groupId, Uuid baseId) {
         return false;
     }

@@ -13,8 +13,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The versions of a group whose clients push no description. They are kept apart from the pushed ones, so they have no
- * effect on KIP-1331 or on the review of deployments, and earlier releases pass them on unchanged.
+ * The topology versions of a group whose clients push no description: the versions that Topoxy has seen running, and
+ * the descriptions that users have published through the API.
+ *
+ * <p>They are kept apart from pushed versions, so they affect neither KIP-1331 nor the review of deployments, and
+ * earlier releases write them back unchanged.
  *
  * @param changedAt the time of the last change, with millisecond precision
  * @param versions the versions that were seen running, newest first
@@ -25,7 +28,7 @@ public record ObservedHistory(
 
     public static final ObservedHistory NONE = new ObservedHistory(Instant.EPOCH, List.of(), List.of());
 
-    /** A version that is seen again in a row is one version. A description that runs no longer waits. */
+    /** Merges consecutive versions with the same id, and removes the running description from the published ones. */
     public ObservedHistory {
         List<DescriptionVersion> distinct = new ArrayList<>();
         for (DescriptionVersion version : versions) {

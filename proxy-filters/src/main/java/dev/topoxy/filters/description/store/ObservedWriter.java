@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Replaces the {@link ObservedHistory} of a group in a store, without changing its pushed versions. */
+/**
+ * Replaces the {@link ObservedHistory} of a group, the topology versions that no client has pushed, in a description
+ * store. The write is a compare-and-set, and leaves the pushed versions unchanged.
+ */
 record ObservedWriter(HistoryStore store, HistoryLimits limits, InstantSource clock) {
 
     /** Completes with false if the group's observed history is no longer the expected one. */

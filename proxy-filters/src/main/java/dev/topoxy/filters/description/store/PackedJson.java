@@ -20,7 +20,10 @@ import java.util.zip.InflaterInputStream;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.jspecify.annotations.Nullable;
 
-/** Compressed JSON in memory. Takes much less heap than the objects of a description. Immutable. */
+/**
+ * A JSON value that is kept compressed in memory, usually a topology description. It takes much less heap than the
+ * description's objects. Immutable.
+ */
 public final class PackedJson {
 
     static final JsonFactory FACTORY = new JsonFactory();

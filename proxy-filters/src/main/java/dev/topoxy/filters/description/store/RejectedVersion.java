@@ -1,7 +1,7 @@
 package dev.topoxy.filters.description.store;
 
 /**
- * A version of an application that was not allowed to replace the running one.
+ * A changed topology that the review of a deployment did not allow to replace the running one, with the reason.
  *
  * @param version its description. The id is {@link org.apache.kafka.common.Uuid#ZERO_UUID}, and
  *     {@link DescriptionVersion#storedAt} is the time of the push.

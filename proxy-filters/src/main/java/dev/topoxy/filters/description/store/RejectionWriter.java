@@ -11,7 +11,10 @@ import java.util.concurrent.Executor;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.LoggerFactory;
 
-/** Adds rejected versions to the histories of a store in the background, and logs failures. Thread-safe. */
+/**
+ * Adds the topologies that the review of a deployment has rejected to their group's history in the description store.
+ * Writes in the background, and only logs failures. Thread-safe.
+ */
 final class RejectionWriter {
 
     private final RateLimitedLog warnings =

@@ -13,9 +13,11 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * The settings of a store, to validate a configuration before the store is created. Like plugins, stores define
- * their settings with Kafka's {@link ConfigDef}, and pass some of them on to Kafka clients. The schema of the proxy has
- * sections and positions in files, which {@link ConfigDef} does not support.
+ * The settings that a built-in description store accepts in {@code plugin.config}, to validate a configuration before
+ * the description store is created.
+ *
+ * <p>The settings are defined with Kafka's {@link ConfigDef}, as those of plugins are, and some are passed on to Kafka
+ * clients. The proxy's own configuration has a separate schema, because it needs sections and positions in files.
  */
 public final class StoreConfigKeys {
 

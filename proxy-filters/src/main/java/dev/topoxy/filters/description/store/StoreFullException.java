@@ -3,7 +3,10 @@ package dev.topoxy.filters.description.store;
 import dev.topoxy.core.limit.HeapShare;
 import org.apache.kafka.common.errors.RetriableException;
 
-/** Thrown when the heap share of the stores is full. Stored descriptions are kept, and a retry may succeed. */
+/**
+ * Thrown when a description store has no memory left for an operation. Stored descriptions are kept, and a retry may
+ * succeed.
+ */
 public final class StoreFullException extends RetriableException {
 
     private static final long serialVersionUID = 1L;

@@ -2,7 +2,10 @@ package dev.topoxy.filters.description.store;
 
 import org.apache.kafka.common.config.ConfigException;
 
-/** Reports that the backend of a store refuses it. The store is configured, and retries until it is closed. */
+/**
+ * Thrown at startup when the brokers refuse the login or the topic of the {@code kafka} description store. The
+ * description store is configured nevertheless, and retries until it is closed.
+ */
 public final class StoreRefusedException extends ConfigException {
     private static final long serialVersionUID = 1L;
 

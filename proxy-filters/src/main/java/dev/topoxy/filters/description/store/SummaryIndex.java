@@ -8,8 +8,9 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * The summaries of the groups in a store, as far as memory allows, and the time of their last heartbeat at this proxy.
- * A summary is never evicted. Thread-safe and non-blocking.
+ * The in-memory index of a description store: for each group, a {@link GroupSummary} of its topology descriptions and
+ * the time of its last heartbeat at this proxy. When memory is full, new groups are refused, and no group is evicted.
+ * Thread-safe and non-blocking.
  */
 final class SummaryIndex {
 

@@ -6,7 +6,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
-/** The versions of each group that a description store keeps: those that have run, and rejected ones. Thread-safe. */
+/**
+ * Gives access to the versions of each group's topology that a description store keeps: those that have run, and those
+ * that the review of a deployment has rejected. Thread-safe.
+ */
 public interface TopologyHistory {
 
     /** Returns the groups that have a stored description, in no particular order. Does not block. */
@@ -15,7 +18,10 @@ public interface TopologyHistory {
     /** Returns the summary of a group. Does not block. */
     Optional<GroupSummary> summary(String groupId);
 
-    /** Returns whether {@link #document} may find descriptions that the summary lacks. Does not block. */
+    /**
+     * Returns whether the group has no summary in memory, although {@link #document} may find descriptions of it. Does
+     * not block.
+     */
     boolean isOmitted(String groupId);
 
     /**

@@ -7,7 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The fields that a later release has added to an object of a stored document. They are written back unchanged.
+ * The JSON fields that a later release of Topoxy has added to a group's stored topology descriptions. This release
+ * writes them back unchanged, so that proxies of different releases can share a description store.
  *
  * @param values the values by name
  */

@@ -10,8 +10,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON of the documents in the topic: from memory while there is plenty of room, or else from their records.
- * Thread-safe.
+ * Provides the JSON of each group's topology descriptions in the {@code kafka} description store. The JSON comes from a
+ * cache while plenty of memory is free, and is otherwise read from the topic again. Also holds the documents that were
+ * merged after concurrent writes, until they are written. Thread-safe.
  */
 final class DocumentContents implements AutoCloseable {
 

@@ -6,8 +6,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Decides under which keys the document of a group may be written or deleted. That depends on who owns a key, and on the
- * documents that did not fit into memory. Thread-safe if one thread at a time changes it.
+ * Chooses the record keys under which the {@code kafka} description store writes or deletes a group's topology
+ * descriptions. The choice depends on which cluster owns a key, and on whether the topic has a record for it that this
+ * proxy could not read or had no memory for. Thread-safe if one thread at a time changes it.
  */
 final class DocumentKeys {
 

@@ -12,9 +12,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the ends of the partitions that a consumer reads, usually without a request. Fetch responses report the ends,
- * but the consumer also remembers those of brokers that have fallen silent. So they only count if the consumer's metrics
- * show a new response from each leader. Not thread-safe.
+ * Finds the end offsets of a consumer's assigned partitions, usually without a ListOffsets request.
+ *
+ * <p>The consumer learns the end offsets from Fetch responses, but keeps reporting them after a broker has stopped
+ * responding. They are therefore only used if the consumer's metrics show a new response from each leader. Otherwise
+ * the leaders are asked. Not thread-safe.
  */
 public final class EndOffsets {
 

@@ -44,10 +44,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps descriptions in a compacted topic. Every proxy with this store reads the whole topic and remembers the position
- * of each group's document. The order of the records in the topic decides which document is current, and all proxies
- * return the same one. Documents are cached in memory while there is plenty of room, and otherwise read from the topic
- * on demand. Calls wait until the topic has been read. {@link KeyOwnership} separates clusters that share the topic.
+ * The {@code kafka} description store: keeps the topology descriptions of each group as one record in a compacted
+ * topic, so that several proxies can share them.
+ *
+ * <p>Every proxy reads the whole topic and remembers the offset of each group's record. The order of the records
+ * decides which one is current, so all proxies return the same description. Records are cached while plenty of memory
+ * is free, and otherwise fetched on demand. Calls wait until the topic has been read.
+ *
+ * <p>{@link TopicDocuments} merges concurrent writes, and {@link KeyOwnership} separates clusters that share the topic.
  */
 public final class KafkaTopologyStore extends HistoryStore implements TopicDocuments.Store {
 
@@ -179,7 +183,10 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
         return documents().keys().isOmitted(groupId) || documents().keys().isNewer(groupId);
     }
 
-    /** The id of a topology is derived from that of its cluster, so a document with this id is of the proxied cluster. */
+    /**
+     * Claims a document that names no cluster if it describes the member's topology. A topology's id is derived from
+     * the cluster id, so equal ids prove that the document belongs to the proxied cluster.
+     */
     @Override
     protected boolean claim(String groupId, Uuid baseId) {
         return ownership().isUnclaimed(groupId)

@@ -5,13 +5,17 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Decides which records of the topic a proxy may replace or delete. The plain key of a group belongs to the first
- * cluster that uses it, so that proxies of earlier releases see the group. Other clusters with the same group id use
- * their qualified keys.
+ * Decides which records of the {@code kafka} description store a proxy may replace or delete, when proxies of several
+ * Kafka clusters share the topic. Thread-safe.
  *
- * <p>A document of an earlier release names no cluster. All clusters serve it until one of them claims it, after a
- * heartbeat has shown that the document describes its topology. Without a claim, only the cluster that has the topic
- * may change it, and only while there is no sign of another cluster. Thread-safe.
+ * <p>The plain key of a group belongs to the first cluster that uses it, because earlier releases read only that key.
+ * Other clusters with the same group id use a key that is qualified with their cluster id. If the clusters A and B both
+ * have a group {@code orders} and A writes first, A uses {@code topology:orders} and B uses {@code topology@B:orders}.
+ *
+ * <p>A record from an earlier release has no header that names its cluster. The proxies of all clusters serve such a
+ * record until one cluster claims it, after a heartbeat has shown that the record describes the topology of that
+ * cluster's group. An unclaimed record may only be replaced by the cluster that hosts the topic, and only while no
+ * record of another cluster has been seen.
  */
 final class KeyOwnership {
 

@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The cluster whose groups a store keeps. Several clusters may share the topics of a store, so each record names its
- * cluster in a header. Earlier releases neither write nor read that header. Thread-safe.
+ * The Kafka cluster whose groups a {@code kafka} description store keeps, and its cluster id once that is known.
+ * Several clusters may share the topics, so each record names its cluster in a header. Earlier releases neither write
+ * nor read that header. Thread-safe.
  */
 public final class ProxiedCluster {
 

@@ -3,7 +3,10 @@ package dev.topoxy.filters.description.store.kafka;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Tracks how far each partition has been read, and notifies the writers that wait for a position. Thread-safe. */
+/**
+ * Tracks up to which offset this proxy has read each partition of a {@link SharedTopic}, so that a writer can wait
+ * until its own record has been read back. Thread-safe.
+ */
 final class ReadPositions {
 
     private final ConcurrentHashMap<Integer, Long> last = new ConcurrentHashMap<>();

@@ -2,7 +2,10 @@ package dev.topoxy.filters.description.store.kafka;
 
 import java.util.OptionalLong;
 
-/** Reads a {@link SharedTopic}. Not thread-safe, except for {@link #wakeUp}. */
+/**
+ * The consumer with which a {@link SharedTopic} reads the records that proxies have written. An implementation chooses
+ * the partitions and offsets to read. Not thread-safe, except for {@link #wakeUp}.
+ */
 public interface Reader extends AutoCloseable {
 
     /**

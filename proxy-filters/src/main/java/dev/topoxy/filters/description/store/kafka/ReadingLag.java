@@ -8,8 +8,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Measures how far a store lags behind its topic. The reader thread updates it every few seconds. Any thread can
- * query it.
+ * Measures how far the {@code kafka} description store lags behind the end of its topic, in records and in time. The
+ * thread that reads the topic updates the lag every five seconds. Any thread can query it.
  */
 final class ReadingLag {
 

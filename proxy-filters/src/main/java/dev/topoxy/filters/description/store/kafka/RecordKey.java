@@ -3,9 +3,9 @@ package dev.topoxy.filters.description.store.kafka;
 import java.util.Optional;
 
 /**
- * The key of a record. A plain key, such as {@code topology:orders}, is the same for all clusters and is read by all
- * releases. A qualified key, such as {@code topology@MkU3OEVBNTcwNTJENDM2Qk:orders}, is only read by the proxies of the
- * cluster with that id.
+ * The key of a record in the topic of the {@code kafka} description store. A plain key, such as
+ * {@code topology:orders}, is the same for all clusters and is read by all releases. A qualified key, such as
+ * {@code topology@MkU3OEVBNTcwNTJENDM2Qk:orders}, is only read by the proxies of the cluster with that id.
  *
  * @param clusterId the cluster of a qualified key; empty for a plain key
  */

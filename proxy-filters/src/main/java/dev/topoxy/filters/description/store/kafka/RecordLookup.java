@@ -21,7 +21,8 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads single records of the topic. Lookups run one at a time, and each uses a separate fetch. Thread-safe. Blocks.
+ * Fetches single records by partition and offset from a topic of the {@code kafka} description store, with a consumer
+ * of its own. Lookups block, and run one at a time. Thread-safe.
  */
 public final class RecordLookup implements TopicDocuments.Records {
 

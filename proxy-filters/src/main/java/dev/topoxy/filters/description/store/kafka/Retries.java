@@ -6,8 +6,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The backoff of an operation that is repeated for as long as the proxy runs. It starts over after a time without
- * failures, not after a success, because one poll or write can succeed while the cause remains. Not thread-safe.
+ * Schedules the retries of an operation that is repeated for as long as the proxy runs, such as polling a topic. The
+ * backoff is reset after a minute without failures. A success does not reset it, because one poll or write can succeed
+ * while the cause remains. Not thread-safe.
  */
 final class Retries {
 

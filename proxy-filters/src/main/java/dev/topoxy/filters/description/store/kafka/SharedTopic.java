@@ -27,11 +27,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A topic that this process shares with other proxies. A dedicated thread sets up the topic, reads it and follows it.
- * The thread retries after every failure until {@link #close}. Thread-safe.
+ * A Kafka topic through which proxies share data: the topic for topology descriptions, or the one for members and
+ * metrics. A dedicated thread creates the topic if necessary, reads it, and passes each record to a {@link Sink}. The
+ * thread retries after every failure until {@link #close}. Thread-safe.
  *
- * <p>Only that thread creates the topic. What it has read is void if the topic has lost records, or if its {@link Origin}
- * changes. It then starts over, and the topic is not {@link #ready} until it has been read again.
+ * <p>Only that thread creates the topic, so that a write cannot make a broker create it with default settings.
+ *
+ * <p>The records that were read become invalid if the topic loses records, if it gets a new topic id, or if the proxied
+ * cluster gets a new cluster id. For example, the reader is at offset 100, and an unclean leader election truncates the
+ * partition to offset 90. New records would reuse the offsets 90 to 99. So the sink is told to forget everything, and
+ * the topic is not {@link #ready} until it has been read again.
  */
 public final class SharedTopic implements AutoCloseable {
 
@@ -268,7 +273,8 @@ public final class SharedTopic implements AutoCloseable {
     }
 
     private void startOver() {
-        // A write must not take a key for free whose record has only not been read again.
+        // Writes wait until the topic has been read again. Otherwise they would treat a key as unused, and overwrite a
+        // record that has not been read yet.
         if (ready.isDone()) {
             ready = new CompletableFuture<>();
         }

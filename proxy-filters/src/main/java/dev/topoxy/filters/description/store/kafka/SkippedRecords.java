@@ -4,8 +4,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The keys whose latest record a proxy has skipped, stored as hashes. If there are too many, every key counts as
- * skipped. Thread-safe.
+ * A set of record keys whose latest record the {@code kafka} description store has skipped, for example because the
+ * record is damaged. The proxy must not overwrite such records blindly. The keys are kept as hashes, and with more than
+ * 10,000 of them every key counts as skipped. Thread-safe.
  */
 final class SkippedRecords {
 

@@ -9,7 +9,8 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Whether the {@code kafka} store can use one of its topics.
+ * The result of checking whether the {@code kafka} description store can use or create one of its topics, for
+ * {@code topoxy doctor}.
  *
  * @param text what was found; for an unusable topic, a colon and the fix follow
  */

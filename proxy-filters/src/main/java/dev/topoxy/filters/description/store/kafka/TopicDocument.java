@@ -3,7 +3,8 @@ package dev.topoxy.filters.description.store.kafka;
 import dev.topoxy.filters.description.store.GroupDocument;
 
 /**
- * The position of a group's document in the topic.
+ * The partition and offset of the record with a group's current topology descriptions, in the topic of the
+ * {@code kafka} description store.
  *
  * @param digest the digest of the newest description
  * @param qualified whether the record has the qualified key

@@ -22,10 +22,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The documents in the topic. The order of the records decides which document is current, and every reader gets the
- * same result. The position of each document is kept in memory. If two proxies write a group's document at the same
- * time, both documents are merged. A document with a qualified key takes precedence over one with the plain key.
- * Thread-safe.
+ * Works out from the records of the {@code kafka} description store which document, the JSON with a group's topology
+ * descriptions, is current for each group. Keeps the partition and offset of that document in memory. Thread-safe.
+ *
+ * <p>The rule is that the last record of a key wins, so every proxy gets the same result. A record whose key is
+ * qualified with the cluster id wins over a record with the plain key. If added partitions have moved a key, the later
+ * timestamp wins.
+ *
+ * <p>Kafka has no conditional write, so two proxies can overwrite each other's versions. To detect that, each record
+ * has the header {@code after} with the offset of the document that its writer knew. If that offset is older than the
+ * current document, the two documents are merged.
+ *
+ * <p>For example, the record at offset 10 has the version v1. Proxy A writes [v2, v1] at offset 11, and proxy B writes
+ * [v3, v1] at offset 12, both after 10. At offset 12, every reader sees that B did not know offset 11, and merges both
+ * into [v3, v2, v1]. The result exists only in memory until one of the proxies writes it, which each tries after 0.2 to
+ * 2 seconds.
+ *
+ * <p>A record that is damaged, has a newer format or does not fit into memory stays in the topic. Its key is marked, so
+ * that this proxy does not overwrite it.
  */
 final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
 
@@ -183,7 +197,10 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
         });
     }
 
-    /** Ignores groups that are neither in memory nor omitted. A later record in the topic has deleted them. */
+    /**
+     * Handles a record again, to load the groups for which there was no memory before. Ignores a group that is neither
+     * in memory nor omitted, because a later record in the topic has deleted it.
+     */
     @Override
     public synchronized void readAgain(TopicRecord record) {
         boolean isOfInterest = ownership
@@ -243,10 +260,13 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
         String groupId = key.groupId();
         Optional<TopicDocument> before = find(groupId).filter(document -> document.isAt(key));
         keys.unmarkOmitted(key, record.partition());
+        // A record can arrive twice, or after a later one: a writer passes on its own record if reading it back takes
+        // too long, and the topic may be read again.
         if (before.isPresent() && before.get().supersedes(record)) {
             return;
         }
         ownership.unmark(key, record.partition());
+        // The group has a document in memory under its other key. A qualified key wins over the plain one.
         boolean isShadowed = before.isEmpty() && held.containsKey(groupId);
         if (record.value().isEmpty()) {
             // A tombstone in another partition only deletes a record from before the number of partitions changed.
@@ -297,6 +317,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
         } else {
             ownership.markUnclaimed(groupId);
         }
+        // The writer of this record did not know the current document, so the record may lack its versions.
         if (before.isPresent() && before.get().isUnknownTo(record)) {
             Optional<GroupDocument> merged = merged(before.get(), json);
             if (merged.isPresent() && holdMerged(merged.get(), key, record)) {
@@ -305,7 +326,8 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
         }
         TopicDocument document = TopicDocument.of(summary.digest(), key, record, true);
         contents.copy(document, json);
-        // The document comes first, because readers remove groups without a document from the index.
+        // Add the position before the group enters the index. A concurrent read removes a group from the index if it
+        // finds no document.
         TopicDocument previous = held.put(groupId, document);
         if (store.register(summary)) {
             contents.release(previous);

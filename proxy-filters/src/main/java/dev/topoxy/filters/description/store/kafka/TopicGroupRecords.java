@@ -14,8 +14,9 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * Records of the {@code kafka} store: one per group, with a key that earlier releases skip. A proxy only
- * notes where they are, and fetches those of the applications that it shows.
+ * Keeps the monitor's timelines or checkpoints (its saved state) in the topic of the {@code kafka} description store:
+ * one record for each group, with a key that earlier releases skip. A proxy remembers only the offset of each record,
+ * and fetches the record when it is needed.
  */
 final class TopicGroupRecords implements GroupRecords {
 

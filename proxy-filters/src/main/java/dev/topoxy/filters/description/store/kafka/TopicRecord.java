@@ -11,7 +11,7 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 
 /**
- * A record of the topic.
+ * A Kafka record that was read from or written to a topic that proxies share, with Topoxy's two headers decoded.
  *
  * @param value the value; empty if the record deletes the key
  * @param timestampMs the time of the write, in milliseconds since the epoch

@@ -10,8 +10,10 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.TopicConfig;
 
 /**
- * What to ask for when the topic is created. Managed clusters refuse some settings, and each of them refuses others. No
- * API tells which, so a refused request is repeated with less.
+ * The configs, replication factor and partition count with which Topoxy tries to create one of its own topics.
+ *
+ * <p>Managed clusters refuse some of these settings, and no API tells which. So after a refusal, the request is
+ * repeated without a config, with fewer partitions, or with three replicas, depending on the error message.
  *
  * @param replicas empty for the default of the brokers
  */

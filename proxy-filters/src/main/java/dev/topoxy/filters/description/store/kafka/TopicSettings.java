@@ -29,7 +29,8 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * Settings of the topic and of the Kafka clients that use it.
+ * The settings of one topic of the {@code kafka} description store, and of the admin client, producer and consumer that
+ * use the topic. They are parsed from {@code plugin.config}.
  *
  * @param purpose what the topic contains
  * @param partitions the number of partitions if the topic is created

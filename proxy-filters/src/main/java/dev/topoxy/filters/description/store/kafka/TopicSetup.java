@@ -36,11 +36,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ensures that the topic exists, has the required cleanup policy and can be accessed, before it is read or written.
- * Not thread-safe.
+ * Ensures that a topic of the {@code kafka} description store exists, has the required cleanup policy and can be
+ * accessed, before it is read or written. Not thread-safe.
  *
- * <p>The admin client is created when it is needed, and kept until {@link #close}. Close it after a failure: it would
- * keep reconnecting, and only a new one reads changed key files.
+ * <p>The admin client is created when it is needed, and kept until {@link #close}. Call that after a failure: the old
+ * client would keep reconnecting, and only a new client reads changed key files.
  */
 public final class TopicSetup implements AutoCloseable {
 

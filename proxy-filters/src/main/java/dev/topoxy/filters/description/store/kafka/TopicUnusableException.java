@@ -1,8 +1,8 @@
 package dev.topoxy.filters.description.store.kafka;
 
 /**
- * Thrown when the topic cannot be used until an operator changes the topic or the permissions of the proxy. The message
- * describes the required change.
+ * Thrown when a topic of the {@code kafka} description store cannot be used until an operator changes the topic or the
+ * permissions of the proxy. The message describes the required change.
  */
 final class TopicUnusableException extends Exception {
 

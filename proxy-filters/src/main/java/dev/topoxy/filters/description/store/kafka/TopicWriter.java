@@ -15,9 +15,11 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes records that all in-sync replicas must acknowledge. Replaces the producer after errors that are neither
- * retriable nor caused by the record size, because a producer cannot recover from some of them, such as a failed
- * authentication. After a rejected login or a missing permission, writes fail at once for a while. Thread-safe.
+ * Writes records to a topic that proxies share, with {@code acks=all}. Thread-safe.
+ *
+ * <p>After an error that is neither retriable nor caused by the record size, the producer is replaced, because it
+ * cannot recover from some of them, such as a failed authentication. After a rejected login or a missing permission,
+ * writes fail at once until a backoff has passed.
  */
 final class TopicWriter implements AutoCloseable {
 
