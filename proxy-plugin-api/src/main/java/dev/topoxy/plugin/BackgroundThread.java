@@ -5,12 +5,18 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** A daemon thread with a bounded queue. A store that hangs therefore delays lookups but does not exhaust memory. */
+/**
+ * The daemon thread on which a {@link TopologyDescriptionStore} looks up and expires descriptions. Its queue is
+ * bounded, so a backend that hangs delays lookups but does not exhaust memory.
+ */
 final class BackgroundThread implements Executor, AutoCloseable {
 
     private static final int QUEUE = 1_024;
 
-    /** That of the plugin, whose constructor creates this object. A thread would inherit that of an event loop. */
+    /**
+     * The plugin's class loader, because the plugin's constructor creates this object. The thread starts later, and
+     * would otherwise inherit the context class loader of an event loop.
+     */
     private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
 
     private final ThreadPoolExecutor pool =

@@ -4,8 +4,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * The context of a push, which identifies the member and the topology. The request context that the proxy passes to
- * {@link StreamsGroupTopologyDescriptionPlugin#setTopology} implements this interface.
+ * The context of a request in which a member pushes its topology description. It identifies the member and the
+ * topology. The request context that the proxy passes to {@link StreamsGroupTopologyDescriptionPlugin#setTopology}
+ * implements this interface.
  */
 public interface PushContext extends AuthorizableRequestContext {
 

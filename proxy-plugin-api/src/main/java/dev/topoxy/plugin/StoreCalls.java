@@ -6,7 +6,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Calls methods of a store. Converts exceptions and null results to failed futures. */
+/**
+ * Calls the methods that a subclass of {@link TopologyDescriptionStore} implements. Converts their exceptions and null
+ * results to failed futures.
+ */
 final class StoreCalls {
 
     private StoreCalls() {}

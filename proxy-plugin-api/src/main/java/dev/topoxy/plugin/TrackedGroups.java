@@ -11,8 +11,8 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * The groups that a {@link TopologyDescriptionStore} has seen, each with its {@link PushState} and the time of its last
- * heartbeat. They use a twentieth of the heap at most. Beyond that, the least recently used ones are forgotten. Thread-safe:
- * a state is only passed to functions that run under the lock.
+ * heartbeat. The entries use at most a twentieth of the heap. Beyond that, the least recently used groups are
+ * forgotten. Thread-safe: a {@code PushState} is only passed to functions that run under this object's lock.
  */
 final class TrackedGroups {
 

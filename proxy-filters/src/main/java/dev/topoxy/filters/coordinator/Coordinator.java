@@ -23,10 +23,12 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Assembles what Topoxy does in place of the group coordinator of one cluster: topology descriptions (KIP-1331), reviewed
- * deployments and repairs of the streams protocol. It has a heap share of its own, and needs nothing of the monitor.
+ * Assembles what Topoxy does for one cluster in place of the broker's group coordinator: topology descriptions
+ * (KIP-1331), reviewed deployments of changed topologies, and repairs of the streams protocol. These features have
+ * their own share of the heap, and work without the monitor.
  *
- * <p>One thread configures it. What it returns is thread-safe, and keeps the settings that it was created with.
+ * <p>Only one thread may configure a coordinator. The features and catalogs that it returns are thread-safe, and keep
+ * the settings that they were created with.
  */
 public final class Coordinator {
 
@@ -68,14 +70,17 @@ public final class Coordinator {
         settings = next;
     }
 
-    /** Returns the repairs, which also work without a store. They come first, to see what the client receives. */
+    /**
+     * Returns the repairs of the streams protocol, which also work without a description store. Their filters come
+     * first in the chain, so that they see each response as the client receives it.
+     */
     public StreamsRepairs repairs() {
         return repairs;
     }
 
     /**
-     * Returns what decides who becomes a member. It comes next, because no later filter may see the members that wait
-     * with a changed topology.
+     * Returns the filters that decide whether a member joins its group or waits in the proxy. They come after the
+     * repairs and before all other filters, which must not see waiting members.
      *
      * @param inputsOfGroup returns the topics that a group is known to read, for the advice in the log
      */
@@ -102,7 +107,10 @@ public final class Coordinator {
                 cluster, history(), versions, deployments::find, deployments::allowed, summaries, clock);
     }
 
-    /** Returns what compares running topologies with the stored ones, and keeps its results in the given heap share. */
+    /**
+     * Returns a tracker that compares running topologies with the stored ones. It keeps its results in the given heap
+     * share.
+     */
     public TopologyVersions newVersions(RunningTopologies running, HeapShare results) {
         return new TopologyVersions(
                 running,

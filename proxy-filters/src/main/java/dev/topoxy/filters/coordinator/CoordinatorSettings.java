@@ -7,9 +7,10 @@ import dev.topoxy.filters.description.store.DescriptionVersion;
 import java.util.function.BiConsumer;
 
 /**
- * A running description store or plugin, and its use. Its owner closes it.
+ * The configuration of a {@link Coordinator}: a running description store or plugin, and the settings for topology
+ * descriptions and deployments. The coordinator does not close the service; its creator does.
  *
- * @param lineage gets the versions that no client has pushed, with their group
+ * @param lineage gets each observed or published topology version with its group id, for export to a data catalog
  */
 public record CoordinatorSettings(
         TopologyDescriptionService service,

@@ -20,8 +20,24 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Takes a waiting member one step further with each of its heartbeats: asks for the description, has it reviewed, and
- * then rejects the member, sends its join, or lets it wait for the running version. Used only on event loops.
+ * Decides at each heartbeat what happens to a member whose join the proxy holds back during a deployment. It asks the
+ * member's instance for its topology description, and has that compared with the running version. It then rejects the
+ * member, sends its join to the broker, or lets it wait until the running version has stopped. Used only on event
+ * loops.
+ *
+ * <p>The state is in {@link Candidate} and {@link NewVersion}. These invariants hold:
+ *
+ * <ul>
+ *   <li>A failed step does not fail the heartbeat, because an error would stop the client. The member waits, and its
+ *       next heartbeat tries again.
+ *   <li>A review only rejects an instance that is known to be of another version ({@link Candidate#isChanged}).
+ *   <li>The client only learns that its join was accepted after expired offsets have been restored.
+ * </ul>
+ *
+ * <p>Example: version 2 reads one more topic than the running version 1. The response to its join asks for the
+ * description, and the review allows the change. The next heartbeat sends the join, which the broker rejects because
+ * the topics differ. The member now sends a heartbeat every 500 ms, and each runs {@link HandoverSteps}. It joins when
+ * version 1 has left, or is rejected after 30 minutes by default.
  */
 final class Admission {
 
@@ -119,7 +135,10 @@ final class Admission {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** If the coordinator answers, the review waits for a classic group to rebalance, which may take any time. */
+    /**
+     * Repeats a review that had no result. If the broker's group coordinator is available, the cause is a classic group
+     * that rebalances. That may take any time, so the time limit for the description starts again.
+     */
     private CompletableFuture<Void> askAgain(Candidate candidate, Call call) {
         return GroupQueries.checkReadAccess(call, candidate.groupId()).thenAccept(error -> {
             if (error == Errors.NONE) {

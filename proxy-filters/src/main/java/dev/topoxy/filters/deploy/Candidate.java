@@ -9,9 +9,9 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 
 /**
- * An instance whose members wait to join their group. Each instance is reviewed by itself, because instances with the
- * same topics can be of different versions. Parameters named {@code now} are on the clock of {@link
- * RollingDeployments#nanoTime}. Thread-safe.
+ * The review state of one application instance whose members wait in the proxy to join their group. Each instance is
+ * reviewed separately, because instances with the same topics can be of different versions. Parameters named
+ * {@code now} are on the clock of {@link RollingDeployments#nanoTime}. Thread-safe.
  *
  * <pre>
  * Unasked -> Asked -> Described -> Unchanged      the broker decides about its join
@@ -22,6 +22,10 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
  *
  * A candidate starts over if the running version or the setting changes while it waits, and if it finds members that it
  * has not been compared with.
+ *
+ * <p>Only one member of the instance is asked for the topology description at a time. Example: member A is asked at 0
+ * s. If A falls silent, member B is asked at its first heartbeat after 5 s. The review goes on without a description
+ * after 20 s, or as soon as the asked member has sent four more heartbeats without a push.
  */
 final class Candidate {
 
@@ -37,7 +41,7 @@ final class Candidate {
     /** The time of the instance's first join. */
     record Arrival(Instant time, long nanoTime) {}
 
-    /** What to do with a heartbeat of a member whose candidate has no ruling. */
+    /** What to do with a heartbeat of a member whose instance has no review decision yet. */
     enum Step {
         ASK,
         WAIT,
@@ -207,8 +211,9 @@ final class Candidate {
     /**
      * Returns whether the instance may only join a group without members of other instances.
      *
-     * <p>It waits for their description without a limit if that is certain to come: the previous version has pushed
-     * one, and all proxies share the store. Otherwise these members may use an old client, or another proxy's memory.
+     * <p>If their description is missing, the instance normally waits 20 s for it, because these members may use an old
+     * client, or a proxy with its own memory store. It waits without a limit if the description is certain to come: the
+     * previous version has pushed one, and all proxies share the store.
      */
     synchronized boolean mustJoinAlone(boolean isStoreShared, long now) {
         return switch (missing) {
@@ -252,8 +257,8 @@ final class Candidate {
     }
 
     /**
-     * Returns whether the ruling lacks a description that is probably on its way. A version that has just replaced the
-     * running one only pushes its description after it has joined.
+     * Returns whether the review had to do without the running version's description, which is probably on its way. A
+     * version that has just replaced the running one only pushes its description after it has joined.
      */
     synchronized boolean expectsRunningDescription(long now) {
         return wasComparedInFull

@@ -38,8 +38,10 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.slf4j.LoggerFactory;
 
 /**
- * Collects what is known about a new version and the running one for a {@link VersionComparison}. If both versions have
- * a description, these are compared. Otherwise only their topics are.
+ * Reviews whether a new version of an application may replace the running one. It gets the running topology from the
+ * broker and the description store, and passes both versions to a {@link VersionComparison}. If both versions have a
+ * topology description, the descriptions are compared. Otherwise only their topics are. {@link SwitchReviewer} takes
+ * over if the running version uses the classic protocol.
  */
 final class ChangeReviewer {
 
@@ -191,7 +193,10 @@ final class ChangeReviewer {
         }
     }
 
-    /** Completes a review with what the client may learn about it. */
+    /**
+     * Turns a comparison into a decision, and checks whether the client may describe the topics that a refusal can
+     * name.
+     */
     private static CompletableFuture<Ruling> rule(
             Compared compared, TopologyChanges allowed, Running running, Optional<String> storedDigest, Call call) {
         Set<String> named = compared.review().isAllowed()
@@ -206,7 +211,7 @@ final class ChangeReviewer {
                         running.authorized() && denied.isEmpty()));
     }
 
-    /** Returns whether a ruling was made for the version that is running now. */
+    /** Returns whether a review decision was made against the version that is running now. */
     boolean isCurrent(Ruling ruling, DescribedGroup group, String clusterId) {
         // A group that was just reset has no topology.
         return group.errorCode() == Errors.GROUP_ID_NOT_FOUND.code()
@@ -277,7 +282,8 @@ final class ChangeReviewer {
         if (running.isEmpty() || !descriptions.allowsReviewOfDescriptions()) {
             return CompletableFuture.completedFuture(Compared.topicsOf(comparison));
         }
-        // Also without a new description, which may only be missing because its review has waited for the store.
+        // Read the store even without a new description. That may be missing only because the store was unavailable,
+        // and the review must then fail instead of comparing only topics.
         return service.getTopology(call.context(), running.get())
                 .exceptionally(failure -> {
                     throw new ReviewUnavailableException();

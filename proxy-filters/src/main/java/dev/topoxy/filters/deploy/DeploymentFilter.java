@@ -19,9 +19,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which members wait in the proxy instead of joining their group, and answers their heartbeats. These are members
- * of a new instance, whose version is not known yet, and members that the broker rejects because the topology or protocol changed.
- * They get successful responses without tasks until {@link Admission} has decided.
+ * The StreamsGroupHeartbeat filter that holds back the joins of new application versions, and answers the heartbeats of
+ * these waiting members in place of the broker. Two kinds of members wait: those of a new instance whose version has
+ * not been reviewed yet, and those that the broker rejects because the topology or the group protocol has changed. They
+ * get successful responses without tasks until {@link Admission} lets them join or rejects them.
  */
 final class DeploymentFilter implements Filter<StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData> {
     private static final RateLimitedLog log =

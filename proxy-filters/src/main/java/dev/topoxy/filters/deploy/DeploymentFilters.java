@@ -9,8 +9,9 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Attaches deployments to the connections of one cluster. Its filters must come before those of topology descriptions,
- * which must not see members that only wait.
+ * Adds the two filters for deployments of changed topologies to each client connection of one cluster:
+ * {@link DeploymentFilter} for heartbeats, and {@link ReviewFilter} for pushed topology descriptions. They must come
+ * before the filters of KIP-1331, which must not see members that only wait in the proxy.
  */
 public final class DeploymentFilters implements Feature {
     private final RollingDeployments deployments;

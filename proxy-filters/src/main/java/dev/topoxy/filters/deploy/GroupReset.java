@@ -12,12 +12,12 @@ import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Makes the broker forget the topology of a group without members, but not its committed offsets. A group with members
- * does not change.
+ * Makes the broker forget the topology of an empty streams group, so that a version with another topology can join. The
+ * group keeps its committed offsets. A group that has members is not changed.
  *
- * <p>The request is an invalid attempt to join as a plain consumer. The broker first replaces an empty streams group with
- * an empty classic group, and then rejects the request. The next join of a streams client makes the group a streams
- * group again.
+ * <p>The reset is a deliberately invalid JoinGroup request of a plain consumer. The broker first replaces an empty
+ * streams group with an empty classic group, and then rejects the request. The next join of a streams client makes the
+ * group a streams group again.
  */
 public final class GroupReset {
 
@@ -51,7 +51,10 @@ public final class GroupReset {
                 .thenApply(broker -> broker.metadataVersion() >= METADATA_LEVEL_4_3);
     }
 
-    /** Only for clients that have not asked themselves, because the broker takes the software name for the client's. */
+    /**
+     * Asks the broker for its feature levels. This is only done if the client's own ApiVersions response had none,
+     * because the broker records the software name of this request as that of the client.
+     */
     private static CompletableFuture<BrokerApis> askForFeatures(Call call) {
         ApiVersionsRequestData request =
                 new ApiVersionsRequestData().setClientSoftwareName("unknown").setClientSoftwareVersion("unknown");

@@ -10,9 +10,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * What one attempt to deploy a version knows about the running version: its members and its committed offsets. {@link
- * HandoverSteps} keeps it up to date. Parameters named {@code now} are on the clock of {@link
- * RollingDeployments#nanoTime}. Thread-safe.
+ * The state of one handover: the time in which a new version of an application waits for the running version to leave
+ * the group. It holds the running version's members and a copy of its committed offsets, and limits how often the
+ * waiting members query the broker. {@link HandoverSteps} keeps it up to date. Parameters named {@code now} are on the
+ * clock of {@link RollingDeployments#nanoTime}. Thread-safe.
  */
 final class Handover {
 

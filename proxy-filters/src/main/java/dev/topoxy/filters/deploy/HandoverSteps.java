@@ -14,9 +14,24 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * One turn of a member whose version may be deployed, but which the broker rejects because the group has another
- * topology or protocol. While the running version has members, a turn copies its offsets and checks that the reset will work. When
- * they have left, it resets the group and joins. A classic group needs no reset. Used only on the connection's event loop.
+ * Runs one turn of a handover, in which an allowed new version of an application replaces the running one. The broker
+ * rejects the new version's joins while the group has another topology or protocol, so its members wait in the proxy,
+ * and their heartbeats start the turns. Used only on the connection's event loop.
+ *
+ * <p>While the running version has members, a turn copies its committed offsets and checks that the broker accepts a
+ * {@link GroupReset}. When they have left, a turn resets the group and joins. A classic group needs no reset. These
+ * invariants hold:
+ *
+ * <ul>
+ *   <li>Nothing is reset unless all brokers are known to run {@link GroupReset#FIRST_SAFE_RELEASE} or later.
+ *   <li>Offsets are read before the group is described, and the copy is only kept if the group still has members.
+ *       Offsets can expire once the group is empty, so a later copy could be incomplete.
+ *   <li>If the group turns out to run another version than the one that was reviewed, the review starts again.
+ * </ul>
+ *
+ * <p>Example: version 2 waits from 0 s. It describes the group every 500 ms, and copies the offsets about every 10 s.
+ * Version 1 leaves at 25 s. The next turn resets the group and joins, and {@link Admission} restores any expired
+ * offsets from the copy of 20 s.
  */
 final class HandoverSteps {
 

@@ -26,8 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shortens the time for which the broker collects members before it assigns the tasks of an empty group, 3 s by default.
- * In a deployment, the members are already waiting, and nothing is processed during that time.
+ * Temporarily shortens a group's {@code streams.initial.rebalance.delay.ms}, the time for which the broker collects
+ * members before it assigns the tasks of an empty group (3 s by default). In a deployment, the new members are already
+ * waiting in the proxy, so the delay would only prolong the pause in processing.
  *
  * <p>The broker reads the setting when the first member joins, so it is only changed for the duration of that request.
  * Nothing is changed if the client may not alter the group's configuration, or if the group has a value of its own.

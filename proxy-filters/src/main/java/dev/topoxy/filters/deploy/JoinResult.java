@@ -8,7 +8,8 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The broker's response to a join.
+ * The broker's response to the heartbeat with which a member joins a streams group, and whether it is a rejection that
+ * a deployment can overcome.
  *
  * @param isRejected whether the member can only join after the running version has left, because that has another
  *     topology or uses the classic protocol

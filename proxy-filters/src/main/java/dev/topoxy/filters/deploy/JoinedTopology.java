@@ -7,7 +7,10 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TopicInf
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Topology;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 
-/** Converts the topology of a join request. */
+/**
+ * Converts the topology in a joining StreamsGroupHeartbeat request to the form that it has in a StreamsGroupDescribe
+ * response.
+ */
 final class JoinedTopology {
 
     private JoinedTopology() {}

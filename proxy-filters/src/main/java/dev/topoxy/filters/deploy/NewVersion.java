@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A changed version of an application, and what has become of the attempts to deploy it. Thread-safe.
+ * Tracks the deployment of one changed version of an application: whether it waits, has failed or is deployed, its
+ * deadline and its latest review. All instances with the same topology and description share one object. Thread-safe.
  *
  * <pre>
  * Waiting --fail--> Failed --waiting--> Waiting     only after a refusal; an expired version stays failed

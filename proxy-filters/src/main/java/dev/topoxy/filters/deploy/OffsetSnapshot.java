@@ -25,9 +25,10 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The committed offsets of a group at one time. While a group has no members, the broker deletes offsets that have not
- * been committed for {@code offsets.retention.minutes}, and Kafka Streams does not commit idle partitions. A snapshot
- * puts these back. It never overwrites an offset, so it cannot move one back. Immutable.
+ * A copy of a group's committed offsets, which protects them during a deployment. While a group has no members, the
+ * broker deletes offsets that have not been committed for {@code offsets.retention.minutes}, and Kafka Streams does not
+ * commit idle partitions. {@link #restore} commits the deleted offsets again. It never overwrites an existing offset,
+ * so it cannot move one back. Immutable.
  */
 public final class OffsetSnapshot {
 

@@ -6,8 +6,9 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 
 /**
- * Shortens the heartbeat interval of a connection's member after a handover. A member only gets its tasks with a
- * heartbeat, and nothing is processed until then. Used only on the connection's event loop.
+ * Shortens the heartbeat interval of a member to 200 ms for its first 6 s in the group, if it has waited in the proxy
+ * for the previous version to stop. A member only gets its tasks in a heartbeat response, and nothing is processed
+ * until then. There is one object for each connection, used only on its event loop.
  */
 final class QuickStart {
 

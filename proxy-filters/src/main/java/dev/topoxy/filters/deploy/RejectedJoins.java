@@ -12,7 +12,8 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the joins that a broker rejects because of the running version, in groups without rolling deployments.
+ * Logs a warning with advice when the broker rejects a member's join because its group has another topology or
+ * protocol. Used for groups in which {@code topology.changes} is {@code reject}, so that the proxy does not intervene.
  *
  * @param inputsOfGroup returns the topics that a group is known to read
  */

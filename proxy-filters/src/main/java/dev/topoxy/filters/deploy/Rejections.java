@@ -12,7 +12,11 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.LoggerFactory;
 
-/** Rejects waiting members, and tells operators why: in the log, in the metrics and in the group's history. */
+/**
+ * Rejects a member that waits in the proxy, because its new version is not allowed, cannot be deployed or has waited
+ * too long. It builds the heartbeat's error response, and records the reason for operators in the log, the metrics and
+ * the group's topology history.
+ */
 final class Rejections {
 
     private static final String UNDISCLOSED =

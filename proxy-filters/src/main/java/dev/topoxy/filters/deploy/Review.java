@@ -11,7 +11,8 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The result of comparing a new version with the running one.
+ * The result of comparing a new version of an application with the running one: the consequences of the change, and
+ * whether the settings allow it.
  *
  * @param running the id of the running topology, if it is known
  * @param switchesProtocol whether the running version uses the classic protocol

@@ -11,7 +11,11 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
-/** Takes the pushes of waiting members for their review. These are not stored, because that version may never run. */
+/**
+ * Intercepts the topology descriptions that members push while they wait in the proxy, and passes them to
+ * {@link Admission} for comparison with the running version. They are not stored as the group's description, because
+ * the new version may never run. Pushes of other members pass through.
+ */
 final class ReviewFilter
         implements Filter<
                 StreamsGroupTopologyDescriptionUpdateRequestData, StreamsGroupTopologyDescriptionUpdateResponseData> {

@@ -2,7 +2,10 @@ package dev.topoxy.filters.deploy;
 
 import dev.topoxy.filters.description.store.DescriptionStoreException;
 
-/** Reports that a version cannot be reviewed now, because the description of the running one cannot be read. */
+/**
+ * Reports that a new version of an application cannot be reviewed now, because the description store or plugin cannot
+ * return the topology description of the running version.
+ */
 final class ReviewUnavailableException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

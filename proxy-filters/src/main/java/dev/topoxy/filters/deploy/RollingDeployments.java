@@ -22,8 +22,9 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 
 /**
- * The deployments of changed topologies in one cluster whose members use this proxy. Failed deployments are
- * kept until their members have not tried to join for ten minutes.
+ * The registry of one cluster's deployments of changed topologies. It holds the settings, the counters, and a
+ * {@link WaitingRoom} for each group with members that wait in this proxy. A failed deployment is kept until its
+ * members have not tried to join for ten minutes.
  *
  * <p>The state may be lost when the process ends. The broker then rejects waiting members as unknown, so they join and
  * wait again. Thread-safe; no method blocks.

@@ -3,7 +3,8 @@ package dev.topoxy.filters.deploy;
 import java.util.Optional;
 
 /**
- * The review of one {@link Candidate}, with the conditions under which it was made.
+ * The decision whether one waiting instance ({@link Candidate}) may be deployed, with the settings and the stored
+ * description that the decision was based on. If either changes, the instance is reviewed again.
  *
  * @param allowed the changes that were allowed in the group
  * @param storedDigest the digest of the group's newest description at that time, if the store knows it

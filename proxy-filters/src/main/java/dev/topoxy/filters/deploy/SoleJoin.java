@@ -17,7 +17,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatRequest;
 
 /**
- * Checks the join of an instance that may only run alone, because it has not been compared with others that have its topics.
+ * Ensures that an instance only joins a group that has no members of other processes. This applies to an instance that
+ * could not be compared with running instances of the same topics, and so may be of an incompatible version.
  *
  * <p>Kafka cannot make a join depend on an empty group, and two proxies may see the group empty at the same time. So the
  * group is described again after the join, and the client only gets the response if no other process is a member. Otherwise

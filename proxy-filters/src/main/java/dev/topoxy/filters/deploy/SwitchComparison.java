@@ -24,7 +24,11 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
-/** A comparison of a new version with a running one that uses the classic protocol, whose broker knows no topology. */
+/**
+ * Lists the consequences of replacing an application that uses the classic group protocol with a version that uses the
+ * streams protocol. The broker knows no topology of a classic group. So a published topology description is compared if
+ * there is one, and otherwise the topics that the running version was seen to use.
+ */
 final class SwitchComparison {
 
     /**

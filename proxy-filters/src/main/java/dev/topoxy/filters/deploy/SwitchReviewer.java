@@ -33,9 +33,10 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Collects what is known about a running version with the classic protocol for a {@link SwitchComparison}. Its members
- * may never have used this proxy, so their assignments come from the broker. The store adds changelog topics and a
- * published description, if they belong to these assignments.
+ * Reviews whether an application may switch from the classic group protocol to the streams protocol. It collects the
+ * running version's topology for a {@link SwitchComparison}. The running members may never have used this proxy, so
+ * their assignments come from the broker. The description store adds changelog topics and a published description, if
+ * these match the assignments.
  */
 final class SwitchReviewer {
 

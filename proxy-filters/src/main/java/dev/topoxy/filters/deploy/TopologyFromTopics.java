@@ -16,8 +16,9 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 
 /**
- * Builds descriptions from topics, for versions whose clients have not sent any. Stores are derived from their
- * changelog topics. Stores without a changelog, output topics and global stores are unknown.
+ * Builds an approximate topology description from the topics of a version, so that versions can be compared although
+ * their clients have sent no description. State stores are derived from their changelog topics. Stores without a
+ * changelog, output topics and global stores are unknown.
  */
 final class TopologyFromTopics {
 

@@ -20,7 +20,9 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
- * A comparison of a new version with the running one, which decides whether it may replace it.
+ * Compares a new version of an application with the running one, and decides whether the settings allow the change. It
+ * compares their topology descriptions if both exist, and otherwise their topics. Both versions use the streams
+ * protocol.
  *
  * @param allowed the changes that are allowed in the group
  * @param joining the topology in the join requests of the new version

@@ -11,8 +11,8 @@ import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.MessageUtil;
 
 /**
- * A member whose join the proxy holds back. Keeps its join request, because the client only sends it once.
- * Thread-safe.
+ * A member of a streams group whose join the proxy holds back during a deployment. This object keeps the join request
+ * to send it to the broker later, because the client only sends it once. Thread-safe.
  */
 final class WaitingMember {
 

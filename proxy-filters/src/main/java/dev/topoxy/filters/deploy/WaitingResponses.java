@@ -10,7 +10,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
 import org.jspecify.annotations.Nullable;
 
-/** The responses that the proxy sends to members that wait. */
+/**
+ * Builds the StreamsGroupHeartbeat responses that the proxy sends in place of the broker while it holds back a member's
+ * join during a deployment. Unless it is rejected or leaves, the client is told that it is a member without tasks.
+ */
 final class WaitingResponses {
     /**
      * The epoch of a waiting member. It is higher than all epochs of a group. If the response to an accepted join is

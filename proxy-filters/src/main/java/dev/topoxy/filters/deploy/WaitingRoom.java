@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The waiting members of one group, and the new versions that they belong to. Parameters named {@code now} are on the
- * clock of {@link RollingDeployments#nanoTime}. Thread-safe.
+ * The members of one group whose joins the proxy holds back during a deployment, and the new application versions that
+ * they belong to. Parameters named {@code now} are on the clock of {@link RollingDeployments#nanoTime}. Thread-safe.
  */
 final class WaitingRoom {
 

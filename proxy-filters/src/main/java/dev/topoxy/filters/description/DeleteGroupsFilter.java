@@ -10,8 +10,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Deletes the descriptions of groups after the broker has deleted the groups. The response does not wait for this and
- * is not changed.
+ * Deletes the stored topology descriptions of the groups that a client has deleted with DeleteGroups. The broker's
+ * response is passed on unchanged, and does not wait for the descriptions to be deleted.
  */
 final class DeleteGroupsFilter implements Filter<DeleteGroupsRequestData, DeleteGroupsResponseData> {
 

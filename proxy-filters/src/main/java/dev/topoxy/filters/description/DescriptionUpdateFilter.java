@@ -19,7 +19,11 @@ import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResp
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
-/** Handles pushes of topology descriptions, which brokers before 4.4 do not support, and passes them to the plugin. */
+/**
+ * Handles StreamsGroupTopologyDescriptionUpdate, the request with which a Streams client pushes its topology
+ * description (KIP-1331). The filter checks the request and passes the description to the proxy's description store or
+ * plugin. If the broker serves descriptions itself, the request is forwarded instead.
+ */
 final class DescriptionUpdateFilter
         implements Filter<
                 StreamsGroupTopologyDescriptionUpdateRequestData, StreamsGroupTopologyDescriptionUpdateResponseData> {

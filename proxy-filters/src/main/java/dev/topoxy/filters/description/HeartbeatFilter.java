@@ -13,7 +13,10 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Supports StreamsGroupHeartbeat v1 for brokers that only support v0. The last filter of its API. */
+/**
+ * Lets clients use StreamsGroupHeartbeat v1, which KIP-1331 needs, with brokers that only support v0. It converts
+ * requests to v0 and responses to v1, so it must be the last filter of its API before the broker.
+ */
 final class HeartbeatFilter implements Filter<StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData> {
 
     /** The value in responses of brokers that do not support the acceptable recovery lag. */

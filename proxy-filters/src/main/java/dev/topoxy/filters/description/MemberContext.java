@@ -9,7 +9,8 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * The context of a push: the request's context, and the member and topology that the push names.
+ * The request context that a plugin gets with a pushed topology description. It adds the pushing member and its
+ * topology to the context of the client's request.
  *
  * @param request the context of the request
  * @param memberId the member that pushed; empty if it is unknown

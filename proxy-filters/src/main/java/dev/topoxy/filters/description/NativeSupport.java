@@ -13,9 +13,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines whether the proxy or the broker serves topology descriptions on one connection. A broker that supports
- * KIP-1331 looks the same with and without a plugin. The proxy therefore probes it with a push that cannot succeed,
- * because it has no member id. Used only on the connection's event loop.
+ * Determines for one connection whether the proxy or the broker serves topology descriptions (KIP-1331). A broker that
+ * supports the KIP advertises the same APIs with and without a description plugin. The proxy therefore probes it with a
+ * pushed description that has no member id. A broker without a plugin responds with UNSUPPORTED_VERSION, and a broker
+ * with a plugin with INVALID_REQUEST. Used only on the connection's event loop.
  */
 public final class NativeSupport {
 

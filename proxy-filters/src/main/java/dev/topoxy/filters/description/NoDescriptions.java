@@ -17,8 +17,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Responds like the KIP's broker without a plugin, if descriptions are turned off. It advertises nothing, so only clients
- * that ignore ApiVersions send these requests. An older broker would close their connections.
+ * The filters that answer KIP-1331 requests while topology descriptions are turned off. They respond like a broker that
+ * supports the KIP but has no plugin. They advertise no additional API versions, so only clients that ignore
+ * ApiVersions send these requests. Without the filters, an older broker would close the connections of such clients.
  */
 public final class NoDescriptions implements Feature {
 

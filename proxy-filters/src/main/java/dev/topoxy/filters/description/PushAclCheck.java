@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Checks that the sender of a push has READ on the group. It asks the broker over the client's own connection, so the
- * broker's ACLs apply and Topoxy needs no credentials.
+ * Checks that a client that pushes a topology description has READ on the group. It asks the broker over the client's
+ * own connection, so the broker's ACLs apply and Topoxy needs no credentials.
  */
 final class PushAclCheck {
 

@@ -8,8 +8,9 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Checks a push before the plugin gets it, in the same order and with the same messages as a broker. If a check fails,
- * its future fails with the {@link ApiException} to return to the client. Used only on the connection's event loop.
+ * Checks a client's push of a topology description before the description store or plugin gets it: ACLs, size, ids and
+ * group membership. The order and the messages are those of a broker. If a check fails, its future fails with the
+ * {@link ApiException} to return to the client. Used only on the connection's event loop.
  */
 final class PushChecks {
 

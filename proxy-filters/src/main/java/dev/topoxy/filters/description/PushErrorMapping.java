@@ -8,9 +8,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
 /**
- * Maps the failure of a push to the error in its response, and logs and counts it. A check fails with Kafka's exception
- * for its error. {@code PluginFailures} has converted a plugin's exception: {@code InvalidRequestException} stays, and
- * all others become STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.
+ * Builds the error response when a client's push of a topology description fails, and logs and counts the failure. A
+ * Kafka {@code ApiException} keeps its error code, and any other exception becomes
+ * STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED. {@code PluginFailures} has already converted a plugin's exceptions:
+ * {@code InvalidRequestException} stays, and all others get that error code too.
  */
 final class PushErrorMapping {
     private static final ClientWarnings LOG = new ClientWarnings(DescriptionUpdateFilter.class);

@@ -9,7 +9,8 @@ import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequ
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
 /**
- * A pushed description without its content. All values come from the client and are unverified.
+ * The fields of a StreamsGroupTopologyDescriptionUpdate request other than the pushed description itself. They can also
+ * be read from a request that is too large to decode. All values come from the client and are unverified.
  *
  * @param descriptionBytes calculates the serialized size of the description, in bytes. Only clients with READ on the
  *     group may cause this work.

@@ -13,7 +13,11 @@ import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Checks that a push comes from a member of the group, and has the group's topology epoch. */
+/**
+ * Checks that a pushed topology description comes from a member of the group, and names the group's current topology
+ * epoch. It asks the broker, or relies on the connection's accepted heartbeats if the client may not describe the
+ * group.
+ */
 final class PushMemberCheck {
 
     private final TopologyDescriptionFilters cluster;

@@ -7,7 +7,10 @@ import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResp
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
-/** Records what became of each push, for the state of its group and for metrics. Each method returns the response. */
+/**
+ * Records whether each pushed topology description was stored or rejected, for the group's status and for metrics. Each
+ * method returns the response for the client.
+ */
 final class PushOutcomes {
 
     private final TopologyDescriptionFilters cluster;

@@ -21,9 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Learns the group's topology from accepted heartbeats, and asks members for their descriptions as {@link PushRequests}
- * decides. If the broker serves descriptions, its response remains as it is. In the steady state this needs no request
- * to the broker, and a failure never fails the heartbeat.
+ * Sets {@code TopologyDescriptionRequired} in a StreamsGroupHeartbeat response if {@link PushRequests} decides that the
+ * member should push its topology description. The filter learns the group's topology from the heartbeats that the
+ * broker accepts. If the broker serves descriptions itself, its response is not changed. In the steady state the filter
+ * sends no request of its own, and its failure never fails the heartbeat.
  */
 final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData> {
     private static final Logger log = LoggerFactory.getLogger(PushRequestFilter.class);
@@ -83,7 +84,11 @@ final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData
         });
     }
 
-    /** The KIP calls a plugin for every heartbeat, also of clients that cannot push. These are not worth a probe. */
+    /**
+     * Returns whether the proxy's description store or plugin is consulted for this heartbeat. For a client that can
+     * push, it is if the proxy serves descriptions. A plugin with the KIP's interface also gets the heartbeats of older
+     * clients, as the KIP demands, but the broker is not probed for them.
+     */
     private CompletableFuture<Boolean> concernsService(String groupId, Call call) {
         return canPush(call)
                 ? broker.server(call, groupId).thenApply(server -> server == NativeSupport.Server.PROXY)
@@ -93,7 +98,7 @@ final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData
                                 && broker.knownServer(apis) != NativeSupport.Server.BROKER);
     }
 
-    /** Learns the group's topology if the member has just joined with it. Returns the member's new standing. */
+    /** Learns the group's topology if the member has just joined with it. Returns the member's updated state. */
     private CompletableFuture<Standing> learnTopology(
             Standing member, StreamsGroupHeartbeatRequestData request, Call call) {
         StreamsGroupHeartbeatRequestData.Topology joined = request.topology();

@@ -3,7 +3,7 @@ package dev.topoxy.filters.description;
 import dev.topoxy.core.filter.Call;
 import dev.topoxy.filters.description.plugin.PushFailedException;
 
-/** Rejects a description that is larger than {@link TopologyDescriptionSettings#maxBytes}. */
+/** Rejects a pushed topology description that is larger than {@link TopologyDescriptionSettings#maxBytes}. */
 final class PushSizeCheck {
 
     private final TopologyDescriptionFilters cluster;

@@ -1,6 +1,9 @@
 package dev.topoxy.filters.description;
 
-/** When the proxy requests a stored or rejected description again. */
+/**
+ * The values of the setting {@code refresh}, which says when the proxy asks a group for its topology description again
+ * although one was already stored or rejected.
+ */
 public enum RefreshMode {
     /** Like ON_RESTART if all proxies can then agree on the newest description. That depends on the kind of plugin. */
     AUTO,

@@ -14,9 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects, before a member joins, that its group was deleted, or has changed its topology behind another proxy. The join
- * does not show this, because its topics and epoch may be those that this proxy saw last. The detector therefore describes
- * the group before it forwards the join. The first filter of its API.
+ * Detects, before a member joins a streams group, that the group was deleted or has changed its topology without this
+ * proxy seeing it. The join does not show this, because its topics and epoch may be those that this proxy saw last. So
+ * this filter describes the group before it forwards the join, and discards the proxy's outdated state. It must come
+ * before the filter that holds back joins during a deployment.
  */
 final class RestartDetector implements Filter<StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData> {
 

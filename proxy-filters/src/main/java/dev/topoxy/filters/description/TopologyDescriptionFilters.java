@@ -22,7 +22,11 @@ import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequ
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
-/** Attaches the filters for topology descriptions to the connections of one cluster. Holds what they share. Thread-safe. */
+/**
+ * Adds the filters for topology descriptions (KIP-1331) to each client connection of one cluster. It also holds the
+ * objects that these filters share, such as the description store or plugin, the settings and the known groups.
+ * Thread-safe.
+ */
 public final class TopologyDescriptionFilters implements Feature {
     private final TopologyDescriptionService service;
     private final TopologyDescriptionSettings settings;
@@ -132,7 +136,7 @@ public final class TopologyDescriptionFilters implements Feature {
         return groups.accepted().find(call.connection().id(), push.groupId(), push.memberId());
     }
 
-    /** Passes a checked push to the store or plugin. */
+    /** Passes a pushed description that has passed all checks to the store or plugin. */
     CompletableFuture<Void> store(
             PushHeader push, TopologyVersion topology, StreamsGroupTopologyDescription description, Call call) {
         var context = new MemberContext(call.context(), push.memberId(), topology);

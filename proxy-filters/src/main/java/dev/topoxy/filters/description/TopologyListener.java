@@ -4,8 +4,8 @@ import dev.topoxy.filters.description.plugin.PushFailedException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Receives the push events of one cluster, for metrics. Called on event loops and plugin threads; must not block or
- * throw.
+ * Receives an event whenever a topology description of one cluster is requested, pushed, stored or rejected, for
+ * metrics. Called on event loops and plugin threads; must not block or throw.
  */
 public interface TopologyListener {
 

@@ -3,7 +3,8 @@ package dev.topoxy.plugin.internal;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Decides when a group is asked for the description of one topology. A new topology gets a new state.
+ * The state machine that decides when a group is asked to push the description of one topology, with its timeout and
+ * backoff. A new topology gets a new state.
  *
  * <pre>
  *          not found           a member is asked             accepted

@@ -10,7 +10,10 @@ import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigException;
 
-/** The settings of the built-in stores and of plugins that extend the base class. Times are in milliseconds. */
+/**
+ * The settings for push timeout, backoff, expiry and maximum size of topology descriptions. They apply to the built-in
+ * description stores and to plugins that extend {@code TopologyDescriptionStore}. Times are in milliseconds.
+ */
 public record StoreSettings(
         long pushTimeoutMs, long backoffMs, long backoffMaxMs, double backoffJitter, long expiryMs, int maxBytes) {
 

@@ -19,9 +19,10 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Member;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Asks coordinators for the assignments of members. A group can only be described as a whole, so the members that ask
- * within {@link #LINGER} form a batch and share one description. It is requested on the connection and with the rights of
- * the first, and each member only learns its own tasks. Nothing is kept beyond the heartbeats that wait. Thread-safe.
+ * Looks up the current task assignment of a streams group member, by describing its group at the broker's group
+ * coordinator. A group can only be described as a whole, so the lookups within {@link #LINGER} form a batch and share
+ * one StreamsGroupDescribe request. That request uses the connection and the ACLs of the batch's first member, and each
+ * member only learns its own tasks. No result is cached. Thread-safe.
  */
 final class CurrentAssignments {
 

@@ -12,7 +12,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Keeps a stream thread alive that fetches offsets before it has learned that an outage has cost it its membership.
+ * Keeps a stream thread from dying if it sends OffsetFetch after an outage has removed it from its group, and before a
+ * heartbeat has told it so.
  *
  * <p>Kafka's {@code StreamsGroup.validateOffsetFetch} rejects such a member, and the client's {@code CommitRequestManager}
  * passes the error on, which stops the thread. So the error becomes one that the client retries. Meanwhile, a heartbeat

@@ -22,7 +22,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repeats the assignment of a member that may have missed it.
+ * Adds a member's current task assignment to its heartbeat response, if the member may have missed the response that
+ * first carried the assignment.
  *
  * <p>Kafka's {@code GroupMetadataManager.streamsGroupHeartbeat} sends an assignment only in the response to the heartbeat
  * that changes it. If that response is lost, new tasks never run. A lost revocation breaks exactly-once:

@@ -10,7 +10,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Lets a member join again whose join has an epoch other than 0.
+ * Keeps a stream thread from dying if its joining heartbeat carries a stale member epoch instead of 0. The filter
+ * changes the broker's INVALID_REQUEST to FENCED_MEMBER_EPOCH, so that the member joins again.
  *
  * <p>Kafka's {@code StreamsMembershipManager.onHeartbeatSuccess} takes the epoch from a late response to an earlier
  * heartbeat, also while the member is joining. {@code GroupCoordinatorService} then answers "Topology can only be provided

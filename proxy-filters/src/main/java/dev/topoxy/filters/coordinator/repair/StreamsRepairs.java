@@ -11,7 +11,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Attaches the repairs to the connections of one cluster, and counts them. Thread-safe. */
+/**
+ * Adds three filters to each client connection of one cluster. They work around faults of Kafka's streams protocol that
+ * would lose a task assignment or stop a stream thread after a broken connection. This class also counts the responses
+ * that each filter has changed. Thread-safe.
+ */
 public final class StreamsRepairs implements Feature {
 
     /** The ways in which a response is changed. */

@@ -8,7 +8,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The stored version of a group that is running, or that ran last.
+ * Identifies the entry of a group's stored topology history that is running, or that ran last. The entry's origin says
+ * whether a client pushed it, a user published it, or a proxy observed it in the traffic.
  *
  * @param number the number of versions in the history
  */

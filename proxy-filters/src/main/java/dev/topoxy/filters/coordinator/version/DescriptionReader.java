@@ -17,7 +17,10 @@ import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
-/** Unpacks stored descriptions within the limits of the admin port, and caches their summaries. Thread-safe. */
+/**
+ * Decompresses stored topology descriptions for the admin API, and caches a {@link TopologySummary} for each group. It
+ * refuses a description that needs too much heap, and throttles reads of large descriptions. Thread-safe.
+ */
 public final class DescriptionReader {
 
     private static final RateLimitedLog warnings =

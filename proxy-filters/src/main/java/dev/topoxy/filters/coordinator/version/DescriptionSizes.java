@@ -9,8 +9,8 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /**
- * Adds up the sizes of the newest stored descriptions of a cluster. Stores do not know these sizes, so each description
- * is read once. Thread-safe.
+ * Adds up the sizes in bytes of the newest stored topology descriptions of all groups in a cluster. Description stores
+ * do not know these sizes, so this class reads each description once and remembers its size. Thread-safe.
  */
 public final class DescriptionSizes {
 

@@ -5,7 +5,7 @@ import dev.topoxy.filters.group.GroupView;
 import dev.topoxy.filters.topology.PartialTopology;
 import java.util.Optional;
 
-/** The state of a group's topology description. */
+/** Says whether the description of a group's current topology is stored, and if not, why. */
 public enum DescriptionState {
     STORED("its description is stored"),
     REFUSED("its description was rejected"),

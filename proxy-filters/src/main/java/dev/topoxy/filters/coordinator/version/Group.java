@@ -5,7 +5,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A group as shown to users. Ids and reasons may contain text from clients.
+ * The status of a Streams group and of its topology description, as shown to users. Ids and reasons may contain text
+ * from clients.
  *
  * @param reason reason for the state
  * @param failed whether its latest description was rejected, or a failure of the store or plugin keeps it from being

@@ -23,8 +23,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
- * The Streams groups of one cluster: those that this proxy has seen, and those with a stored description. Descriptions
- * are read on request, one at a time. Only summaries of them are cached. Thread-safe.
+ * Lists the Streams groups of one cluster and looks up their topology descriptions, for users and the monitor. The
+ * catalog has the groups that this proxy has seen, and the groups with a stored description. It reads a description
+ * only on request, and caches only its {@link TopologySummary}. Thread-safe.
  */
 public final class GroupCatalog {
 
@@ -77,7 +78,9 @@ public final class GroupCatalog {
         return visible.isPresent();
     }
 
-    /** Returns false for the id of a group that this catalog hides. Whatever reads a source of groups must check it. */
+    /**
+     * Returns false for a group that this catalog hides. Code that reads groups from any other source must check this.
+     */
     public boolean shows(String id) {
         return visible.isEmpty() || visible.get().test(id);
     }
@@ -347,7 +350,7 @@ public final class GroupCatalog {
         }
     }
 
-    /** Returns what unpacks the descriptions in a {@link #document}. */
+    /** Returns the reader that decompresses the descriptions in a {@link #document}. */
     public DescriptionReader reader() {
         return reader;
     }

@@ -11,7 +11,10 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Works out the {@link DescriptionState} of the groups in a catalog, and the reason for it. No method blocks. */
+/**
+ * Works out for each group of a {@link GroupCatalog} whether its topology description is stored, requested, rejected or
+ * unavailable ({@link DescriptionState}), and the reason to show to users. No method blocks.
+ */
 final class GroupStates {
 
     private final GroupCatalog catalog;

@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The topologies with which members have joined streams groups through this proxy. */
+/**
+ * The {@link RunningTopologies} of a proxy without a monitor. It only knows the topologies in the heartbeats with which
+ * members have joined streams groups through this proxy, and nothing about classic groups or other proxies.
+ */
 public record JoinedTopologies(StreamsGroups groups, InstantSource clock) implements RunningTopologies {
 
     @Override
@@ -61,7 +64,10 @@ public record JoinedTopologies(StreamsGroups groups, InstantSource clock) implem
         return groups.knows(groupId);
     }
 
-    /** Only the members at all proxies show whether one version has replaced another. */
+    /**
+     * Returns false. To tell whether a new version has replaced the old one, a proxy must know the members at all
+     * proxies.
+     */
     @Override
     public boolean isWriter(String groupId) {
         return false;

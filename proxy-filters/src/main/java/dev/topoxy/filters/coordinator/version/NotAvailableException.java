@@ -1,6 +1,6 @@
 package dev.topoxy.filters.coordinator.version;
 
-/** Thrown when a stored description cannot be returned or drawn. The message is intended for users. */
+/** Thrown when a stored topology description cannot be read, drawn or published. The message is intended for users. */
 public final class NotAvailableException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

@@ -3,11 +3,12 @@ package dev.topoxy.filters.coordinator.version;
 import java.util.Optional;
 
 /**
- * The result of publishing a description, which is stored in any case.
+ * The result of publishing a topology description through the admin API. The description is always stored. This result
+ * tells the publisher whether it is already shown as the running topology.
  *
  * @param digest identifies the description
  * @param running whether it is now shown as the topology of its application
- * @param text sentences that say so, or when it will be shown
+ * @param text sentences for the publisher that say whether the description is shown, or when it will be
  */
 public record Publication(String digest, boolean running, String text) {
 

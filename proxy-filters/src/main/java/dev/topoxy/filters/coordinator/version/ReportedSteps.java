@@ -10,7 +10,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * What the metrics of Kafka Streams 4.0 and newer show of a topology.
+ * The parts of a topology that appear in the client metrics of Kafka Streams 4.0 and newer: source and sink nodes,
+ * written topics and RocksDB stores. They add detail to the topology of an application that pushes no description.
  *
  * @param nodes the names of sources and sinks
  * @param written the topics that each subtopology has written, by its id

@@ -8,8 +8,9 @@ import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What is known of the topologies that groups run, apart from their descriptions. The coordinator alone knows the
- * {@link JoinedTopologies}. A monitor adds classic groups, traffic and other proxies. Thread-safe; no method blocks.
+ * Tells which topologies the groups of a cluster run, as seen in their traffic and not in stored descriptions. Without
+ * a monitor, {@link JoinedTopologies} implements this from streams heartbeats alone. The monitor's implementation adds
+ * classic groups, other traffic and the reports of other proxies. Thread-safe; no method blocks.
  */
 public interface RunningTopologies {
 
@@ -40,7 +41,7 @@ public interface RunningTopologies {
     /** Returns whether clients of a group use or have used this proxy. */
     boolean isHere(String groupId);
 
-    /** Returns whether this proxy stores the versions that are seen of a group. */
+    /** Returns whether this proxy is responsible for writing the group's observed versions to the description store. */
     boolean isWriter(String groupId);
 
     /** Returns whether a group has the streams protocol and the topology with this id. */

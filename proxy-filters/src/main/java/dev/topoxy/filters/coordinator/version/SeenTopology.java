@@ -10,7 +10,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * What proxies have seen of the topology of a group whose clients push no description. Names are text from clients.
+ * The topology of a group as far as proxies have seen it in task assignments and traffic. It stands in for the topology
+ * description of clients that cannot push one. Names are text from clients.
  *
  * @param assigned the topology that the group's tasks belong to; empty for plain consumers
  * @param time when the group last confirmed it

@@ -16,7 +16,9 @@ import java.util.Set;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
- * Adds the descriptions that builds and people publish to the histories of their groups.
+ * Stores a topology description that a build pipeline or a user has published through the admin API, for applications
+ * whose clients cannot push their own. The description is added to the group's history, and {@link VersionChoice}
+ * decides whether it is shown as the running topology.
  *
  * @param maxBytes the size of the largest description, as for a push; 0 for no limit
  */
@@ -86,7 +88,10 @@ record TopologyPublisher(TopologyVersions versions, TopologyHistory store, int m
         return versions.runsPushedVersion(groupId) || versions.pushedAt(groupId).isAfter(seenAt);
     }
 
-    /** Returns what stands in for a group that no proxy sees now: its last version, or the word of a publisher. */
+    /**
+     * Returns substitute evidence for a group that no proxy sees now: its last stored version, or else the description
+     * that the publisher says is running.
+     */
     private Optional<Evidence> unseen(
             String groupId, ObservedHistory history, Optional<StreamsGroupTopologyDescription> claimed) {
         return history.newest()

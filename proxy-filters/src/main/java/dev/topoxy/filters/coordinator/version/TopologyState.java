@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is known about the topology of an application whose clients push no description.
+ * The current and the previous topology of an application whose clients push no topology description, as far as proxies
+ * have observed them. It also says why no published description matches, if that is the case.
  *
  * @param topology the version that runs, or that ran last
  * @param since when that version was first seen

@@ -9,7 +9,8 @@ import java.util.List;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
- * A summary of a group's newest description, for lists and searches. Lists are sorted.
+ * The size, topics and state stores of a group's current topology description. Lists and searches use this summary so
+ * that they need not read the whole description. Its lists are sorted.
  *
  * @param digest digest of the description
  * @param bytes encoded size of the description

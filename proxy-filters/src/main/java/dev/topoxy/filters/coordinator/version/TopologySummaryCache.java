@@ -10,8 +10,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Caches summaries of stored descriptions of all clusters. Lists and searches then do not have to read the descriptions
- * again. Also limits the reading of large descriptions. Thread-safe.
+ * Caches one {@link TopologySummary} for each group of all clusters, so that lists and searches need not read the
+ * stored topology descriptions again. It also throttles the admin API's reads of large descriptions. Thread-safe.
  */
 public final class TopologySummaryCache {
 

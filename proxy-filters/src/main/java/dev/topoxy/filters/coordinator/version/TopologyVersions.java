@@ -24,8 +24,13 @@ import java.util.function.BiConsumer;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The versions of the applications whose clients push no description. Compares what is seen of them with their history,
- * and stores what {@link VersionChoice} decides. Thread-safe.
+ * Keeps the topology history of applications whose clients cannot push a topology description. It compares the topology
+ * that proxies observe with the group's stored history, lets {@link VersionChoice} decide whether a new version runs,
+ * and writes the result to the description store. Thread-safe.
+ *
+ * <p>Several proxies may share the store, so two rules apply. {@link #update} only writes on the proxy for which
+ * {@link RunningTopologies#isWriter} is true; other proxies compute the same state for display. And a write only
+ * succeeds if the history is still the one that was read.
  */
 public final class TopologyVersions {
 
@@ -151,7 +156,11 @@ public final class TopologyVersions {
                 });
     }
 
-    /** The time of an assignment only matters as long as it is older than a stored version. */
+    /**
+     * Returns a hash of all inputs of {@link VersionChoice}, to skip groups in which nothing has changed. The time of
+     * the assignment changes whenever the group confirms it, so the hash only includes whether it is after the stored
+     * versions.
+     */
     private int inputs(String groupId, Optional<Evidence> evidence) {
         Instant storedAt =
                 observed(groupId).map(GroupSummary.Observed::storedAt).orElse(Instant.EPOCH);
@@ -199,7 +208,7 @@ public final class TopologyVersions {
                 .map(DescriptionVersion::storedAt)
                 .equals(history.newest().map(DescriptionVersion::storedAt));
         Known before = known.get(groupId);
-        // A proxy that should write is due again, unless it has done so.
+        // The hash 0 makes the next update() repeat this group, in case the write fails or this call may not write.
         boolean isDone = !mustWrite && (mayWrite || !running.isWriter(groupId));
         known.put(
                 groupId, new Known(isDone ? inputs : 0, new Revision(history.changedAt(), pushedAt), state, isStored));
@@ -268,7 +277,10 @@ public final class TopologyVersions {
         return isCurrent && !isContradicted(groupId) ? state(groupId) : withPresent(groupId, refresh(groupId, false));
     }
 
-    /** Returns whether another topology has started since the last update. Without a monitor, none follows by itself. */
+    /**
+     * Returns whether another topology has started since the last update. A read must check this, because nothing calls
+     * {@link #update} periodically if there is no monitor.
+     */
     private boolean isContradicted(String groupId) {
         Optional<PartialTopology> last = Optional.ofNullable(known.get(groupId)).flatMap(each -> each.state.topology());
         Optional<PartialTopology> now = running.find(groupId).flatMap(SeenTopology::assigned);

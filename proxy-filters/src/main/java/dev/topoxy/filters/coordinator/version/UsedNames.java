@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * The topics and stores that a group uses, for lineage and search. Lists are sorted.
+ * The names of the topics and state stores that a group uses, for lineage and search. Lists are sorted.
  *
  * @param described false if they were seen on the wire, so that outputs and stores may be missing
  * @param reads topics that it reads, without internal ones

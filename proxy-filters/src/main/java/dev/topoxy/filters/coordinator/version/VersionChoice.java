@@ -16,13 +16,30 @@ import java.util.stream.Stream;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
- * Decides whether a group runs a new version, and which published description is that of its version. Code only changes
- * with a restart, which gives members new ids. So each entry of the history names a member that was running at its time.
+ * Decides, for a group whose clients push no topology description, whether it runs a new version of its topology, and
+ * which published description belongs to the running version. An instance makes one decision and stores nothing.
+ *
+ * <p>Two versions with the same topics look alike in the traffic. But code only changes with a restart, and a restart
+ * gives members new ids. So each entry of the history names a member that was running at its time, and the application
+ * counts as restarted when that member is gone. The rules are:
+ *
+ * <ul>
+ *   <li>A description is not chosen if it <em>conflicts</em> with the observed topology. Of the others, the one with
+ *       the fewest <em>doubts</em> is preferred. {@link TopologyMatch} finds both.
+ *   <li>A description that matches just as well as the shown one replaces it only after a restart, or if its publisher
+ *       says that it is running.
+ *   <li>An assignment starts no new version while the members disagree about their subscriptions, or if it is older
+ *       than the newest stored version.
+ * </ul>
+ *
+ * <p>Example: description 1 is shown, and member m1 runs. At 10:00 a pipeline publishes description 2, which has the
+ * same topics. Its entry names m1, and it waits. At 10:05 the application restarts, and its only member is m2.
+ * Description 2 then becomes the next version of the history.
  */
 final class VersionChoice {
 
     /**
-     * What is known about the present of a group.
+     * The current observations of a group.
      *
      * @param seen has an assigned topology
      * @param members the ids of its members
@@ -30,7 +47,7 @@ final class VersionChoice {
      */
     record Evidence(SeenTopology seen, ReportedSteps steps, Set<String> members, Instant pushedAt) {}
 
-    /** A description, and what speaks against it. */
+    /** A published description, with the ways in which it differs from the observed topology. */
     private record Candidate(DescriptionVersion version, TopologyMatch match, Optional<String> missingNode) {
 
         Optional<String> conflict() {
@@ -52,12 +69,15 @@ final class VersionChoice {
     private final Optional<DescriptionVersion> newest;
     private final Optional<PartialTopology> stored;
 
-    /** What the present instances have shown. */
+    /** The topology that was observed from the running instances alone, without the stored version. */
     private final PartialTopology present;
 
     private final PartialTopology topology;
 
-    /** Whether the assignment cannot be trusted to be a version, so that the stored one still counts. */
+    /**
+     * Whether the assignment differs from the stored version but proves no new one, so that the stored version still
+     * counts.
+     */
     private final boolean isUnsettled;
 
     private final boolean isSameTopology;

@@ -28,8 +28,9 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 
 /**
- * Writes topology descriptions as OpenLineage events of a job. The group is the job, and the topics that it reads and writes
- * are its datasets. Internal topics only appear in the topology facet, which needs a description.
+ * Writes a topology description as the JSON of an OpenLineage event. The Streams application is the OpenLineage job,
+ * and its input and output topics are the datasets. Internal topics only appear in Topoxy's topology facet, which is
+ * left out for a version that has no description.
  */
 final class JobEventWriter {
 

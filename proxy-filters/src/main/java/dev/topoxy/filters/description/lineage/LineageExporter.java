@@ -22,9 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends a job event to a data catalog for each stored description. The queue has one description per group, and drops
- * the oldest one when it is full. If the catalog is unavailable or responds with 5xx or 429, the event goes to the end
- * of the queue, so that it cannot hold up the others. Other errors are not retried. Thread-safe.
+ * Sends an OpenLineage event over HTTP to a data catalog for each stored topology description. The queue holds at most
+ * one description per group, and drops the oldest one when it is full. If the catalog is unavailable or responds with
+ * 5xx or 429, the event goes to the end of the queue, so that it cannot hold up the others. Other errors are not
+ * retried. Thread-safe.
  */
 public final class LineageExporter implements AutoCloseable {
 

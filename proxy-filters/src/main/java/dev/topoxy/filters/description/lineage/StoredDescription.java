@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A description to be exported.
+ * A topology description that waits in the queue of {@link LineageExporter} to be sent to the data catalog.
  *
  * @param topics stands in for the description of a version that has none
  * @param time when it was stored

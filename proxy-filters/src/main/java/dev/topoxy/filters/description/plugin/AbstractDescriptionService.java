@@ -16,10 +16,22 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does what built-in stores and both kinds of plugins have in common. It tells the data catalog about each stored
- * description. It also ensures that a new group never gets the description of a deleted group with the same id and
- * topics, even if the deletion is slow or fails. A failed deletion is retried while the new group sends
- * heartbeats through this proxy.
+ * The base class of the services that run a built-in description store or a plugin. It adds two things to their calls:
+ * it exports each stored topology description to the data catalog, and it tracks the deletions of descriptions.
+ *
+ * <p>A group that is created again with the same id and topics has the same topology id as before. It must not get the
+ * deleted group's description, even if the deletion is slow or fails. So these rules apply:
+ *
+ * <ul>
+ *   <li>While a deletion is pending or has failed, reads return no description.
+ *   <li>A push waits until a pending deletion has ended, so that the deletion cannot remove the new description.
+ *   <li>A failed deletion is retried while the new group sends heartbeats through this proxy. It is forgotten when a
+ *       new description is stored, or when another proxy may have stored one.
+ * </ul>
+ *
+ * <p>Example: a client deletes a group at 0 s, and the plugin fails to delete its description. The group is created
+ * again at 10 s, and reads return nothing. The first heartbeat after 30 s repeats the deletion, unless a member has
+ * pushed a new description by then.
  */
 abstract class AbstractDescriptionService implements TopologyDescriptionService {
 

@@ -9,7 +9,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The classes in the directory of plugins, for Topoxy's own Kafka clients. */
+/**
+ * Finds classes in the plugins directory for Topoxy's own Kafka clients, such as a SASL login module that their
+ * settings name.
+ */
 public record ClientPlugins(Path directory) implements KafkaAccess.Plugins {
 
     /**

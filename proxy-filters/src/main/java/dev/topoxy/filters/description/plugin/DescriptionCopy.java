@@ -16,12 +16,14 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * Gives a plugin a history: it copies the plugin's descriptions to a built-in store, from which the page and viewers read
- * them. Clients only get the plugin's answers, and never wait for the copy.
+ * Wraps a custom plugin and copies its topology descriptions to a built-in description store, because a plugin keeps no
+ * history. The web page and viewers read the copy. Kafka clients only get the plugin's answers, and never wait for the
+ * copy.
  *
- * <p>The copy has what the plugin returns, not what was pushed, because a plugin may drop a push or remove names from it.
- * Whenever the copy differs from what this proxy has last read, it reads again. That repairs a failed write, and one that
- * has overtaken the write of another proxy. Thread-safe; no method blocks.
+ * <p>The copy has what the plugin returns, not what was pushed, because a plugin may drop a push or remove names from
+ * it. Whenever the copy differs from the description that this proxy last read from the plugin, the proxy copies it
+ * again. That repairs a failed write, and a write that has overtaken that of another proxy. Thread-safe; no method
+ * blocks.
  */
 final class DescriptionCopy extends ForwardingService {
 

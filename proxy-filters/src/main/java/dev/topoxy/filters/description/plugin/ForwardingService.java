@@ -10,7 +10,10 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
-/** Passes all calls to another service, which may change between calls. */
+/**
+ * A {@link TopologyDescriptionService} that delegates every call to another one. The subclass chooses the delegate,
+ * which may change between calls.
+ */
 public abstract class ForwardingService implements TopologyDescriptionService {
 
     abstract TopologyDescriptionService current();

@@ -22,8 +22,8 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the brokers which groups are idle, before a plugin lets their descriptions expire. That this proxy sees no heartbeats
- * proves nothing, because an application may run behind another one.
+ * Asks the brokers which groups have stopped running, before a plugin lets their topology descriptions expire. It is
+ * not enough that this proxy sees no heartbeats, because an application may run behind another proxy.
  *
  * <p>A group is idle if it had no members at this check and the last one, and its epoch is the same. The epoch reveals a job
  * that ran between the checks. A group that cannot be described is not idle. Thread-safe.

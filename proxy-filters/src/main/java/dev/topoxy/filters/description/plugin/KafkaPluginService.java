@@ -16,10 +16,13 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a plugin that implements Kafka 4.4's interface, in the same way as a 4.4 broker. The plugin identifies
- * descriptions by group and epoch, and a group that is created again with other topics has the same epoch. A broker knows
- * whether the plugin's description is current. A proxy cannot, because another one may have replaced it. So it returns what
- * the plugin has, except during its own push, and if that is what it stored for other topics.
+ * Runs a topology description plugin that implements the interface of Kafka 4.4, in the same way as a 4.4 broker.
+ *
+ * <p>Such a plugin identifies descriptions by group and topology epoch, and a group that is created again with other
+ * topics has the same epoch. A broker knows whether the plugin's description is current. A proxy cannot know that,
+ * because another proxy may have replaced it. So a read returns the plugin's description, with two exceptions. It
+ * returns none while this proxy is storing a push of the group, or if the description is the one that this proxy stored
+ * for other topics.
  */
 final class KafkaPluginService extends AbstractDescriptionService {
 
@@ -51,7 +54,10 @@ final class KafkaPluginService extends AbstractDescriptionService {
         return PushNeed.UNKNOWN;
     }
 
-    /** Returns false. The epoch does not change with a redeployment, and the plugin may rely on equal data for it. */
+    /**
+     * Returns false. A redeployment keeps the topology epoch, and the plugin may rely on one description for each
+     * epoch.
+     */
     @Override
     public boolean refreshes(RefreshMode mode) {
         return false;

@@ -6,7 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A configured plugin that implements either plugin interface.
+ * A created and configured description store or plugin, with the class loader and the jars that belong to it. A plugin
+ * may implement the interface of KIP-1331 or that of Kafka 4.4.
  *
  * @param name the configured name: a built-in store or a class name
  * @param instance the plugin

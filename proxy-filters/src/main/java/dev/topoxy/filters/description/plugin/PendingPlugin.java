@@ -11,7 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts a plugin on a thread of its own, and retries until it has started or this object is closed. Thread-safe.
+ * Starts a topology description plugin on a background thread, so that the proxy can relay traffic meanwhile. It
+ * retries until the plugin has started or this object is closed. Thread-safe.
  *
  * <p>Every failure is retried, with a new class loader. Even a missing jar may still arrive: the init containers of an
  * application run after its sidecar has started, and a ConfigMap can be corrected.

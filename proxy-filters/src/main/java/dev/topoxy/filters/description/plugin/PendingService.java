@@ -8,7 +8,10 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
-/** Stands in for a {@link PendingPlugin}. It asks no member to push, and its calls fail as in any outage of a plugin. */
+/**
+ * The description service that is used while a plugin has not started yet ({@link PendingPlugin}). It asks no member
+ * for its topology description, and fails all reads, writes and deletions as in any outage of a plugin.
+ */
 final class PendingService extends AbstractDescriptionService {
 
     private final PendingPlugin plugin;

@@ -3,8 +3,8 @@ package dev.topoxy.filters.description.plugin;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports a plugin call that returned no future, or a future that did not complete in time. The message may be returned
- * to clients.
+ * Reports that a call to a topology description plugin has no result: the plugin threw, returned null or timed out, or
+ * the call was refused because its queue was full or the plugin was closing. The message may be returned to clients.
  */
 final class PluginCallException extends RuntimeException {
 

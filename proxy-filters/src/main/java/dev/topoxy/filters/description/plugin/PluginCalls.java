@@ -25,10 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls a plugin, and isolates the proxy from its failures and delays. Decisions after heartbeats run on the calling
- * thread. All other calls run on a small thread pool with a bounded queue and a timeout. Each of them has exactly one
- * result within the timeout, regardless of the plugin's behavior. If a call times out, its thread is interrupted.
- * Thread-safe.
+ * Calls a description store or plugin, and isolates the proxy from its failures and delays. Methods that must not
+ * block, such as {@code requiresTopologyPush}, run on the calling thread. Reads, writes and deletions run on a small
+ * thread pool with a bounded queue. Each of these has exactly one result within the timeout, regardless of the plugin's
+ * behavior. If a call times out, its thread is interrupted. Thread-safe.
  */
 final class PluginCalls implements AutoCloseable {
 

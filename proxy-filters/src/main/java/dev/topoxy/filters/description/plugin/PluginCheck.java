@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Checks a plugin without creating it, because its constructor or {@code configure} may connect to its backend. The only
- * code of the plugin that runs is the optional method {@code public static void check(Map<String, ?> configs)}.
+ * Checks that a configured topology description plugin could start, without creating it: its constructor or
+ * {@code configure} may connect to its backend. The only code of the plugin that is called is the optional method
+ * {@code public static void check(Map<String, ?> configs)}.
  */
 public final class PluginCheck {
 

@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigException;
 
-/** The class of a plugin, with the jars that it is loaded from. Turns their failures into messages that name the fix. */
+/**
+ * Loads the class of a plugin from its jars, checks that it implements a plugin interface, and runs its code with the
+ * right context class loader. Failures become a {@link PluginLoadException} whose message names the fix.
+ */
 final class PluginClass implements Closeable {
 
     /** Code of the plugin, which may throw anything. */
@@ -81,9 +84,8 @@ final class PluginClass implements Closeable {
         }
         List<String> missing = PluginLinks.unimplementedMethods(type);
         if (!missing.isEmpty()) {
-            // The KIP's draft and Kafka 4.4 have different interfaces of the same name. That of Kafka 4.4 is shared
-            // with
-            // the plugin, so it hides a copy of the draft's in the plugin's jar.
+            // The KIP's draft and Kafka 4.4 have different interfaces of the same name. The proxy shares that of
+            // Kafka 4.4 with the plugin, which hides a copy of the draft's interface in the plugin's jar.
             String fix = INTERFACE_OF_KIP.isAssignableFrom(type)
                     ? "compile it against the plugin API of this release, and the libraries that it runs with"
                     : "it was compiled against another " + INTERFACE_OF_KAFKA.getName() + " than that of Kafka 4.4."

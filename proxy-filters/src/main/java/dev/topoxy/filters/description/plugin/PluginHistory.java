@@ -30,9 +30,10 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * Shows what a custom plugin has stored as a history of one version. Plugins cannot list their content, so this only has
- * groups whose topology the proxy knows. The time of a version is when this proxy first saw it, and its sender is
- * unknown. Only {@link #document} calls the plugin. Thread-safe.
+ * Presents the topology descriptions of a custom plugin as a {@link TopologyHistory} with one version for each group,
+ * so that the admin API can show them. Plugins cannot list their content, so the history only has groups whose topology
+ * this proxy knows. The time of a version is when this proxy first saw it, and its sender is unknown. Only
+ * {@link #document} reads from the plugin. Thread-safe.
  */
 public final class PluginHistory implements TopologyHistory {
 

@@ -22,8 +22,9 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a plugin that implements the KIP's interface. What becomes of a second, different description of a topology depends
- * on what the plugin has promised:
+ * Runs a topology description plugin that implements the interface of KIP-1331. An application can change its code and
+ * keep its topics, and then pushes a different description for the same topology id. The kind of plugin decides what
+ * happens to that description:
  *
  * <ul>
  *   <li>A {@link TopologyDescriptionStore} replaces descriptions, so it gets the new one under the same id.

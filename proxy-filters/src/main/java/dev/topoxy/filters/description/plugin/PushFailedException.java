@@ -5,7 +5,10 @@ import org.apache.kafka.common.errors.StreamsTopologyDescriptionUpdateFailedExce
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Kafka's error for a description that was not stored, with the reason that its one error code does not tell. */
+/**
+ * The STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED error for a pushed topology description that was not stored. Kafka has
+ * one error code for all causes, so this exception adds the reason, and whether another push would fail too.
+ */
 public final class PushFailedException extends StreamsTopologyDescriptionUpdateFailedException {
 
     /** Why a description was not stored. The names are values of a metric. */

@@ -1,6 +1,9 @@
 package dev.topoxy.filters.description.plugin;
 
-/** What a store or plugin says about a group's description at a heartbeat. */
+/**
+ * The answer of a description store or plugin, at a member's heartbeat, to whether the group should push its topology
+ * description.
+ */
 public enum PushNeed {
     /** The store lacks the description, or the plugin asks for it. */
     NEEDED,

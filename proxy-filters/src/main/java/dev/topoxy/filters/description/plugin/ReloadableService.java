@@ -24,8 +24,9 @@ import org.slf4j.LoggerFactory;
  * Starts the description store or plugin of a cluster, and replaces it when its settings change. Filters keep this object
  * across such changes. While no store or plugin runs, calls fail with errors that clients retry.
  *
- * <p>A change has three steps: {@link #release}, {@link #start} and {@link #settle}. Until the last one, the same steps with
- * the previous settings undo it, and no description is lost. One thread at a time may call them.
+ * <p>A change has three steps: {@link #release}, {@link #start} and {@link #settle}. Until {@code settle} has run, the
+ * same steps with the previous settings undo the change, and no description is lost. One thread at a time may call
+ * them.
  */
 public final class ReloadableService extends ForwardingService {
 

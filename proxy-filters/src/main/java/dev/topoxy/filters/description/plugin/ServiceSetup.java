@@ -7,7 +7,8 @@ import dev.topoxy.filters.support.KafkaAccess;
 import java.util.Optional;
 
 /**
- * The settings of a cluster that its description service is started with.
+ * The settings that a cluster's description store or plugin is started with. After a reload of the configuration,
+ * {@link ReloadableService} compares the old and the new settings to decide what must be restarted.
  *
  * @param cluster how to reach the cluster, for a store that keeps its data in the cluster
  * @param openLineage the data catalog that gets each stored description; empty if there is none

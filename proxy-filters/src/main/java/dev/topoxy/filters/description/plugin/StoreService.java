@@ -14,8 +14,10 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a built-in store. Its index answers heartbeats. Reads and writes may block, so they run on the threads of
- * {@link PluginCalls}, with the same timeout and metrics as the calls of a plugin.
+ * Runs a built-in description store ({@code memory}, {@code file} or {@code kafka}) as a
+ * {@link TopologyDescriptionService}. At a heartbeat, the store's index in memory tells whether a description is
+ * missing. Reads and writes may block, so they run on the threads of {@link PluginCalls}, with the same timeout and
+ * metrics as the calls of a plugin.
  */
 final class StoreService extends AbstractDescriptionService {
 

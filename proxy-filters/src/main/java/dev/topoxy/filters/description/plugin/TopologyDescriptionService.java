@@ -12,8 +12,9 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * Access to the configured store or plugin. No method throws or blocks, regardless of the plugin's behavior. Every future
- * completes within the plugin timeout. Methods are called on event loops, and futures may complete on any thread.
+ * The interface through which filters store, read and delete topology descriptions, whichever description store or
+ * plugin is configured. No method throws or blocks, regardless of the plugin's behavior. Every future completes within
+ * the plugin timeout. Methods are called on event loops, and futures may complete on any thread.
  */
 public interface TopologyDescriptionService extends AutoCloseable {
 

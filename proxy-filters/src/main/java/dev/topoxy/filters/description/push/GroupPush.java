@@ -11,8 +11,9 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that decides whether a member of one group is asked for the description of its topology. {@link PushState} draws
- * how a request proceeds, and has the timeouts and the backoff. This class adds the events that start one:
+ * The state machine that decides, for one group and topology, which member is asked to push the topology description,
+ * and when. {@link PushState} shows how such a request proceeds, and has the timeouts and the backoff. This class adds
+ * the events that start a request:
  *
  * <pre>
  * UNKNOWN, STORED --- the store lacks the description ----------> WANTED   from any member
@@ -22,9 +23,10 @@ import org.jspecify.annotations.Nullable;
  * any phase --------- the store has it, and no instance is new -> STORED
  * </pre>
  *
- * <p>A new instance may be of a new version, which the broker cannot tell if the topics are the same. The one that joined
- * last is the newcomer, until it has pushed. Example: version 2 joins beside version 1, and the request for its description
- * is lost. It is asked again when it repeats its join, or else after the backoff. Version 1 is not asked.
+ * <p>A new instance may be of a new version, which the broker cannot tell if the topics are the same. The instance that
+ * joined last is called the newcomer, until it has pushed. Example: version 2 joins beside version 1, and the request
+ * for its description is lost. It is asked again when it repeats its join, or else after the backoff. Version 1 is not
+ * asked.
  *
  * <p>A plugin with the KIP's interface decides by itself about a missing description. Its request is only held back in
  * the phase REJECTED, and while the newcomer's push is awaited. Times are in milliseconds. Thread-safe.
@@ -94,7 +96,7 @@ final class GroupPush {
         }
         boolean isSettled = state.phase() == Phase.STORED || state.phase() == Phase.REJECTED;
         if (isSettled && newcomer != null && isOfNewcomer(memberId)) {
-            // It was the push of an earlier instance that has ended.
+            // The push that has ended came from an earlier instance, so the newcomer's description is still missing.
             awaitNewcomer(newcomer);
         }
         if (rules.pluginDecides) {
@@ -186,7 +188,7 @@ final class GroupPush {
         settle(isOfNewcomer(memberId) ? newcomer : null, Phase.REJECTED);
     }
 
-    /** Ends the request, unless the newcomer has been asked since. */
+    /** Ends the request with the result of a push. If a newcomer was asked meanwhile, its request stays open. */
     private void settle(@Nullable Instance sender, Phase result) {
         if (sender != null && sender.equals(newcomer)) {
             newcomer = null;

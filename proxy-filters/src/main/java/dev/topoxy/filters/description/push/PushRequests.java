@@ -19,8 +19,9 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Owns the pushes of one cluster, from the request to the result. It keeps a {@link GroupPush} for each group, and makes
- * the calls to the store or plugin that the state asks for. Thread-safe; no method blocks.
+ * Decides which members of one cluster's groups are asked to push their topology description, and passes the pushed
+ * descriptions to the description store or plugin. It keeps a {@link GroupPush} state machine for each group, and makes
+ * the calls to the store or plugin that this state requires. Thread-safe; no method blocks.
  */
 public final class PushRequests {
 
@@ -33,7 +34,7 @@ public final class PushRequests {
     private final LongSupplier nanoTime;
     private final BoundedMap<String, GroupPush> states;
 
-    /** Creates the owner. It reports requests to the groups, which only show them to users. */
+    /** Creates an object without state. It reports each request to {@code groups}, but only for display to users. */
     public PushRequests(
             TopologyDescriptionService service,
             StreamsGroups groups,
@@ -81,7 +82,10 @@ public final class PushRequests {
         return ask;
     }
 
-    /** Passes a checked push to the store or plugin. Fails like {@link TopologyDescriptionService#setTopology}. */
+    /**
+     * Passes a pushed description that has passed all checks to the store or plugin. Fails like
+     * {@link TopologyDescriptionService#setTopology}.
+     */
     public CompletableFuture<Void> store(
             AuthorizableRequestContext context,
             TopologyVersion topology,
