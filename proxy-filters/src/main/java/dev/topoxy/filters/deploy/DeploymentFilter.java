@@ -39,13 +39,13 @@ final class DeploymentFilter implements Filter<StreamsGroupHeartbeatRequestData,
     DeploymentFilter(
             RollingDeployments deployments,
             Instances instances,
-            NativeSupport broker,
+            NativeSupport nativeSupport,
             ChangeReviewer reviewer,
             Admission admission,
             RejectedJoins rejectedJoins) {
         this.deployments = deployments;
         this.instances = instances;
-        this.broker = broker;
+        this.broker = nativeSupport;
         this.reviewer = reviewer;
         this.admission = admission;
         this.rejectedJoins = rejectedJoins;

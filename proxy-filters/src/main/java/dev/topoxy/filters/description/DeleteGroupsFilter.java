@@ -17,8 +17,8 @@ final class DeleteGroupsFilter implements Filter<DeleteGroupsRequestData, Delete
 
     private final TopologyDescriptionFilters cluster;
 
-    DeleteGroupsFilter(TopologyDescriptionFilters cluster) {
-        this.cluster = cluster;
+    DeleteGroupsFilter(TopologyDescriptionFilters descriptions) {
+        this.cluster = descriptions;
     }
 
     @Override

@@ -44,11 +44,12 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
     private final DescriptionUpdateFilter updates;
     private final boolean authorizesTopics;
 
-    DescribeFilter(TopologyDescriptionFilters cluster, NativeSupport broker, DescriptionUpdateFilter updates) {
-        this.cluster = cluster;
-        this.broker = broker;
+    DescribeFilter(
+            TopologyDescriptionFilters descriptions, NativeSupport nativeSupport, DescriptionUpdateFilter updates) {
+        this.cluster = descriptions;
+        this.broker = nativeSupport;
         this.updates = updates;
-        this.authorizesTopics = cluster.settings().describeTopics() == DescribeTopics.AUTHORIZED;
+        this.authorizesTopics = descriptions.settings().describeTopics() == DescribeTopics.AUTHORIZED;
     }
 
     @Override

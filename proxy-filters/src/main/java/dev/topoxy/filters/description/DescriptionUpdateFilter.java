@@ -35,12 +35,13 @@ final class DescriptionUpdateFilter
     private final PushOutcomes outcomes;
     private CompletableFuture<?> pendingPushes = CompletableFuture.completedFuture(null);
 
-    DescriptionUpdateFilter(TopologyDescriptionFilters cluster, ClientConnection connection, NativeSupport broker) {
-        this.cluster = cluster;
+    DescriptionUpdateFilter(
+            TopologyDescriptionFilters descriptions, ClientConnection connection, NativeSupport nativeSupport) {
+        this.cluster = descriptions;
         this.connection = connection;
-        this.broker = broker;
-        this.checks = new PushChecks(cluster);
-        this.outcomes = new PushOutcomes(cluster);
+        this.broker = nativeSupport;
+        this.checks = new PushChecks(descriptions);
+        this.outcomes = new PushOutcomes(descriptions);
     }
 
     @Override

@@ -17,9 +17,9 @@ final class PushChecks {
     private final PushMemberCheck members;
     private final PushSizeCheck size;
 
-    PushChecks(TopologyDescriptionFilters cluster) {
-        members = new PushMemberCheck(cluster);
-        size = new PushSizeCheck(cluster);
+    PushChecks(TopologyDescriptionFilters descriptions) {
+        members = new PushMemberCheck(descriptions);
+        size = new PushSizeCheck(descriptions);
     }
 
     /**

@@ -22,8 +22,8 @@ final class PushMemberCheck {
 
     private final TopologyDescriptionFilters cluster;
 
-    PushMemberCheck(TopologyDescriptionFilters cluster) {
-        this.cluster = cluster;
+    PushMemberCheck(TopologyDescriptionFilters descriptions) {
+        this.cluster = descriptions;
     }
 
     /** Returns the topology that the push describes, or fails with the error for the client. */

@@ -15,8 +15,8 @@ final class PushOutcomes {
 
     private final TopologyDescriptionFilters cluster;
 
-    PushOutcomes(TopologyDescriptionFilters cluster) {
-        this.cluster = cluster;
+    PushOutcomes(TopologyDescriptionFilters descriptions) {
+        this.cluster = descriptions;
     }
 
     StreamsGroupTopologyDescriptionUpdateResponseData stored(PushHeader push) {

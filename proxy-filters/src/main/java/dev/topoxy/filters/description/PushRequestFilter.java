@@ -33,9 +33,9 @@ final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData
     private final TopologyDescriptionFilters cluster;
     private final NativeSupport broker;
 
-    PushRequestFilter(TopologyDescriptionFilters cluster, NativeSupport broker) {
-        this.cluster = cluster;
-        this.broker = broker;
+    PushRequestFilter(TopologyDescriptionFilters descriptions, NativeSupport nativeSupport) {
+        this.cluster = descriptions;
+        this.broker = nativeSupport;
     }
 
     @Override

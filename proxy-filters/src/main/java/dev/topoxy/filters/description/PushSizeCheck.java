@@ -8,8 +8,8 @@ final class PushSizeCheck {
 
     private final TopologyDescriptionFilters cluster;
 
-    PushSizeCheck(TopologyDescriptionFilters cluster) {
-        this.cluster = cluster;
+    PushSizeCheck(TopologyDescriptionFilters descriptions) {
+        this.cluster = descriptions;
     }
 
     /** Throws the error for the client if the description is too large. The group is then not asked for it again. */

@@ -25,8 +25,8 @@ final class RestartDetector implements Filter<StreamsGroupHeartbeatRequestData, 
 
     private final TopologyDescriptionFilters cluster;
 
-    RestartDetector(TopologyDescriptionFilters cluster) {
-        this.cluster = cluster;
+    RestartDetector(TopologyDescriptionFilters descriptions) {
+        this.cluster = descriptions;
     }
 
     @Override

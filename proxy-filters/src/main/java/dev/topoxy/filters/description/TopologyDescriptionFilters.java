@@ -68,13 +68,13 @@ public final class TopologyDescriptionFilters implements Feature {
 
     @Override
     public List<Filter<?, ?>> filters(ClientConnection connection) {
-        NativeSupport broker = nativeSupport();
-        DescriptionUpdateFilter updates = new DescriptionUpdateFilter(this, connection, broker);
+        NativeSupport nativeSupport = nativeSupport();
+        DescriptionUpdateFilter updates = new DescriptionUpdateFilter(this, connection, nativeSupport);
         return List.of(
-                new PushRequestFilter(this, broker),
+                new PushRequestFilter(this, nativeSupport),
                 new HeartbeatFilter(),
                 updates,
-                new DescribeFilter(this, broker, updates),
+                new DescribeFilter(this, nativeSupport, updates),
                 new DeleteGroupsFilter(this));
     }
 
