@@ -4,8 +4,9 @@ import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapPart.Loss;
 
 /**
- * The parts of heap shares that the monitor uses. What they leave free of the share {@code groups} holds the members,
- * topologies and problems of Streams applications.
+ * The memory budgets of the monitor's components. Each constant is a percentage of a heap share, or of another part,
+ * and some have the warning that users get when the part is full. The rest of the share {@code groups} holds the
+ * members, topologies and problems of Streams applications.
  */
 public final class MonitorHeapParts {
 

@@ -32,9 +32,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The members and rebalances of one cluster's groups, with all protocols. It learns them from {@link MemberEvent}s, and
- * {@link Memberships} says for how long. When memory is low, groups that have stopped give way, and are learned again when
- * they return.
+ * Knows the members and rebalances of all groups that use this proxy to reach one cluster, with any group protocol. It
+ * learns them from {@link MemberEvent}s. {@link Memberships} decides how long a group is kept. When memory is low,
+ * groups that have stopped give way, and are learned again when they return.
  *
  * <p>Thread-safe; no method blocks.
  */

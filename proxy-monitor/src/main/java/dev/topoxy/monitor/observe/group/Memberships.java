@@ -27,9 +27,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The members of all groups of a cluster, with any protocol. A group stays for a week after its last heartbeat, like its
- * offsets at the broker, unless it was short-lived. Each access first follows a jump of the wall clock, so that members
- * expire by the steady one, and restarts their sessions after a pause. Thread-safe.
+ * Holds the {@link GroupMembers} of each group of a cluster, and decides how long a group is kept. A group stays for a
+ * week after its last heartbeat, as its offsets do at the broker by default. Short-lived groups, such as those of
+ * console consumers, are removed sooner. Thread-safe.
+ *
+ * <p>Members must not seem to time out because of the proxy. So each access first shifts their times if the wall clock
+ * has jumped, and restarts their session timeouts if the proxy's process was paused.
  */
 final class Memberships {
 

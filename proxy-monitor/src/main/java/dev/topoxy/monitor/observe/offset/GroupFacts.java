@@ -11,7 +11,9 @@ import java.util.function.BinaryOperator;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What one proxy has seen of the offsets of a group. Proxies share these records, so their names must stay.
+ * A snapshot of the offsets that one proxy has observed for a group: its commits, its fetches, and the ends of its
+ * partitions. The snapshots of several proxies can be merged. Proxies exchange this record, so do not rename its
+ * components.
  *
  * @param proxy a random number that identifies the proxy
  * @param outputs the partitions that the group has written to recently
@@ -83,7 +85,7 @@ public record GroupFacts(
                 parts.stream().flatMap(part -> part.whyUnknown.stream()).min(Comparator.naturalOrder()));
     }
 
-    /** Returns these facts without the partitions that were last seen before a time. */
+    /** Returns this snapshot without the partitions that were last seen before a time. */
     public GroupFacts seenAfter(Instant time) {
         return new GroupFacts(
                 proxy,

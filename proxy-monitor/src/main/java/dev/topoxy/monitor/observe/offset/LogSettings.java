@@ -4,12 +4,12 @@ import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The settings of a topic that are in effect. Managed services hide some of them.
+ * The effective configuration of a topic, as DescribeConfigs returns it. Managed services hide some settings.
  *
  * @param hasOwnRetention whether {@code retention.ms} is set on the topic, and is not the default of the brokers
  * @param hasOwnTimestampType likewise for {@code message.timestamp.type}; only for older proxies, which expect it
  * @param isTiered whether older records are in remote storage
- * @param maxBatchBytes the most that one offset can take
+ * @param maxBatchBytes {@code max.message.bytes}, the size of the largest record batch that the topic accepts
  */
 @NullMarked
 public record LogSettings(

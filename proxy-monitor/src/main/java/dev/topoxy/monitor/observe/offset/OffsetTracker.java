@@ -24,8 +24,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this proxy has seen of the offsets of groups, in their traffic and in the answers to its own queries. It draws no
- * conclusions. Thread-safe; no method blocks.
+ * Holds the committed offsets, fetch positions and partition ends of all groups, as this proxy has seen them in the
+ * relayed traffic and in the answers to its own queries. It only records them; lag and problems are derived elsewhere.
+ * Thread-safe; no method blocks.
  */
 public final class OffsetTracker {
 
@@ -97,7 +98,7 @@ public final class OffsetTracker {
         return read(groupId, group -> group.facts(id, why, now()));
     }
 
-    /** Returns the facts of a group that this proxy has not seen. */
+    /** Returns the empty snapshot for a group that this proxy has not seen. */
     public GroupFacts nothingSeen() {
         return new GroupFacts(
                 id, List.of(), List.of(), List.of(), false, false, false, Optional.empty(), false, whyNoQueries.get());

@@ -11,8 +11,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this proxy has seen of the partitions of one group. Callers hold its monitor, also while they use its partitions,
- * and must not use the map of groups meanwhile.
+ * The mutable offsets of one group at this proxy: the partitions that it reads, the partitions that it writes, and its
+ * changelogs. Callers synchronize on this object, also while they use its partitions, and must not use the map of
+ * groups in {@link OffsetTracker} meanwhile.
  */
 final class TrackedOffsets {
     /** Measuring visits every partition, so a larger group waits for the next tick unless it has grown by an eighth. */
@@ -95,7 +96,7 @@ final class TrackedOffsets {
         return partitions.isEmpty();
     }
 
-    /** Returns whether forgetting the group loses nothing, and repeats no question . */
+    /** Returns whether forgetting the group loses nothing, and repeats no question. */
     boolean isUnused(long now) {
         return isEmpty() && !queries.isListed() && !queries.isWaiting(now);
     }

@@ -21,8 +21,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the traffic of applications, and decides which one gets a failure. A client that belongs to none is a stranger.
- * Its traffic is kept for a while, and passes to its application if it becomes a member. Thread-safe.
+ * Holds the {@link GroupTraffic} of each application in memory, and decides to which application an error belongs. The
+ * errors and topics of a client whose application is unknown are kept separately for an hour, and pass to its
+ * application if the client becomes a member. Thread-safe.
  */
 final class TrafficStore {
 
@@ -54,7 +55,7 @@ final class TrafficStore {
         return groupsVersion.get();
     }
 
-    /** Returns a number that changes when a stranger gets a new object. */
+    /** Returns a number that changes when an unknown client gets a new object. */
     int strangersVersion() {
         return strangersVersion.get();
     }
@@ -104,7 +105,8 @@ final class TrafficStore {
         boolean mayJoin = client.isStreams()
                 || failure.operation() == Operation.DESCRIBE
                 || failure.operation().namesGroup();
-        // Who fails to log in or to join has only been presumed to belong to an application.
+        // A client that fails to log in or to join is only presumed to belong to its application, so its error is also
+        // kept with the unknown clients.
         boolean unverified = failure.operation().precedesMembership()
                 ? Refusals.keepsOut(failure)
                 : owner.isEmpty() && (mayJoin || Refusals.keepsOut(failure));
@@ -202,7 +204,10 @@ final class TrafficStore {
                                 .isPresent());
     }
 
-    /** Returns the strangers that brokers keep out, latest first. One that restarts with new process ids is listed once. */
+    /**
+     * Returns the unknown clients that brokers keep out, latest first. One that restarts with new process ids is listed
+     * once.
+     */
     List<RejectedClient> rejectedClients(TopicNames names) {
         List<Rejection> all = new ArrayList<>();
         for (Map.Entry<Attribution.Key, GroupTraffic> stranger : strangers.entries()) {
