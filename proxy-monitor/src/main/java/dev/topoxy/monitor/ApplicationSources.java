@@ -7,12 +7,13 @@ import dev.topoxy.monitor.model.expectation.Norms;
 import dev.topoxy.monitor.observe.telemetry.LiveMetrics;
 
 /**
- * The sources of facts that are replaced when settings change. They know all applications, whoever may see them.
+ * The sources of data about a cluster's applications that the monitor replaces when its settings change. They cover all
+ * applications, whatever a user is allowed to see.
  *
  * @param catalog groups and stored descriptions
  * @param metrics what clients report
  * @param discovered the applications that use no proxy
- * @param exportsDiscovered whether this process answers for their partitions
+ * @param exportsDiscovered whether this process exports the lag of the discovered applications
  */
 record ApplicationSources(
         GroupCatalog catalog,

@@ -19,9 +19,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What one reader may see of the applications of a cluster: the verdicts of the last diagnosis, and the coordinator's
- * groups as they are now. A hidden application seems not to exist, and a view can only be narrowed. Thread-safe; methods
- * do not block unless they say so.
+ * The applications of a cluster as one user of the page, the API or the metrics may see them. This view offers the
+ * result of each application's last diagnosis (its {@link Verdict}), and the present topologies and deployments.
+ *
+ * <p>An application that the user may not see seems not to exist, and a view can only be restricted further.
+ * Thread-safe; methods do not block unless they say so.
  */
 public final class Applications {
 
@@ -162,7 +164,7 @@ public final class Applications {
                 .map(verdict -> groups.isRestricted() ? verdict.restrictedTo(groups::shows) : verdict);
     }
 
-    /** Returns the number of exported problems of each kind that occurs, without applications that must page nobody. */
+    /** Returns the number of exported problems of each kind that occurs, without groups never seen at a proxy. */
     public Map<Kind, Integer> problemCounts() {
         return diagnosed().stream()
                 .filter(verdict -> !verdict.sight().isOnlyListed())

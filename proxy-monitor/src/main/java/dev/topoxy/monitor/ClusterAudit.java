@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The Streams applications of a cluster with their lag and risks, from one look at its brokers. It applies the rules of a
- * {@link ClusterModel} without running one, and changes nothing in the cluster.
+ * The result of {@code topoxy audit}: the Streams applications of a cluster with their lag and risks. An audit queries
+ * the brokers once, applies the monitor's rules without starting a monitor, and changes nothing in the cluster.
  *
  * @param applications sorted by name
  * @param gaps why applications or their topics may be missing, each with its fix

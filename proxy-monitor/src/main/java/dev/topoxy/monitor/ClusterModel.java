@@ -15,8 +15,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Joins the {@link Coordinator} of a cluster and its optional {@link Monitor} into one feature for the relay, and one view
- * for readers. One thread configures and closes the model, while others use it.
+ * Combines the two parts of Topoxy that know a cluster's applications: the {@link Coordinator}, which handles topology
+ * descriptions and deployments, and the optional {@link Monitor}. The relay gets the filters and observers of both from
+ * here, and the page and the API get their view of the {@link Applications}.
+ *
+ * <p>One thread configures and closes the model, while others use it.
  */
 public final class ClusterModel implements ForwardingFeature, AutoCloseable {
 

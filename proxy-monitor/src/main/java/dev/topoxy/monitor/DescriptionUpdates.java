@@ -8,7 +8,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** Does what the diagnosis needs from the description store in the background, because a store may take seconds. */
+/**
+ * Runs the diagnosis's calls to the description store in the background, because they may take seconds. It stores the
+ * topology versions that were observed in the traffic. It also reads the topic names of new versions, which show the
+ * applications downstream of a problem.
+ */
 final class DescriptionUpdates {
 
     private final TaskQueue queue;
@@ -20,7 +24,7 @@ final class DescriptionUpdates {
         this.queue = queue;
     }
 
-    /** Starts to store the versions that were observed, and to read those that are new, unless the last call still does. */
+    /** Starts to store observed versions and to read new ones, unless the work of the last call is still running. */
     void start(ApplicationSources sources, Set<String> applications) {
         if (!queue.isIdle()) {
             return;

@@ -12,8 +12,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Knows whether the diagnosis of a cluster works. One thread diagnoses. Readers take no lock, so they also get an answer
- * while that thread hangs.
+ * Tracks whether the periodic diagnosis of a cluster's applications itself works: how long it takes, how often it
+ * throws, and when it last completed. One thread diagnoses. The getters take no lock, so they also return while that
+ * thread hangs.
  */
 public final class DiagnosisHealth {
 

@@ -25,8 +25,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Applies the rules to all applications of a cluster, and publishes a {@link Verdict} on each. One thread at a time
- * diagnoses.
+ * Runs the periodic diagnosis of a cluster. For each application, it takes a snapshot, applies the rules for problems
+ * and risks, updates the timeline, and publishes the result as a {@link Verdict}. One thread at a time diagnoses.
  */
 final class Diagnostician {
 
@@ -190,7 +190,10 @@ final class Diagnostician {
                 snapshot.sight());
     }
 
-    /** An application that is down does not repeat what has ended it, so only the summaries can tell the cause. */
+    /**
+     * Keeps the proxies' last summaries in the checkpoint while an application is down with a problem. It no longer
+     * sends the requests that failed, so after a restart of this proxy only those summaries show the cause.
+     */
     private void keepEvidence(String name, List<Problem> whileDown) {
         checkpoints.includeSummaries(name, !whileDown.isEmpty());
         if (whileDown.stream().anyMatch(problem -> problem.kind().isCause())) {
@@ -198,7 +201,9 @@ final class Diagnostician {
         }
     }
 
-    /** Learning a rhythm may cost an alarm, which a crash before the next regular checkpoint would repeat. */
+    /**
+     * Saves a newly learned baseline soon. Learning it may have cost an alarm, which a crash would otherwise repeat.
+     */
     private void keepLearned(Application application) {
         int known = verdicts.find(application.name())
                 .map(last -> last.application().offsets().learned().size())

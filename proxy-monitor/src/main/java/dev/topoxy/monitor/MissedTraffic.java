@@ -11,7 +11,9 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Finds the groups that are affected by requests which no observer has seen, and records a gap for them.
+ * Handles requests that the monitor could not observe, because its backlog was full or their API version is unknown. It
+ * finds the groups that they may belong to and records a gap for those, so that missing traffic is not taken for a
+ * silent client.
  *
  * @param present the real time, and not that of the entry of the backlog
  */

@@ -11,7 +11,10 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Explains why the clients of an application report no metrics. Their settings are the last suspect. */
+/**
+ * Explains to the user why the clients of an application report no metrics (KIP-714). The clients' own settings are
+ * only named after all other causes have been ruled out.
+ */
 final class MissingMetrics {
 
     /** Time until the first metrics of a new client arrive. */

@@ -8,11 +8,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What can change while a {@link Monitor} runs. An empty part is turned off.
+ * The settings that a reload can change while a {@link Monitor} runs. A part that is empty is turned off.
  *
  * @param fleet the way to the other proxies
  * @param discovery the way to the brokers, to find applications that use no proxy
- * @param exportsDiscovered whether this process answers for the partitions of those applications
+ * @param exportsDiscovered whether this process exports the lag of those applications
  * @param norms what the operator has declared normal
  */
 public record MonitorSettings(

@@ -5,7 +5,7 @@ import dev.topoxy.monitor.observe.telemetry.TelemetryListener;
 import dev.topoxy.monitor.share.fleet.Mode;
 
 /**
- * What stays the same for the life of a {@link Monitor}.
+ * The settings and heap shares of a {@link Monitor} that are fixed when it is created. No reload changes them.
  *
  * @param cluster the name of the cluster
  * @param hasReaders whether anybody can look at the applications

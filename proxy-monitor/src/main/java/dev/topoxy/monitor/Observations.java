@@ -22,11 +22,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Keeps the monitor off the event loops. They only append to a {@link TrafficBacklog}, which is applied in batches. That has a
- * queue of its own, so that a slow diagnosis loses nothing.
+ * Keeps the monitor's work off the event loops. The event loops only append what they see to a {@link TrafficBacklog},
+ * and this class passes the entries to the observers in batches. It has its own task queue, so that a slow diagnosis
+ * loses no traffic.
  *
- * <p>It is also the monitor's source of time and threads. While an entry is applied, the clock shows the time of that entry.
- * Other work first catches up with the backlog, so that it never takes a delay for the silence of a client.
+ * <p>It is also the monitor's source of time and threads. While an entry is applied, the clock shows the time of that
+ * entry. Every other task of the monitor first applies the backlog, so that it never mistakes a heartbeat that waits in
+ * the backlog for a missing one.
  */
 final class Observations implements TaskRunner.Backend, ModelClock {
     /** Each batch starts with cold caches, which costs more than many entries do. */

@@ -9,7 +9,10 @@ import dev.topoxy.monitor.observe.offset.OffsetTracker;
 import dev.topoxy.monitor.share.checkpoint.Checkpoints;
 import java.util.Optional;
 
-/** Knows the applications whose clients use this proxy, or did so before its restart. Thread-safe. */
+/**
+ * Knows the applications whose clients use this proxy, or did so before its restart. A proxy that is set to show only
+ * its own applications hides all others. Thread-safe.
+ */
 final class OwnApplications {
 
     /** The section in the checkpoint of such an application. */

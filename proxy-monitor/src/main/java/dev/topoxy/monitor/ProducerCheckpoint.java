@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The transactional ids of an application other than Kafka Streams, in its checkpoint. Only a commit of offsets shows
- * whose they are, and a producer that aborts all its transactions sends none.
+ * The transactional ids of an application other than Kafka Streams, saved so that the proxy still knows them after its
+ * own restart. Only a transactional commit of offsets shows which group a producer belongs to, and a producer that
+ * aborts all its transactions may never send another.
  */
 record ProducerCheckpoint(List<String> transactionalIds) {
 

@@ -10,7 +10,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * A problem of the brokers or of Topoxy that leads in several applications.
+ * A problem of the brokers or of Topoxy, such as a broker that is down, that is the most important problem of several
+ * applications. It can thus be shown once for all of them.
  *
  * @param since when it began in the first of them
  * @param applications sorted

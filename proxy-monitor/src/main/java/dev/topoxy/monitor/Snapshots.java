@@ -29,8 +29,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Knows which applications exist, and collects the facts about one in an {@link Application}. They come from the proxies,
- * or from the brokers if it was discovered. Only the diagnosis uses it, while another thread may replace its sources.
+ * Lists the applications of a cluster, and collects all that is known about one of them in an immutable
+ * {@link Application}. The data comes from the proxies, or from the brokers for a discovered application, which uses no
+ * proxy. Only the diagnosis uses this class, while another thread may replace its sources.
  */
 final class Snapshots {
 
@@ -123,7 +124,7 @@ final class Snapshots {
                 MissingMetrics.reason(application, sources.metrics(), startedAt, share, telemetryShare));
     }
 
-    /** A discovered application is left to any proxy that follows it. */
+    /** This proxy only exports the lag of a discovered application if no other proxy has its offsets. */
     private boolean exportsAsDiscovered(Application application) {
         return sources.exportsDiscovered()
                 && application.discovered().isPresent()

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps the wording of each problem for a few minutes. Its numbers change with every diagnosis, and as a label, each
- * wording is a new time series.
+ * Freezes the title and text of each problem for five minutes, for use as metric labels. The numbers in a text change
+ * with every diagnosis, and each new label value would create a new time series.
  */
 final class SteadyTexts {
 

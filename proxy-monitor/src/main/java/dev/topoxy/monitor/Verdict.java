@@ -17,7 +17,8 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * All that one diagnosis has found about one application. Immutable.
+ * The result of one diagnosis of one application: its snapshot, its problems and risks, and how much of it this proxy
+ * can see. The application's status follows from these. Immutable.
  *
  * @param diagnosedAt empty if no rule has looked at the application
  * @param doubt why it is not known to work, as sentences for the user
@@ -77,8 +78,9 @@ public record Verdict(
      * How much this proxy sees of an application.
      *
      * @param isFollowed false if a sidecar only knows it while someone looks
-     * @param isOnlyListed whether only the brokers' list names it. It may never have used a proxy, so it must page nobody.
-     * @param exported the partitions that this proxy answers for. No other proxy counts them.
+     * @param isOnlyListed whether the group is only known from the brokers' list. It may never have used a proxy, so it
+     *     must raise no alert.
+     * @param exported the partitions whose metrics this proxy exports. No other proxy counts them.
      * @param whyIncomplete why its instances at other proxies may be missing
      * @param whyNoMetrics why its clients report no metrics
      */
@@ -171,7 +173,10 @@ public record Verdict(
                 .toList();
     }
 
-    /** Returns the partitions that this proxy answers for. Metrics have no date, so they get no outdated figures. */
+    /**
+     * Returns the partitions whose metrics this proxy exports. None if the verdict is outdated, which a metric cannot
+     * show.
+     */
     public GroupOffsets offsetsHere() {
         return isCurrent ? sight.exported : GroupOffsets.NONE;
     }

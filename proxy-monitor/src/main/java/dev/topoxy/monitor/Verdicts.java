@@ -12,7 +12,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The latest verdicts on the applications of a cluster. The diagnosis replaces them, and readers take no lock. */
+/**
+ * Holds the result of the latest diagnosis (the {@link Verdict}) of each application of a cluster. The diagnosis
+ * replaces the results, and other threads read them without a lock.
+ */
 final class Verdicts {
 
     /** What a diagnosis has found about the cluster as a whole. {@link Applications} explains the components. */

@@ -18,7 +18,10 @@ import dev.topoxy.monitor.share.fleet.Shared;
 import java.util.List;
 import java.util.Set;
 
-/** Assembles the observers of what threads wait for, and shares their facts with other proxies. Thread-safe. */
+/**
+ * Creates the observers that find out what an application's threads wait for: their requests, brokers that are down or
+ * slow, and restores. It merges their measurements with those of other proxies. Thread-safe.
+ */
 final class Waits implements WaitSource {
 
     private final ActivityTracker activity;

@@ -98,7 +98,10 @@ final class Advice {
                 : "add threads or instances";
     }
 
-    /** The leader of a kafkajs group assigns only its own topics, even to members that have subscribed to others. */
+    /**
+     * Returns sentences about subscribed topics that no member was assigned. The leader of a kafkajs group assigns only
+     * its own topics, even to members that have subscribed to others.
+     */
     private static String forUnassignedTopics(Application application) {
         Instant since = application.membership().members().stream()
                 .map(Member::tasksChanged)

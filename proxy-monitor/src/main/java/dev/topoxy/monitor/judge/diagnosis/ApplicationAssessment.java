@@ -23,7 +23,17 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Decides the {@link ApplicationState}. No other code does. */
+/**
+ * Decides whether an application runs, hangs, is cut off from its brokers or has stopped: its {@link ApplicationState}.
+ * No other code decides that.
+ *
+ * <p>Missing heartbeats alone prove none of these. Each state needs its own evidence, and without any the state is
+ * unknown. The order in {@link #state} matters: every other explanation is tried before a stop.
+ *
+ * <p>For example, the only member leaves at 12:00:00 because it is closed. The state is unknown for a minute, since
+ * this may be a restart, and stopped from 12:01:00 on. Had the member left because it exceeded
+ * {@code max.poll.interval.ms}, its process would still run, and the state would be hanging.
+ */
 final class ApplicationAssessment {
 
     private final Application application;
@@ -133,7 +143,9 @@ final class ApplicationAssessment {
                         .isPresent();
     }
 
-    /** Some clients leave when they hang, and others fall silent. */
+    /**
+     * Returns whether a process has outlived its members. Some clients leave when they hang, and others fall silent.
+     */
     private boolean hangs() {
         boolean isConnected = Advice.isConnected(application, member -> true) && !hasLeftWith(Trigger.CLOSED);
         if (!hasLeft()) {
@@ -167,7 +179,7 @@ final class ApplicationAssessment {
                 || (hasLeft() && hasOutlivedMembers() && Stall.of(application).isPresent() && !isInPause());
     }
 
-    /** The runs of a loop are too short for this. */
+    /** Returns whether records had waited too long for a commit at a time. The runs of a restart loop are too short. */
     private boolean wasBlockedAt(Instant time) {
         Instant latestStart = time.minus(offsets.blockedAfter());
         // A proxy that has started after the last commit only knows the age of the records.
@@ -199,7 +211,10 @@ final class ApplicationAssessment {
                 .isPresent();
     }
 
-    /** A group that a second instance has joined is meant to last, however random its id looks. */
+    /**
+     * Returns whether the group belonged to one process, and a group with a similar generated id has run since. A group
+     * that a second instance has joined is meant to last, however random its id looks.
+     */
     private boolean wasReplaced() {
         long instances = membership.rebalances().stream()
                 .flatMap(each -> each.instances().stream())

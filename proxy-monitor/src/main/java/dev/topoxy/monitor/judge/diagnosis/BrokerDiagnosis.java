@@ -21,8 +21,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the causes that are not the application's fault: brokers that are down, unreachable or slow, and a proxy that
- * stalls. If the application would be blamed for a problem, less evidence is enough.
+ * Finds the problems that are not the application's fault: brokers that are down, unreachable or slow, and a proxy that
+ * stalls. An unreachable or slow broker is reported on less evidence if the application also has a problem that the
+ * broker may cause, such as a growing lag, so that its code is not blamed.
  */
 final class BrokerDiagnosis {
 
@@ -55,7 +56,10 @@ final class BrokerDiagnosis {
         return all;
     }
 
-    /** A broker that is down does no harm by itself: others take over, or they return errors. */
+    /**
+     * Reports a broker that is down only if clients also get errors, because other brokers normally take over. A broker
+     * that is still listed but unreachable is also reported once that has lasted.
+     */
     private Optional<Problem> outage(List<Problem> errors) {
         List<Outage> outages = application.obstacles().outages().stream()
                 .filter(outage -> !errors.isEmpty() || (!outage.down() && hasLasted(outage)))

@@ -12,8 +12,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A wait for a broker that explains why members are silent. A member that cannot reach its coordinator looks like one that
- * has stopped, so its silence only counts from the end of such a wait.
+ * A time in which an application's threads waited for a broker, and which explains why its members send no heartbeats.
+ * A member that cannot reach the broker's group coordinator looks like one that has stopped, so its silence only counts
+ * from the end of such a wait.
  *
  * @param broker such as "broker 2"
  */

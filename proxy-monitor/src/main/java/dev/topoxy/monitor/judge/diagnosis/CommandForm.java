@@ -11,7 +11,10 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** A command line with placeholders. Values come from clients, other proxies and stores, so each is checked and quoted. */
+/**
+ * The template of a shell command that Topoxy suggests to an operator, with placeholders such as a topic name. Their
+ * values come from clients, other proxies and stored data, so each value is validated and quoted.
+ */
 record CommandForm(List<String> template) {
 
     private static final Predicate<Object> TOPIC = matching("[\\w.-]{1,249}");

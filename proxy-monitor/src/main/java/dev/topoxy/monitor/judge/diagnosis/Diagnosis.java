@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Finds the problems that an application has at one time. {@link ProblemHistory} decides which of them to report. */
+/**
+ * The list of rules that find problems, and the code that applies them to one snapshot of an application. It has no
+ * state. {@link ProblemHistory} decides which of the problems have lasted long enough to be reported.
+ */
 public final class Diagnosis {
 
     /** Finds problems of some kinds. Has no state, and stops returning a problem within 100 seconds of the recovery. */

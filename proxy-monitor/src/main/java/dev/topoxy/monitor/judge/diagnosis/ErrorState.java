@@ -13,7 +13,10 @@ import dev.topoxy.monitor.observe.traffic.TopicUse;
 import java.time.Instant;
 import java.util.List;
 
-/** What has become of an error that brokers have returned. The rules and the timeline both ask here. */
+/**
+ * Whether an error that the brokers have returned to an application is harmless, still being retried, harmful or over.
+ * The diagnosis and the timeline both use this classification, so that they agree.
+ */
 public enum ErrorState {
     /** It is part of normal life, is still too young to matter, or the client has overcome it. */
     HARMLESS,

@@ -10,7 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Explains a failure with the names in it.
+ * Writes the title and the advice for an error that the brokers have returned. It fills the templates of
+ * {@link ErrorCatalog} with the topic, user and ids of the failed request.
  *
  * @param application the application that has got the error, or a name that stands for it
  */

@@ -27,7 +27,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Finds, from offsets, partitions whose records wait too long in a running application. */
+/**
+ * Finds the problems that the offsets of a running application show: partitions of a silent member, open transactions
+ * that hold back a reader, members that commit nothing, and members that fall behind.
+ */
 final class LagDiagnosis {
 
     /** The subject of a problem with blocked partitions. */

@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The topics that applications read and write, from their descriptions, their traffic and their metrics.
- * They are collected once, when they are first needed, because an outage affects many applications at the same time.
- * Not thread-safe.
+ * Finds the applications downstream of an application, which its problems delay. It links applications by the topics
+ * that they read and write, according to their topology descriptions, traffic and metrics. The links are collected
+ * once, when first needed, because an outage affects many applications at the same time. Not thread-safe.
  */
 public final class Lineage {
 

@@ -8,8 +8,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.config.TopicConfig;
 
 /**
- * The only change of settings that a {@link ShellCommand} accepts. It starts from what a topic keeps now, and no method
- * makes the topic keep less. Immutable.
+ * A change of a topic's retention settings that Topoxy suggests as a fix. It starts from the present settings, and no
+ * method makes the topic keep less, so the suggested command cannot delete data. A {@link ShellCommand} accepts no
+ * other change of settings. Immutable.
  */
 public final class LongerRetention {
 

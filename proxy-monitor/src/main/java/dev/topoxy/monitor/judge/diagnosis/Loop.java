@@ -12,8 +12,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The latest series of something that repeats. Three rounds are a loop if each follows soon after the previous one. The
- * loop ends when its next round is overdue, or when the application gets past the record at which it has failed.
+ * Decides whether repeated failures, such as restarts or aborted transactions, form a loop. Each failure is a round,
+ * and three rounds are a loop if each follows soon after the previous one. The loop ends when its next round is
+ * overdue, or when the application gets past the record at which it has failed.
+ *
+ * <p>For example, transactions are aborted at 0 s, 30 s and 60 s. That is a loop. The next round is expected after the
+ * longest recent pause, at 90 s, and is overdue 45 s later, at 135 s. For restarts, twice the pause is expected,
+ * because platforms back off.
  */
 final class Loop {
 

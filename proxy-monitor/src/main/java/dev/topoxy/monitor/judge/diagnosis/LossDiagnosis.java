@@ -21,7 +21,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reports the harmful breaks in the offsets of an application: one problem for each topic and effect. */
+/**
+ * Reports records that an application has skipped or processed twice, and records that are missing from its changelogs.
+ * It turns the harmful {@link OffsetBreak}s into one problem for each topic and effect.
+ */
 final class LossDiagnosis {
 
     private final Application application;
@@ -82,7 +85,7 @@ final class LossDiagnosis {
                 && !(mayBeDone && latest.cause() == Cause.RECREATED && latest.effect() == Effect.SKIPPED);
     }
 
-    /** A store does not get its records back by catching up. */
+    /** Skipped or repeated records are shown until the application has caught up. That does not repair a changelog. */
     private boolean isOver() {
         Instant shownFrom =
                 latest.isSettled(latest.at()) ? latest.at() : latest.at().plus(Patience.TRANSIENT.duration());

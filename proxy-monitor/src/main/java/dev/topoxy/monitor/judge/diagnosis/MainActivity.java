@@ -18,7 +18,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * What has taken more than half of the time of a thread that is slow or blocked. It is the evidence for the advice.
+ * The activity that has taken more than half of the time of a slow or blocked thread, such as processing, restoring or
+ * waiting for a broker. The advice in a problem's text depends on it.
  *
  * @param thread the name of the thread and its instance
  * @param activity unknown if no activity has taken that much

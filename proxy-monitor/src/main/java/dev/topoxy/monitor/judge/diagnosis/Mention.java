@@ -7,7 +7,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A name in the texts of a problem that may belong to another application.
+ * A name in the texts of a problem that may belong to another application, such as a transactional id. It is hidden
+ * from users who may not see that application.
  *
  * @param name exactly as the texts contain it
  * @param owner that application; if it is unknown, only readers who may see all applications see the name

@@ -23,8 +23,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The ACLs that one user of an application lacks. Kafka Streams stops at the first denial, so they include what it is
- * going to need next. Topics are named one by one if their names are known.
+ * Works out the ACLs that the user of an application lacks, and the command that grants them. Kafka Streams stops at
+ * the first denial, so the command also grants what the application is going to need next. Topics are named one by one
+ * if their names are known, and otherwise by the application's prefix.
  */
 public final class MissingAcls {
 

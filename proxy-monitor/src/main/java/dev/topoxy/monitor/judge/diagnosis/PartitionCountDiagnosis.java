@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds partition counts that do not fit together, under the classic protocol. The leader of the group checks them
- * itself and dies, so no error crosses the wire. What remains is a join without an assignment, and the counts.
+ * Finds topics of a Streams application whose partition counts do not fit together, under the classic protocol. The
+ * group's leader checks the counts itself and dies, so no broker returns an error. The proxy only sees a JoinGroup that
+ * no assignment follows, and the partition counts of the topics.
  */
 final class PartitionCountDiagnosis {
     static final String JOIN_ADVICE = "Topics that are joined need the same number of partitions."

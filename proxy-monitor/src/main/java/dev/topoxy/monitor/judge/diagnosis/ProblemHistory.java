@@ -15,7 +15,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The problems of one application over time. Ignores short peaks and short pauses. Immutable.
+ * The problems of one application over time. It decides which of the problems that the rules find are reported, so that
+ * alerts do not flap. Immutable.
+ *
+ * <p>A problem is reported once every diagnosis has found it for the {@code reportAfter} time of its kind. It ends when
+ * no diagnosis has found it for 10 s. A kind that may flap, and that has returned within two minutes, only ends after
+ * two minutes. A reported problem keeps its start time, and the caller can keep it alive while observations are
+ * missing.
+ *
+ * <p>For example, a restore is found from 12:00:00 to 12:01:00. It is reported at 12:00:15, and ends at 12:01:10. A
+ * restore of 10 s is never reported.
  *
  * @param past problems that were reported in the last minutes, and are over
  * @param norm decides which problems are ignored
@@ -43,7 +52,7 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, Norm norm, Instant 
      *
      * @param first time when the problem was first found
      * @param last time until which the problem is taken to have lasted
-     * @param foundAt time when a rule last found it, which is earlier while facts are missing
+     * @param foundAt time when a rule last found it, which is earlier while observations are missing
      * @param hasReturned whether it had ended shortly before
      */
     record Entry(Problem problem, Instant first, Instant last, Instant foundAt, boolean hasReturned, Origin origin) {

@@ -26,7 +26,18 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The results of the diagnoses of one cluster. One thread updates them, while others read. */
+/**
+ * Keeps the {@link ProblemHistory} of each application of a cluster, and tells listeners when a problem starts or ends.
+ * One thread updates it, while others read.
+ *
+ * <p>A gap in the observations, such as a restart or a pause of a proxy, must not look like a recovery or a new
+ * problem. So a reported problem that the rules no longer find is kept if the gap may explain that, until evidence
+ * refutes it. In the minute after a gap, only single events and waiting records become new problems.
+ *
+ * <p>For example, an application is reported as stopped, and this proxy restarts. The problem returns from the
+ * checkpoint without starting again. It is refuted as soon as a member runs or the lag is zero. If it is neither
+ * refuted nor found again, it ends about an hour after it was last found.
+ */
 public final class ProblemTracker {
 
     private final BoundedMap<String, ProblemHistory> histories;
@@ -112,7 +123,10 @@ public final class ProblemTracker {
         after.changesSince(before, name).forEach(event -> listeners.forEach(listener -> listener.accept(event)));
     }
 
-    /** Leaves out what may be an illusion of a gap. Events are none, and neither are records that wait by the brokers' offsets. */
+    /**
+     * Leaves out new problems that a gap in the observations may have faked. A gap cannot fake single events, or
+     * records that wait according to the brokers' offsets.
+     */
     private static List<Problem> credible(List<Problem> found, ProblemHistory before, Application application) {
         boolean looksStopped = before.entries().stream().anyMatch(ProblemTracker::mayLookStopped);
         boolean hasCaughtUp =

@@ -19,7 +19,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds loops of clients that keep running: they leave and join again, abort transactions, or probe in vain. */
+/**
+ * Finds failures that repeat while an application's clients keep running: members that leave and join again, aborted
+ * transactions, and probing rebalances that move no task.
+ */
 final class RepetitionDiagnosis {
 
     private final Application application;

@@ -3,7 +3,10 @@ package dev.topoxy.monitor.judge.diagnosis;
 import java.time.Instant;
 import java.util.List;
 
-/** The reported problems in a checkpoint. The names of the components, and of those of {@link Problem}, are its format. */
+/**
+ * The reported problems of an application, as they are saved in its checkpoint to survive a restart of the proxy. The
+ * component names of this record and of {@link Problem} are the stored format, so do not rename them.
+ */
 record SavedProblems(List<Saved> problems) {
     /** Far more than an application has at one time. */
     private static final int MAX_PROBLEMS = 50;

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The partitions in which an application has been without progress for the longest time. If a record keeps it in a loop,
- * it is in one of them. A failure ends all tasks of a thread, so there may be several.
+ * The partitions in which an application's records have waited longest without a commit. If a record makes the
+ * application fail again and again, it is in one of these partitions. A failure ends all tasks of a thread, so there
+ * may be several.
  *
  * @param partitions at least one
  * @param since time of the last progress

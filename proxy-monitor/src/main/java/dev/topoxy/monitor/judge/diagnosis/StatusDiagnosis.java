@@ -13,8 +13,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Explains the statuses of the streams protocol, and the errors in the assignments of the classic one. If a broker words
- * a status differently than expected, its text is quoted.
+ * Finds the reasons why a Streams group gets no tasks, such as a missing source topic. They come as statuses in the
+ * heartbeat responses of the streams protocol, or as errors in the assignments of the classic protocol. If a broker
+ * words a status differently than expected, its text is quoted.
  */
 record StatusDiagnosis(Application application, Failure status) {
 

@@ -13,7 +13,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Reports why an application has no live member, if its {@link ApplicationState} tells. */
+/**
+ * Reports an application without live members as stopped, hanging, silent or cut off from its brokers, according to its
+ * {@link ApplicationState}. A stop is only a problem if records wait, or may wait.
+ */
 record StopDiagnosis(Application application, GroupOffsets offsets, ApplicationAssessment evidence) {
 
     static List<Problem> of(Application application) {

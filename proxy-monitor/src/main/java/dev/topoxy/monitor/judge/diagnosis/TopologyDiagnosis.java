@@ -19,7 +19,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Finds what a changed topology does to a classic application, whose deployments nobody reviews. */
+/**
+ * Finds the harm of a changed topology under the classic protocol, where Topoxy does not review deployments: members
+ * that run different topologies, and stores or repartition topics that a new version has left behind.
+ */
 final class TopologyDiagnosis {
 
     private static final String NAME_OPERATORS =

@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reports records that wait too long and are not being caught up, whatever their application does. Other rules may report
- * them sooner and say why, but nothing excuses them.
+ * The fallback rule for lag: reports records that have waited too long and are not being caught up, if no other rule
+ * has explained them. Other rules may report them sooner and name a cause. This one needs no cause, so that an
+ * unforeseen failure still raises an alarm.
  */
 final class WaitingDiagnosis {
 

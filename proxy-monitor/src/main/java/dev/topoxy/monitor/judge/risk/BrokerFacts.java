@@ -32,8 +32,8 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Asks the brokers for the facts that the rules need, and keeps the answers. Each kind of question is one batch for all
- * applications. One thread updates, while others read.
+ * Asks the brokers for the data that the risk rules need, such as the settings, replicas and sizes of topics, and
+ * caches the answers. Each kind of query is one batch for all applications. One thread updates, while others read.
  */
 final class BrokerFacts {
 

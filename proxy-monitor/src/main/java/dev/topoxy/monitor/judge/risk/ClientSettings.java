@@ -13,7 +13,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the requests of an application's clients reveal about them. Proxies share these records, so their names must stay.
+ * The client settings that an application's requests reveal, such as {@code acks} and the isolation level, and the
+ * speed of its last restore. The risk rules use them. Proxies exchange this record by its component names, so do not
+ * rename them.
  *
  * @param createdChangelogs the settings with which it has created changelog topics
  * @param uncommittedReads when it last read each topic with {@code read_uncommitted} while a transaction was open

@@ -9,8 +9,9 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 /**
- * A query whose response describes all topics of the cluster. It pauses after each use, and longer after a large response
- * or repeated failures, however many new applications wait for it. Not thread-safe.
+ * Limits the rate of an expensive query whose response describes all topics of the cluster. After each query there is a
+ * pause, however many new applications wait for an answer. The pause grows with the size of the response and with
+ * repeated failures, up to ten minutes. Not thread-safe.
  */
 final class ClusterWideQuery<A> {
     private static final Duration PAUSE_PER_ENTRY = Duration.ofMillis(30);

@@ -23,7 +23,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
-/** Finds records and offsets that the brokers will delete, only because time passes. */
+/**
+ * Finds the risks that retention deletes records before an application has read them, and that the committed offsets of
+ * a group without members expire.
+ */
 final class ExpiryRules {
 
     private static final String ADVICE = " The application would skip them. Lift the limit until it has caught up.";

@@ -3,7 +3,10 @@ package dev.topoxy.monitor.judge.risk;
 import dev.topoxy.monitor.judge.risk.NotChecked.Cause;
 import java.util.Optional;
 
-/** Something that the brokers were to be asked about: their answer, or why there is none. */
+/**
+ * The brokers' answer to one query of the risk rules, such as the settings of a topic, or the reason why there is no
+ * answer.
+ */
 sealed interface Fact<T> {
 
     record Known<T>(T answer) implements Fact<T> {}

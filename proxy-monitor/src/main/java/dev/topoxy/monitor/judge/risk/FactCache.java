@@ -22,7 +22,8 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
- * The answers to one kind of question, and when to ask it again. One thread asks, while others read.
+ * Caches the brokers' answers to one kind of query, such as the settings of topics, and decides when to ask again. One
+ * thread asks, while others read.
  *
  * @param <V> the answer for one topic or group, or for the cluster
  */

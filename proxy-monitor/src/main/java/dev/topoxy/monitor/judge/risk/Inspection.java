@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What the rules know about one application, and what they have found. Not thread-safe. */
+/**
+ * The working state of one check of an application for risks. It gives the rules their input, and collects the risks
+ * that they find and those that they could not check. Not thread-safe.
+ */
 final class Inspection {
 
     private final Application application;

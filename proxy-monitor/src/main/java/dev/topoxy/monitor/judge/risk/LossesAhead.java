@@ -9,7 +9,10 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** Turns a risk into a problem when its deadline is near, so that it reaches a person in time. */
+/**
+ * Turns the risk that unread records or committed offsets expire into a problem when the deadline is near. Unlike a
+ * risk, a problem changes the application's status, so that it reaches a person in time.
+ */
 final class LossesAhead {
     private LossesAhead() {}
 

@@ -6,7 +6,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Risks that an application may have, although they are not listed.
+ * Kinds of risks that Topoxy could not check for an application, and why. The application may have them although its
+ * report lists none.
  *
  * @param topics sorted; empty if it is not about certain topics
  * @param reason why they were not checked, and how to change that
@@ -27,7 +28,7 @@ public record NotChecked(Cause cause, List<Kind> kinds, List<String> topics, Str
         UNANSWERED,
         /** Topoxy is about to ask the brokers. */
         PENDING,
-        /** The facts allow a harmless and a harmful reading. */
+        /** What is known may be harmless or harmful. */
         UNCERTAIN,
         /** Only the traffic of the application would show it. */
         NOT_PROXIED

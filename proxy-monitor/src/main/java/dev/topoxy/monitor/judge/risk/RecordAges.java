@@ -19,9 +19,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Finds out how old the records that wait are, without reading one. Brokers name the first offset that is not older than
- * a time. So this asks for older and older times, for as long as the answer lies beyond the position of a reader. It
- * never looks much further back than the reader is, because brokers may have to read remote storage for that.
+ * Finds out how old unread records are, without fetching one. For a timestamp, ListOffsets returns the first offset
+ * that is not older. This class asks for older and older timestamps, as long as the answer lies beyond the consumer's
+ * position. It never looks much further back than that position, because brokers may have to read remote storage for
+ * it.
  */
 final class RecordAges {
 

@@ -10,7 +10,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Harm that has not begun, described for the operator of an application. Texts contain names that clients chose.
+ * A condition that has done no harm to an application yet but can, such as a changelog that is not compacted. It is
+ * described for the application's operator. Texts contain names that clients chose.
  *
  * @param title one clause that names the risk
  * @param text what will be lost and when, and what to do

@@ -26,7 +26,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Keeps the facts about a cluster's topics and brokers up to date, and reports the risks of applications. */
+/**
+ * The entry point for finding risks, such as topic settings that can lose data. It queries the brokers in the
+ * background for what the rules need, and reports the risks of each application from the cached answers.
+ */
 public final class RiskChecks implements AutoCloseable {
 
     private static final String UNANSWERED = "The brokers have not answered Topoxy's queries.";

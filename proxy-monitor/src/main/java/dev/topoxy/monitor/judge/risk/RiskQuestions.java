@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the rules will want to know about one application. It is much smaller than a snapshot, so that those of all
- * applications can wait for one batch.
+ * The queries to the brokers that the risk rules need for one application. This record is much smaller than the
+ * application's snapshot, so the queries of all applications can be collected and sent as one batch.
  *
  * @param written the topics whose replication matters
  * @param withSettings the other topics whose settings matter

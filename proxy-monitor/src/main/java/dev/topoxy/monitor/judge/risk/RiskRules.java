@@ -6,7 +6,10 @@ import dev.topoxy.monitor.model.application.Application;
 import java.util.List;
 import java.util.Set;
 
-/** Finds the risks that an application has at one time. The rules have no state, and ask nobody. */
+/**
+ * Applies all risk rules to one snapshot of an application. The rules have no state and send no query: they use the
+ * brokers' cached answers.
+ */
 final class RiskRules {
 
     private static final Fact.Why NOT_PROXIED = Fact.Why.of(

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes the amounts that only risks mention. */
+/** Formats deadlines, sizes, retention limits and lists of topics for the texts of risks. */
 final class RiskText {
 
     private static final List<String> UNITS = List.of("bytes", "kB", "MB", "GB", "TB");

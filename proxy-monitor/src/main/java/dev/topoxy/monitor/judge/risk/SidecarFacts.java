@@ -17,8 +17,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Lets the sidecars of an application share what the brokers have answered. The oldest one that can ask sends its answers,
- * and the others take them as their own. They only ask for what it lacks, and when its answers stop. Thread-safe.
+ * Lets the sidecars of an application share the brokers' answers to the queries for risks, so that only one of them has
+ * to ask. The oldest sidecar that can query the brokers sends its answers, and the others cache them as their own. The
+ * others only ask for what is missing, or when the answers stop coming. Thread-safe.
  */
 final class SidecarFacts {
     private static final Duration EXPIRY = Duration.ofSeconds(30);

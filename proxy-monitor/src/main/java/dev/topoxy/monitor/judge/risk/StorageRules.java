@@ -21,7 +21,10 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds risks in the amount of data that an application keeps in Kafka. */
+/**
+ * Finds risks in the data that a Streams application keeps in Kafka: changelogs so large that a failover without
+ * standby tasks takes long, and internal topics that the running version no longer uses.
+ */
 final class StorageRules {
 
     /** Few instances restore faster, so an estimate with it is rather too low than too high. */

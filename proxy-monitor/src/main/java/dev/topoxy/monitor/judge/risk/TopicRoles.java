@@ -19,7 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the topics of an application are for. All names are valid.
+ * The topics of an application, sorted by purpose: changelogs, repartition topics, inputs of tables, and outputs. The
+ * risk rules expect different settings of each. All names are legal topic names.
  *
  * @param tableInputs topics that are no changelogs, and from which a table is restored
  * @param onlyByName the changelogs that neither the topology nor the traffic of the application shows

@@ -25,8 +25,9 @@ import java.util.OptionalInt;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps what the threads of each application have done in the last minutes. Proxies only share their latest measurements,
- * and each keeps its own log. Thread-safe, but only the diagnosis may {@link #update}.
+ * Keeps what each thread of an application has done in the last ten minutes, such as processing, restoring or waiting
+ * for a broker. Proxies only share their latest measurements, and each builds its own log. Thread-safe, but only the
+ * diagnosis may {@link #update}.
  */
 public final class ActivityLog {
     private static final Duration KEPT = Duration.ofMinutes(10);

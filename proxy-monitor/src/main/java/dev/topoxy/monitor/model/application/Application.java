@@ -48,18 +48,18 @@ import java.util.stream.Stream;
  * A snapshot of what this proxy knows about one application. Names are untrusted text from clients.
  *
  * @param name consumer group, which is the {@code application.id} of a Streams application
- * @param observed the time for which no facts are missing
+ * @param observed the period in which the proxies have missed none of its traffic
  * @param membership members that send Streams heartbeats through this proxy
  * @param reported metrics of the clients, if they report any
  * @param history lag and rates of the last hour
  * @param deployment new version with a changed topology that waits or has failed
  * @param topology what was seen of its topology, if its clients push no description
  * @param offsets progress in the partitions that it reads
- * @param ledger how far it has got in its inputs and changelogs, and where that has broken
+ * @param ledger its positions in its inputs and changelogs, and where records were recently skipped or repeated
  * @param activity what its threads do or wait for
  * @param restores the stores that it brings up to date
  * @param errors what brokers have told its clients
- * @param obstacles what keeps it from its brokers
+ * @param obstacles outages of its brokers, and stalls of its proxies
  * @param discovered present if it connects through no proxy, so that its members and offsets come from the brokers
  * @param siblingSeenAt when a group last ran whose id only differs from this one in a generated part
  * @param norm what its operator has declared normal
@@ -246,7 +246,10 @@ public record Application(
                 || !activeTasks().isEmpty();
     }
 
-    /** Returns the tasks that have a silent member, or none, unless one without a proxy may have taken them. */
+    /**
+     * Returns the tasks of silent members, and those that are moving between members. The latter are left out if a
+     * member that uses no proxy may have taken them.
+     */
     public Set<String> waitingTasks() {
         Stream<String> moving = membership.isPlainConsumer() || offsets.runsElsewhere()
                 ? Stream.empty()

@@ -8,7 +8,10 @@ import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 
-/** The lag and the rates of an application in some of its topics, each from the best source that has it. */
+/**
+ * Computes an application's lag and its records per second for a selection of its topics. Each number comes from the
+ * best source that has it: the offsets, the metrics that clients report, or the growth of the output topics.
+ */
 public final class Figures {
 
     private final Application application;

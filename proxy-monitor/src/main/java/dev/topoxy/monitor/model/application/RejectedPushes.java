@@ -9,7 +9,10 @@ import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Tells other proxies, such as a viewer, why the description of a running application was rejected. Thread-safe. */
+/**
+ * Tells other proxies, such as a viewer, why the topology description that a running application has pushed (KIP-1331)
+ * was rejected. Thread-safe.
+ */
 final class RejectedPushes {
 
     private record Rejected(String reason, Instant time) {}

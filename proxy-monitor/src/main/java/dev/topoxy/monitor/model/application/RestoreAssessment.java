@@ -34,10 +34,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides what the fetches of one thread's restore consumer, or of one global consumer, are for. No other code does.
+ * Decides what the fetches of one thread's restore consumer, or of one global consumer, are for: an active task, a
+ * standby or warm-up task, or a global table. It also estimates the time left. No other code decides that.
  *
- * <p>A restore consumer does not name tasks, and does not say when it is done with a partition. But a changelog partition
- * has the number of its task, and an active task fetches no input until it is restored.
+ * <p>A restore consumer does not name tasks, and does not say when it is done with a partition. But a changelog
+ * partition has the number of its task, and an active task fetches no input until it is restored.
+ *
+ * <p>For example, a member gets task 0_3 and asks for the committed offset of input partition 3, but does not fetch
+ * that partition. Its restore consumer then fetches offset 40,000 of changelog partition 3, which ends at 100,000. So
+ * the active task 0_3 is restoring, with 60,000 offsets left.
  */
 public final class RestoreAssessment {
 
@@ -58,7 +63,7 @@ public final class RestoreAssessment {
      * Returns the restores of an application.
      *
      * @param known all else that is known about it, besides its offsets
-     * @param partitions returns the facts of its inputs
+     * @param partitions returns what the proxies have seen of its input partitions
      */
     public static Restores of(Application known, GroupReaders facts, Supplier<List<PartitionFacts>> partitions) {
         List<ChangelogReader> readers = facts.readers().stream()

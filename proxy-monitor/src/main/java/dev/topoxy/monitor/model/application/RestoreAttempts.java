@@ -22,8 +22,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the runs of instances that have not finished their restores. It follows connections and not members, because an
- * instance that never loads its global tables never joins.
+ * Finds the starts of an application's instances whose restore has not finished, which show a restart loop during a
+ * restore. It follows the connections of restore consumers and global consumers instead of members, because an instance
+ * that never loads its global tables never joins its group.
  */
 record RestoreAttempts(Application application, Map<Integer, List<PartitionFacts>> inputs) {
 

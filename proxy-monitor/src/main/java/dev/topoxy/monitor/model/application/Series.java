@@ -8,7 +8,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Values at regular intervals until now. Unknown values are NaN. */
+/**
+ * A time series of one metric, such as the lag, with values at regular intervals until now. It computes the trend and
+ * the values per minute. Unknown values are NaN.
+ */
 public final class Series {
 
     private static final int MAX_TREND_MINUTES = 4;

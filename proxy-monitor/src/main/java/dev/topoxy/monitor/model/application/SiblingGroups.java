@@ -11,7 +11,11 @@ import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Relates groups whose ids only differ in a generated part, as when each pod has a group of its own. Thread-safe. */
+/**
+ * Relates consumer groups whose ids only differ in a generated part, such as a UUID or the suffix of a pod's name. If
+ * each pod has a group of its own, a later heartbeat in a sibling shows that a group was replaced and has not failed.
+ * Thread-safe.
+ */
 public final class SiblingGroups {
 
     /** A UUID, or the end of the name of a pod in a Kubernetes deployment, which has no vowels. */

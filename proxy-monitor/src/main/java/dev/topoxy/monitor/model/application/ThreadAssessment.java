@@ -24,8 +24,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Decides what one thread does, from the waits of its connections and from what is known about its member. No other code
- * does.
+ * Decides what one thread of an application is doing, such as processing, restoring, rebalancing or waiting for a
+ * broker. It combines the timing of the thread's requests with the state of its member. No other code decides that.
  *
  * @param name the name of the thread in its instance
  * @param waits empty if its connections are not known, or cannot be told from those of another member

@@ -43,7 +43,11 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Collects what this proxy and others see of the topologies of groups. Thread-safe; no method blocks. */
+/**
+ * Collects what the traffic at this and other proxies reveals about the topology of each group: its subtopologies,
+ * inputs, outputs and changelogs. Topoxy shows that for applications whose clients push no topology description.
+ * Thread-safe; no method blocks.
+ */
 public final class TopologyWatcher implements RunningTopologies {
 
     /** Time in which an application with stores restores or writes one of them. */

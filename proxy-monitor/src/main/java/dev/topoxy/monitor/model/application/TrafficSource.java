@@ -9,7 +9,10 @@ import dev.topoxy.monitor.share.fleet.Fleet;
 import dev.topoxy.monitor.share.fleet.Shared;
 import java.util.List;
 
-/** The traffic of applications, as this proxy and the others of its fleet have seen it. Thread-safe; does not block. */
+/**
+ * Supplies the topics that each application uses and the errors that it gets. It merges what this proxy has seen with
+ * what the other proxies that share its description store have sent. Thread-safe; does not block.
+ */
 public final class TrafficSource {
 
     private final Traffic traffic;

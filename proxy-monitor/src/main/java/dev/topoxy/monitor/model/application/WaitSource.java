@@ -5,7 +5,10 @@ import dev.topoxy.monitor.observe.activity.GroupWaits;
 import dev.topoxy.monitor.observe.broker.Obstacles;
 import java.util.List;
 
-/** What holds up the threads of applications, as all proxies have seen it. Thread-safe; does not block. */
+/**
+ * Supplies what an application's threads wait for, as all proxies together have seen it: responses, brokers that are
+ * down or slow, and restores. Thread-safe; does not block.
+ */
 public interface WaitSource {
 
     /** Returns what the connections of an application have spent the last seconds on. */

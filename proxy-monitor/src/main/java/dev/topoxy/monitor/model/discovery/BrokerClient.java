@@ -25,8 +25,9 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 
 /**
- * The network layer of Kafka's clients, with their TLS and SASL. The admin client on top of it drops the user data of
- * classic members, which has their tasks, and accepts responses of any size.
+ * Sends discovery's requests to brokers with Kafka's {@link NetworkClient}, including its TLS and SASL. Kafka's admin
+ * client does not suit: it drops the user data of classic members, which contains their tasks, and it accepts responses
+ * of any size.
  */
 final class BrokerClient implements Brokers {
 

@@ -5,7 +5,10 @@ import java.time.Duration;
 import java.util.Map;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 
-/** Reaches real brokers, and waits for each response until a timeout. */
+/**
+ * Creates the {@link BrokerClient}s with which discovery and audits query real brokers. Each waits for a response until
+ * the timeout.
+ */
 public record BrokerClientConnector(KafkaAccess access, Duration timeout) implements Brokers.Connector {
     /** Creates a connector for a proxy, which asks again soon. */
     public BrokerClientConnector(KafkaAccess access) {

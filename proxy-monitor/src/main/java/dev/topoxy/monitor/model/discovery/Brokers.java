@@ -6,7 +6,10 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.AbstractRequest;
 
-/** Sends requests to single brokers, one at a time. Not thread-safe. */
+/**
+ * A minimal blocking Kafka client, with which discovery sends one request at a time to a broker of its choice. Not
+ * thread-safe.
+ */
 public interface Brokers extends AutoCloseable {
 
     /** The way to the brokers. Equal connectors lead to the same brokers, with the same rights. */

@@ -20,9 +20,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The Streams applications of a cluster at one time, for a command that looks once. Unlike {@link Discovery}, it looks at
- * every group, finds out whether the brokers may hide any, and holds the offsets of only a few at a time. All methods may
- * block. Not thread-safe.
+ * Lists the Streams applications of a cluster once, for {@code topoxy audit}. Unlike {@link Discovery}, it looks at
+ * every group, finds out whether ACLs may hide any, and holds the offsets of only a few groups at a time. All methods
+ * may block. Not thread-safe.
  */
 public final class ClusterInventory {
 

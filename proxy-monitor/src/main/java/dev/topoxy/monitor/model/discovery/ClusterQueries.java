@@ -42,7 +42,10 @@ import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.utils.Utils;
 
-/** The questions of one round. Each is one request, which changes nothing, and fails like {@link Brokers#ask}. */
+/**
+ * The requests with which one round of discovery lists and describes a cluster's groups and topics. Each query is one
+ * request that changes nothing, and fails like {@link Brokers#ask}.
+ */
 final class ClusterQueries {
 
     private final Brokers brokers;

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What the brokers say about a Streams application. Names are text from clients.
+ * A Streams application that uses no proxy, as the brokers describe its group. Names are text from clients.
  *
  * @param time when they last described it
  * @param membership its members, without rebalances

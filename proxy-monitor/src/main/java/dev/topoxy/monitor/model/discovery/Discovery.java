@@ -30,8 +30,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The Streams applications of a cluster that use no proxy of this fleet, as its brokers describe them. They are not
- * shared with other proxies. Thread-safe; only {@link #round} blocks.
+ * Finds the Streams applications of a cluster that use neither this proxy nor one that shares its description store, by
+ * querying the brokers every few seconds. The results are not sent to other proxies. Thread-safe; only {@link #round}
+ * blocks.
  */
 public final class Discovery implements DiscoveredGroups, AutoCloseable {
 

@@ -2,7 +2,10 @@ package dev.topoxy.monitor.model.discovery;
 
 import java.util.Optional;
 
-/** Why applications or parts of them may be missing. The texts name no group, because any user may read them. */
+/**
+ * The reasons why discovery or an audit may have missed applications or parts of them, each with a text for the user.
+ * The texts name no group, because any user may read them.
+ */
 enum Gap {
     STARTING("Topoxy is looking for the applications of the cluster."),
     NO_CREDENTIALS(

@@ -22,8 +22,9 @@ import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 
 /**
- * A group that may be a Streams application, and what has been found out about it. Parameters named {@code now} are on
- * a clock like {@link System#nanoTime}. Only the thread of the discovery uses it, except for {@link #application}.
+ * A group from the brokers' ListGroups response that may be a Streams application. It holds what discovery has found
+ * out about the group, and when to describe it again. Parameters named {@code now} are on a clock like
+ * {@link System#nanoTime}. Only the thread of the discovery uses it, except for {@link #application}.
  */
 final class ListedGroup {
 

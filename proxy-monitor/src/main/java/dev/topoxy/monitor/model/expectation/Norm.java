@@ -8,7 +8,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What an operator has declared normal for one application.
+ * The limits that an operator has declared for one application in the configuration: how long its records may wait, how
+ * long it may be stopped, and which problems and risks to ignore.
  *
  * @param maxDelay how long its records may wait while it runs
  * @param maxStopped how long it may be stopped while records wait
@@ -28,7 +29,7 @@ public record Norm(Optional<Duration> maxDelay, Optional<Duration> maxStopped, S
         return ignored.contains(kind.name().toLowerCase(Locale.ROOT));
     }
 
-    /** Returns this norm with the durations that another one sets, and with the ignored kinds of both. */
+    /** Returns these limits with the durations that the others set, and with the ignored kinds of both. */
     Norm refinedBy(Norm other) {
         return new Norm(
                 other.maxDelay.or(() -> maxDelay),

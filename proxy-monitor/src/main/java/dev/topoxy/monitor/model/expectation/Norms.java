@@ -5,14 +5,15 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * What an operator has declared normal for the applications of a cluster. Each duration comes from the most specific
- * pattern that sets it, and of equal patterns from the last one. Ignored kinds add up.
+ * The limits that an operator has declared for the applications of a cluster, by patterns of their names. If several
+ * patterns match, each duration comes from the most specific one that sets it, and among equal patterns from the last.
+ * The ignored kinds of problems and risks of all matching patterns add up.
  */
 public record Norms(List<Entry> entries) {
 
     public static final Norms NONE = new Norms(List.of());
 
-    /** A norm for the applications that match a pattern, in which {@code *} stands for any text. */
+    /** The limits for the applications that match a pattern, in which {@code *} stands for any text. */
     public record Entry(String pattern, Norm norm) {}
 
     public Norms {

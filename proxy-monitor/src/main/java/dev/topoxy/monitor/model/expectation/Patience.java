@@ -5,8 +5,9 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * How long each thing may last before Topoxy draws a conclusion from it. States and rules have no durations of their own.
- * The table in the manual is generated from this one.
+ * The timeouts of the diagnosis: how long a condition, such as missing heartbeats, may last before Topoxy draws a
+ * conclusion from it. States and rules take their durations from here. The table of these times in the manual is
+ * generated from this enum.
  */
 public enum Patience {
     // Members.
@@ -130,7 +131,7 @@ public enum Patience {
         return own.compareTo(duration) > 0 ? own : duration;
     }
 
-    /** Returns whether something that has lasted for a time has used up this patience. */
+    /** Returns whether something that has lasted for a time has reached this timeout. */
     public boolean isOverAfter(Duration lasted) {
         return lasted.compareTo(duration) >= 0;
     }

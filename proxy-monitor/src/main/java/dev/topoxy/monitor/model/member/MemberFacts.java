@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The recent joins and leaves of a group. Proxies share these records, so their names must stay.
+ * The recent joins and leaves of a group's members, as proxies have seen them. Proxies exchange this record by its
+ * component names, so do not rename them.
  *
  * @param changes oldest first
  * @param lastSeen the last heartbeats of the members in these changes, by member id

@@ -11,7 +11,8 @@ import java.util.OptionalInt;
 import java.util.function.Function;
 
 /**
- * The members that have recently come and gone in one group. Loops show in it.
+ * The recent past of one group's clients: when each ran, and when a running one had to join again. The diagnosis finds
+ * restart loops and rebalance loops in it.
  *
  * @param runs oldest first
  * @param rejoins oldest first

@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Puts joins and leaves together into the runs of clients, whichever proxies they have passed. */
+/**
+ * Builds a {@link MemberHistory} from the joins and leaves that all proxies have seen. It tells a client that has
+ * started from one that kept running and has joined again.
+ */
 final class MemberHistoryBuilder {
 
     /** A client that was fenced leaves and joins again within this time. A slow one first finishes its records. */

@@ -46,7 +46,7 @@ public final class MemberLog {
     /**
      * What a proxy shares.
      *
-     * @param runs for older proxies, which send no facts. The same holds for the rejoins.
+     * @param runs for proxies of older releases, which exchange runs and rejoins instead of single joins and leaves
      * @param settled older proxies cannot read a section without it
      */
     record Section(Optional<MemberFacts> facts, List<Run> runs, List<Rejoin> rejoins, Instant settled) {}

@@ -7,11 +7,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * How far one application has got in its inputs and changelogs, and where that has recently broken. It outlives the
- * application's group. Stores keep these records, so their names must stay.
+ * One application's positions in its inputs and changelogs, and the places where records were recently skipped,
+ * repeated or lost. It is kept even after the application's group is deleted. The component names are the stored format
+ * of checkpoints, so do not rename them.
  *
- * <p>A full reset has two steps, each of which would be a loss by itself: the inputs are read anew, and the internal topics
- * are created again. So each step excuses the other.
+ * <p>A full application reset has two steps: the inputs are read anew, and the internal topics are created again.
+ * Either step alone would be reported as harm. The time of each is kept, so that the two together count as a reset.
  *
  * @param bookmarks sorted by topic and number
  * @param breaks the latest of each kind in each partition
@@ -40,7 +41,7 @@ public record Ledger(List<Bookmark> bookmarks, List<OffsetBreak> breaks, Instant
                 .sorted(Comparator.comparing(OffsetBreak::name, OfPartition.NAME_ORDER));
     }
 
-    /** Returns this ledger with only so many bookmarks and breaks. */
+    /** Returns this history with only so many positions and breaks. */
     public Ledger limitedTo(int size) {
         return new Ledger(
                 bookmarks.stream().limit(size).toList(),
@@ -49,7 +50,7 @@ public record Ledger(List<Bookmark> bookmarks, List<OffsetBreak> breaks, Instant
                 clearedAt);
     }
 
-    /** Returns this ledger after a tool has deleted committed offsets. */
+    /** Returns this history after a tool has deleted committed offsets. */
     public Ledger clearedAt(Instant time) {
         return new Ledger(bookmarks, breaks, time, time);
     }

@@ -5,8 +5,9 @@ import dev.topoxy.monitor.observe.offset.OfPartition;
 import java.time.Instant;
 
 /**
- * Offsets of one partition at which reading or restoring did not follow from what came before. Stores keep these records,
- * so their names must stay.
+ * A range of offsets in one partition that an application has skipped, read twice or lost from a changelog, with the
+ * cause. It arises where a consumer or a restore does not continue from the application's last position. The component
+ * names are the stored format of checkpoints, so do not rename them.
  *
  * @param from the first of these offsets
  * @param to the offset after the last one
@@ -42,7 +43,7 @@ public record OffsetBreak(
         TRUNCATED,
         /** A restore began after the start of what was logged. Window stores expect that. */
         TRIMMED,
-        /** Somebody wanted it. */
+        /** Somebody has moved the offsets on purpose. */
         RESET,
         /** A consumer has ended or gone back before it had committed. */
         INTERRUPTED

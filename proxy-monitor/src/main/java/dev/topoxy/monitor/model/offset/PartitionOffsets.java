@@ -13,7 +13,8 @@ import java.util.OptionalDouble;
 import java.util.OptionalLong;
 
 /**
- * The state of a group in one partition, with its evidence. Older proxies read these records, so their names must stay.
+ * The lag, the rates and the state of a group in one partition, with the offsets that they rest on. Proxies of older
+ * releases read this record by its component names, so do not rename them.
  *
  * @param whyUnknown why the state or the backlog is unknown
  * @param member id of the member that has the partition, if that member uses a proxy

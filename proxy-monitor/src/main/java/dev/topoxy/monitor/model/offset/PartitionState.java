@@ -1,6 +1,6 @@
 package dev.topoxy.monitor.model.offset;
 
-/** What happens in a partition that an application reads. */
+/** Whether an application keeps up with a partition that it reads, and if not, what holds it back. */
 public enum PartitionState {
     /** No record is overdue. */
     CURRENT,

@@ -7,8 +7,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The highest timestamp that Kafka Streams has processed in one partition, according to its commits. Stores keep these
- * records, so their names must stay.
+ * The highest timestamp that Kafka Streams has processed in one partition, according to its commits. The component
+ * names are the stored format of checkpoints, so do not rename them.
  *
  * @param millis the timestamp, or a negative number
  * @param since when it was first committed

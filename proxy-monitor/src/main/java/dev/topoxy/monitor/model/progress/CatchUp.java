@@ -1,14 +1,15 @@
 package dev.topoxy.monitor.model.progress;
 
 /**
- * Follows a backlog over its whole wait, because the recent rates make any reader look good between two batches. A backlog
- * that has shrunk, and has then grown to a new peak, only catches up once it is smaller than it had already been.
+ * Follows the highs and lows of a consumer's lag over the whole wait, to tell whether it really catches up. The recent
+ * rates are not enough, because any consumer gains on its input between two batches. A backlog that has shrunk, and has
+ * then grown to a new peak, only catches up once it is smaller than it had already been.
  *
- * <p>For example, a reader works off 6,000 records down to 3,000, and then gets another 6,000. It catches up below 3,000.
- * If the next batch arrives at 6,000, that is the new target.
+ * <p>For example, a reader works off 6,000 records down to 3,000, and then gets another 6,000. It catches up below
+ * 3,000. If the next batch arrives at 6,000, that is the new target.
  *
  * <p>All numbers are the waiting records of one partition. A member may work off one partition after another, so their
- * sums decide. Checkpoints contain this record, so the names of its components must stay.
+ * sums decide. The component names are the stored format of checkpoints, so do not rename them.
  *
  * @param peak when the backlog of the member was largest
  * @param trough when the member last gained on its input since then, or else the peak

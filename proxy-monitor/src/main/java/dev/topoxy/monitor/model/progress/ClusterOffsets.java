@@ -33,7 +33,11 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
-/** The offsets of a cluster's groups, as all proxies together see them. One thread updates them, while others read. */
+/**
+ * The entry point for the lag of a cluster's groups. At each diagnosis, it merges the offsets that all proxies have
+ * observed, updates each group's progress and positions, and collects the queries for offsets that the traffic has not
+ * shown. One thread updates, while others read.
+ */
 public final class ClusterOffsets {
 
     private static final int SHARE_BYTES_PER_PARTITION = 1_300;
@@ -99,7 +103,7 @@ public final class ClusterOffsets {
         recall.doNotListGroups();
     }
 
-    /** Keeps across a restart which groups have offsets, since when their records wait, and their ledgers. */
+    /** Keeps across a restart which groups have offsets, since when their records wait, and their positions. */
     public void keepIn(Checkpoints checkpoints) {
         ledgers.keepIn(checkpoints);
         checkpoints.register("progress", SavedProgress.class, this::toSave, recall::restore);
@@ -129,7 +133,7 @@ public final class ClusterOffsets {
                 .offsets();
     }
 
-    /** Returns the partitions that this proxy answers for. Adding up those of all proxies counts each one once. */
+    /** Returns the partitions whose metrics this proxy exports. Adding up those of all proxies counts each one once. */
     public GroupOffsets here(Application application, OffsetSources sources) {
         if (!fleet.follows(application.name())) {
             return GroupOffsets.NONE;

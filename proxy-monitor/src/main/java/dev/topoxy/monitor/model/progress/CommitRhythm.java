@@ -7,7 +7,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * When a group is expected to commit.
+ * How often a group commits, as learned from its past commits. It tells when the next commit is due, and after how long
+ * without one a member counts as blocked.
  *
  * @param usualWait the time for which it usually lets records wait
  * @param isKnown whether it has committed three times, which is enough to tell

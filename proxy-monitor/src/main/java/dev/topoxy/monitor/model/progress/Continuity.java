@@ -23,9 +23,28 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Moves the {@link Bookmark} of one partition through the latest facts, in the order of their times. It has one rule: where
- * reading or restoring begins must follow from what came before, in the same topic. Each difference is an {@link
- * OffsetBreak}.
+ * Finds the records that an application has skipped, repeated or lost in one partition. It advances the application's
+ * last known position (a {@link Bookmark}) through the latest commits and starts of consumers, in the order of their
+ * times. The rule: a consumer or a restore must start where the application had got to, in the topic with the same id.
+ * Each difference is an {@link OffsetBreak}.
+ *
+ * <p>For example, a group has committed offset 1,000.
+ * <ul>
+ *   <li>A consumer fetches up to 1,200 and crashes, and the next starts at 1,000. The offsets 1,000 to 1,199 are
+ *       repeated with the cause {@code INTERRUPTED}, which is normal.
+ *   <li>A consumer is told that there is no committed offset, and starts at 0. The offsets 0 to 999 are repeated with
+ *       the cause {@code COMMIT_LOST}.
+ *   <li>Retention moves the start of the log to 1,500 before anything more is fetched. The offsets 1,000 to 1,499 are
+ *       skipped with the cause {@code RECORDS_DELETED}.
+ * </ul>
+ *
+ * <p>Each diagnosis creates a new check, and sees mostly the same observations again. So these invariants matter:
+ * <ul>
+ *   <li>Each start of a consumer is checked once. The position keeps the ids of the checked ones.
+ *   <li>A start or a reset is only checked when the reports of all proxies cover its time.
+ *   <li>Times are compared with a margin, because they may come from the clocks of different proxies.
+ *   <li>A gap of very few offsets is no loss, because they may be the markers of transactions.
+ * </ul>
  */
 final class Continuity {
     private final GroupSituation group;
@@ -79,7 +98,7 @@ final class Continuity {
         return !at.isAfter(group.application().observed().to());
     }
 
-    /** After the clock was set back, all facts would seem older than the bookmark. */
+    /** After the clock was set back, all new observations would seem older than the position. */
     private Instant notInFuture(Instant at) {
         return at.isAfter(now) ? now : at;
     }
@@ -89,7 +108,7 @@ final class Continuity {
     }
 
     /**
-     * Applies the facts, and returns the breaks. Call it once.
+     * Applies the observations, and returns the breaks. Call it once.
      *
      * @param topic what is known about the present topic of this name
      * @param isReadHere whether the group reads the partition, and only through proxies
@@ -98,6 +117,7 @@ final class Continuity {
         topic.filter(known -> !known.id().isEmpty()).ifPresent(this::checkTopic);
         for (Beginning beginning : beginnings) {
             if (!judged.contains(beginning.id()) && !beginning.at().isBefore(recreatedAt)) {
+                // Compare each start with the position at its own time, and not with later commits.
                 advanceUntil(beginning.at());
                 if (isChangelog) {
                     checkRestore(beginning);
@@ -244,7 +264,7 @@ final class Continuity {
                 .isPresent();
     }
 
-    /** A consumer that hands over a partition in order commits after its last fetch. */
+    /** Finds records that were fetched but not committed. In an orderly rebalance, a commit follows the last fetch. */
     private void checkRepeat(Point before, Beginning reading) {
         boolean isAtKnownCommit = reading.offset() == before.offset();
         Point last = isAtKnownCommit && fetched.at().isBefore(reading.at())
@@ -291,7 +311,7 @@ final class Continuity {
                         add(Cause.COMMIT_LOST, Effect.NONE, reached.offset(), reached.offset(), reached, since));
     }
 
-    /** Moves the bookmark to where the group had got at a time. */
+    /** Moves the position to where the group had got at a time. */
     private void advanceUntil(Instant until) {
         Point last = trail.reached().at().isAfter(until) ? Point.NONE : trail.reached();
         if (isChangelog) {

@@ -28,7 +28,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
-/** How the merged offsets of one group have changed. It turns the latest facts into a snapshot. Thread-safe. */
+/**
+ * Follows the offsets of one group from one diagnosis to the next. Each update takes what all proxies have observed,
+ * learns the group's usual timing, and returns the lag, the rates and the state of each partition as
+ * {@link GroupOffsets}. Thread-safe.
+ */
 final class GroupProgress {
     private final long createdAt;
     private final Map<TopicPartition, PartitionProgress> partitions = new HashMap<>();
@@ -115,7 +119,7 @@ final class GroupProgress {
                 : Optional.empty();
     }
 
-    /** Adds the latest facts, and judges each partition. */
+    /** Adds the latest observations, and assesses each partition. */
     synchronized Result update(GroupSituation seen, Mode mode, int maxPartitions) {
         Duration followedFor = Duration.ofMillis(seen.now().millis() - createdAt);
         GroupSituation group =

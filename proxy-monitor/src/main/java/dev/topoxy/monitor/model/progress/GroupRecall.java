@@ -17,8 +17,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Learns again what was known about the offsets of groups before this proxy started: which groups have stopped, and since
- * when records wait. Checkpoints tell both. The brokers are asked for what they lack. One thread uses it.
+ * Recovers, after a start of this proxy, what the traffic cannot show: which groups had already stopped, and since when
+ * their records wait. The checkpoints that were saved before the restart tell both. The brokers are asked for whatever
+ * the checkpoints lack. One thread uses this class.
  */
 final class GroupRecall {
 

@@ -21,7 +21,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What holds for all partitions of a group at one time. Times are those of the steady clock in {@link #now}. */
+/**
+ * The context that all partitions of a group share during one diagnosis: the states of its members, its restores,
+ * whether it commits, and up to when it was observed. Times in milliseconds are those of the monotonic clock in
+ * {@link #now}.
+ */
 final class GroupSituation {
     private final Application application;
     private final GroupFacts facts;

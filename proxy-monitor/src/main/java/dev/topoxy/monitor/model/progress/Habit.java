@@ -6,7 +6,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * One thing that Topoxy has learned to be normal for a group. Checkpoints contain this record.
+ * One duration that Topoxy has learned to be normal for a group, such as the time between its commits. It is shown to
+ * the user and saved in checkpoints. The component names are the stored format, so do not rename them.
  *
  * @param topic empty if it holds for the whole group
  * @param confirmedOn the day on which the group last behaved that way
@@ -24,7 +25,7 @@ record Habit(Kind kind, String topic, Duration length, Instant confirmedOn) {
         TRANSACTIONS
     }
 
-    /** Returns whether it makes Topoxy more patient than it is with any other group. */
+    /** Returns whether the group gets more time before an alarm than the defaults allow. */
     boolean isUnusual() {
         return length.compareTo(kind == Kind.DELAY ? Duration.ZERO : Patience.COMMIT.duration()) > 0;
     }

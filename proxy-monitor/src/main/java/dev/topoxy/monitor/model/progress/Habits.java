@@ -15,8 +15,9 @@ import java.util.TreeMap;
 import java.util.function.LongFunction;
 
 /**
- * Learns what is normal for one group, which decides when its records are overdue. Whatever the group does not confirm
- * within {@link Patience#LEARNED} is forgotten. Times are those of the steady clock. Not thread-safe.
+ * Learns the normal timing of one group: how often it commits, how long the records of each topic wait, and how long
+ * transactions stay open. These baselines decide when its records are overdue. A baseline that the group does not show
+ * again within {@link Patience#LEARNED} is forgotten. Times are milliseconds of the monotonic clock. Not thread-safe.
  */
 final class Habits {
 

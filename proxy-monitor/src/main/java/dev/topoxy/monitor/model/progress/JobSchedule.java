@@ -10,8 +10,12 @@ import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /**
- * Learns whether a group is a job, which works off its records, ends, and returns after a longer pause. That takes
- * three cycles that are alike, and any other one ends it. Times are those of the steady clock. Immutable.
+ * Learns whether a group is a periodic job, which works off its records, ends, and returns after a longer pause. Such a
+ * group is not reported as stopped during its usual pause. It counts as a job after three similar cycles, and no longer
+ * does after a cycle that differs. Times are milliseconds of the monotonic clock. Immutable.
+ *
+ * <p>For example, a consumer runs for 2 minutes each hour. When its fourth run has finished, its usual pause is 58
+ * minutes.
  *
  * @param startedAt when its latest run began
  * @param seenAt the last sign of life of that run

@@ -6,8 +6,12 @@ import dev.topoxy.monitor.observe.offset.Uptime;
 import java.time.Duration;
 
 /**
- * Counts for how long the records of a partition have been late. The count falls while they are caught up, and only starts
- * again when none is late. So neither a rebalance nor a moment of progress keeps it from {@link Patience#WAITING}.
+ * Counts for how long the records of a partition have been late, up to the alarm at {@link Patience#WAITING}. The count
+ * falls while the consumer catches up, and only returns to zero when no record is late. So neither a rebalance nor a
+ * moment of progress prevents the alarm.
+ *
+ * <p>For example, 90 s of being late and 30 s of catching up leave 60 s. Another 60 s of being late reach the limit of
+ * two minutes.
  *
  * @param countedTo the time of the last diagnosis, on the steady clock
  */

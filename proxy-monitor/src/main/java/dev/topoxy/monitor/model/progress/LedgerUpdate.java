@@ -28,13 +28,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
-/** Applies the latest facts about a group to its {@link Ledger}, one partition at a time. */
+/**
+ * Computes an application's next {@link Ledger} from the latest observations. It checks each partition for skipped or
+ * repeated records with {@link Continuity}, recognizes the two steps of an application reset, and drops old entries.
+ */
 final class LedgerUpdate {
 
     private LedgerUpdate() {}
 
     /**
-     * Returns a ledger after the latest facts.
+     * Returns the history after the latest observations.
      *
      * @param offsets the partitions that the group reads
      */

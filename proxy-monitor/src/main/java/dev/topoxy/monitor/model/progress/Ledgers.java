@@ -14,20 +14,24 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The {@link Ledger} of each application of a cluster. One thread updates them, while others read. */
+/**
+ * Holds the positions of each application of a cluster in its inputs and changelogs (its {@link Ledger}), and saves
+ * them in checkpoints, so that lost records are also noticed across a restart of the proxy. One thread updates them,
+ * while others read.
+ */
 final class Ledgers {
     private static final int SHARE_BYTES_PER_PARTITION = 700;
 
     /** So many partitions fit into a checkpoint. */
     private static final int MAX_SAVED = 1_000;
 
-    /** A ledger, and whether its application ran at the last update. */
+    /** A position history, and whether its application ran at the last update. */
     private record Entry(Ledger ledger, boolean runs) {}
 
     private final BoundedMap<String, Entry> entries;
     private final int maxPartitions;
 
-    /** Gets the name of an application whose ledger has changed in a way that a crash should not undo. */
+    /** Gets the name of an application whose history has changed in a way that a crash should not undo. */
     private volatile Consumer<String> onNews = name -> {};
 
     Ledgers(HeapShare share, ModelClock clock) {
@@ -35,7 +39,7 @@ final class Ledgers {
         maxPartitions = (int) Math.min(Integer.MAX_VALUE, share.capacity() / SHARE_BYTES_PER_PARTITION);
     }
 
-    /** Lets the ledgers outlive this process. Facts that a restored ledger has not seen yet are applied to it. */
+    /** Saves the histories in checkpoints. A restored history is then updated with the observations that it lacks. */
     void keepIn(Checkpoints checkpoints) {
         checkpoints.register(
                 "ledger",

@@ -17,7 +17,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
-/** Finds what the brokers must be asked about a group. That is nothing while its members fetch and commit. */
+/**
+ * Decides which offsets of a group this proxy must query from the brokers, because the traffic has not shown them
+ * recently. While the group's members fetch and commit through proxies, no query is needed.
+ */
 record MissingOffsets(GroupSituation group, CommitRhythm rhythm, OffsetSources sources) {
     /** A little less than the time between two rounds of queries, so that each renews the answers of the previous one. */
     private static final long FRESH_MS = Application.INTERVAL.minusSeconds(1).toMillis();

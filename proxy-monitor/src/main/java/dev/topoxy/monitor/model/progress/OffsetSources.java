@@ -15,8 +15,14 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The facts of all proxies about one group. Each proxy works out from them, with the same result, which one asks the
- * brokers for a partition and which one exports it. */
+ * Merges the offsets that all proxies have observed for one group, and divides the work among the proxies: for each
+ * partition, one queries the brokers and one exports the metrics. There is no election. Every proxy applies the same
+ * rules to the same data, and so gets the same result.
+ *
+ * <p>The proxy that has carried the partition's last fetch queries the brokers, if it can. Of the proxies that have
+ * carried the partition, the one with the highest id exports it. For example, a consumer moves from proxy 7 to proxy 3.
+ * Proxy 3 takes over the queries at once, while proxy 7 keeps exporting until it drops the partition.
+ */
 public final class OffsetSources {
 
     /** How close a proxy is to a partition. The closest has carried its last fetch, or else its commits. */

@@ -18,8 +18,9 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 
 /**
- * Decides the state of one partition. No other code does. {@link PartitionFacts} are what proxies have seen,
- * {@link PartitionProgress} remembers how they have changed, and {@link PartitionFigures} measures that.
+ * Decides the {@link PartitionState} of a group in one partition, such as current, behind or blocked. No other code
+ * decides that. {@link PartitionFacts} has what the proxies have observed, {@link PartitionProgress} remembers how that
+ * has changed, and {@link PartitionFigures} computes the lag and the rates from both.
  */
 final class PartitionAssessment {
     private static final String UNCOMMITTED =

@@ -7,7 +7,10 @@ import dev.topoxy.monitor.model.progress.PartitionProgress.Move;
 import dev.topoxy.monitor.observe.offset.PartitionFacts;
 import java.time.Duration;
 
-/** Decides which {@link Condition}s hold for a partition, and records that in its progress. */
+/**
+ * Decides at each diagnosis which {@link Condition}s hold for a partition, such as that records wait or that it is
+ * being fetched. {@link PartitionProgress} then remembers since when each has held.
+ */
 final class PartitionConditions {
 
     private PartitionConditions() {}

@@ -16,7 +16,14 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.Predicate;
 
-/** Measures one partition at one time: what waits, for how long, and how fast the group and the log move. */
+/**
+ * Computes the numbers of a group in one partition for one diagnosis: how many records wait, for how long, and how fast
+ * the group and the end of the log advance.
+ *
+ * <p>The lag of a healthy consumer is a sawtooth: at 100 records per second and a commit every 30 s, it swings between
+ * 0 and 3,000. Alarms therefore rest on overdue records, which had already waited for 15 s at the last commit, or when
+ * a missing commit was due. That consumer has none. If a group commits rarely, its fetches show its progress instead.
+ */
 final class PartitionFigures {
     private static final long SHORTEST_TREND_MS = 20_000;
 

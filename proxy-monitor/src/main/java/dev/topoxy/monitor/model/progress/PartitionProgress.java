@@ -14,8 +14,9 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the merged facts of one partition have changed: how the group and the end of the log move, and since when each
- * condition has held. It draws no conclusions. Times are those of the steady clock. Not thread-safe.
+ * The recent past of a group in one partition: how its position and the end of the log have moved, and since when each
+ * {@link Condition} has held. {@link PartitionAssessment} draws the conclusions from it. Times are milliseconds of the
+ * monotonic clock. Not thread-safe.
  */
 final class PartitionProgress {
     /** The longest time over which rates are averaged while nothing waits for longer. */

@@ -22,11 +22,12 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Decides which partitions a group reads. A topic counts with all its partitions, also with those that no proxy has
- * seen, so that a total never shrinks because a part is unknown. Only a sidecar leaves out the partitions of instances
- * that it does not hear of, because each of them would otherwise ask the brokers for all.
+ * seen, so that a total never shrinks because a part is unknown. The exception is a sidecar that does not know all
+ * instances. It leaves out their partitions, because every sidecar would otherwise query the brokers for all
+ * partitions.
  *
- * <p>A topic without a reader counts until its offsets are deleted, or a deployment has dropped it ({@link
- * TopicCompanions}).
+ * <p>A topic without a reader counts until its offsets are deleted, or a deployment has dropped it
+ * ({@link TopicCompanions}).
  */
 final class PartitionSelection {
     /** Kafka deletes an empty group without offsets within this time. */

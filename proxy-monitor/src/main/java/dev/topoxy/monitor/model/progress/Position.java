@@ -4,7 +4,9 @@ import dev.topoxy.monitor.observe.offset.PartitionFacts;
 import java.time.Instant;
 
 /**
- * Where a group stands in a partition, by the latest facts. Unknown offsets are negative.
+ * The offset up to which a group has processed a partition, according to its latest commit and fetch. It also knows the
+ * fetched offsets that held no records, such as transaction markers, so that they do not count as lag. Unknown offsets
+ * are negative.
  *
  * @param processedTo its committed offset, unless it has none or the log no longer has it
  * @param isCommit whether that is the committed offset

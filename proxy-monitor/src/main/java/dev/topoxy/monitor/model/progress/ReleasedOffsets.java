@@ -11,12 +11,16 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads the offsets of proxies up to a961ad97, which share their conclusions instead of facts. */
+/**
+ * Converts the offsets that proxies of older releases send. Those proxies share the computed lag and state of each
+ * partition ({@link GroupOffsets}), while newer ones share the commits and fetches that they have observed
+ * ({@link GroupFacts}).
+ */
 final class ReleasedOffsets {
 
     private ReleasedOffsets() {}
 
-    /** Returns the facts that a snapshot implies. */
+    /** Returns the commits and fetches that an older proxy's results imply. */
     static GroupFacts factsOf(GroupOffsets shared) {
         return new GroupFacts(
                 // It cannot know that another proxy exports its partitions, so it must win that choice.

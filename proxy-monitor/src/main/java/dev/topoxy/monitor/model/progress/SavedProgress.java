@@ -10,12 +10,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The section of a checkpoint for a group that has used a proxy and has offsets. The names of the components are its format.
+ * What a proxy saves about a group's progress to survive its own restart: since when records wait, the learned
+ * baselines, and the schedule of a job. It is a section of the checkpoint of each group that has used a proxy and has
+ * offsets. The component names are the stored format, so do not rename them.
  *
  * @param hasHadMembers false for consumers that assign their partitions themselves
  * @param commits false if only its fetches show its progress. A group that has stopped to commit looks the same.
  * @param companions the {@link TopicCompanions} of the topics whose records wait
- * @param normalDelays by topic. Earlier releases wrote them instead of habits.
+ * @param normalDelays by topic. Earlier releases wrote them instead of {@code habits}.
  */
 record SavedProgress(
         boolean hasHadMembers,

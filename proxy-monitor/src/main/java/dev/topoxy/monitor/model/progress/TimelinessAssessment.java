@@ -12,8 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides whether records wait too long, and whether they are being caught up. That is both the proof of health and the
- * reason for an alarm, so it does not depend on the state of a partition or its member.
+ * Decides whether the records of each partition wait longer than is normal, and whether their consumer is catching up.
+ * An application is called healthy or raises an alarm by this result, which therefore does not depend on the state of a
+ * partition or its member.
  */
 final class TimelinessAssessment {
 

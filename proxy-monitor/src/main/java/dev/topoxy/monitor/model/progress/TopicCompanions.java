@@ -13,12 +13,13 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Tells a topic whose reader has ended from one that a deployment has dropped. The companions of a topic are the members
- * that ran beside its last reader. It stays watched until all of them have been replaced.
+ * Decides whether a group's lag still includes a topic that no member reads: its consumer may have died, or a new
+ * version may have dropped the topic on purpose. The companions of a topic are the members that ran beside its last
+ * reader. The topic counts until all companions have been replaced.
  *
- * <p>For example, two listeners of one process share a {@code group.id}, and one of them ends. The other is its companion
- * until the process restarts. In a rolling deployment, the new members also run beside the last reader. They are no
- * companions, because they have started later, and only take over the work of others.
+ * <p>For example, two listeners of one process share a {@code group.id}, and one of them ends. The other is its
+ * companion until the process restarts. In a rolling deployment, the new members also run beside the last reader. They
+ * are no companions, because they have started later, and only take over the work of others.
  *
  * @param byTopic the ids of the companions, which {@link #update} changes
  */

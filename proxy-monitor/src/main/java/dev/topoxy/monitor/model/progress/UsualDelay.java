@@ -4,8 +4,9 @@ import dev.topoxy.monitor.model.expectation.Patience;
 import java.time.Duration;
 
 /**
- * Learns how long the records of a topic always wait, as those of a retry topic do. That is the shortest wait, so an
- * application that has been prompt does not get used to a backlog. Times are in milliseconds.
+ * Learns the delay with which a group reads a topic on purpose, as with a retry topic. The shortest wait counts, so
+ * that a backlog never becomes normal for an application that was once prompt. For example, if records always wait for
+ * 60 s, up to 90 s are normal. Times are in milliseconds.
  *
  * @param latest the last wait. A short one only counts if the next is short, too.
  * @param confirmedAt when a record last waited no longer than is normal

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * Learns how long something usually takes, such as the wait for a commit. Times are in milliseconds.
  *
  * @param recent the last durations, the latest first
- * @param excessive those since then, which were all long enough for an alarm
+ * @param excessive the durations after the recent ones, if all were long enough for an alarm
  * @param confirmedAt when the last of the recent ones ended
  */
 record UsualDuration(List<Long> recent, List<Long> excessive, long confirmedAt) {

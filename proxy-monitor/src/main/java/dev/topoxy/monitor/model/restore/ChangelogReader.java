@@ -9,8 +9,8 @@ import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * What a restore consumer or a global consumer has fetched on one connection. Proxies share and store these records, so
- * their names must stay.
+ * What a restore consumer or a global consumer has fetched on one connection. Proxies exchange and store this record by
+ * its component names, so do not rename them.
  *
  * @param instance the name of its process, as far as this client shows it
  * @param gains how much closer to the ends of its partitions it has come, oldest first

@@ -22,7 +22,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Follows the restore consumers and global consumers of a cluster, and shares them with other proxies. Thread-safe. */
+/**
+ * Tracks how far the restore consumers and global consumers of a cluster's Streams applications have read their
+ * changelogs and global tables, and exchanges that with other proxies. Thread-safe.
+ */
 public final class ChangelogReaders implements ObservingFeature {
 
     private record Group(List<TrackedReader> open, GroupReaders closed) {

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The connections on which an application reads changelogs or global tables. Proxies share and store these records, so
- * their names must stay.
+ * The connections on which an application reads changelogs or global tables. Proxies exchange and store this record by
+ * its component names, so do not rename them.
  *
  * @param readers those of the consumers that have not reached all ends, and the latest that were closed before they had
  * @param caughtUpAt when one of them last reached the end of a partition after being behind for a while

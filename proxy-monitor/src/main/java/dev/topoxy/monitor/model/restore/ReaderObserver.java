@@ -27,7 +27,10 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
-/** Feeds the {@link TrackedReader} of one connection. */
+/**
+ * Observes the Fetch and ListOffsets traffic on one connection of a restore consumer or a global consumer, and records
+ * its positions and the ends of its partitions in a {@link TrackedReader}.
+ */
 final class ReaderObserver implements FieldObserver {
     private static final FieldSelection.Builder FETCH = FieldSelection.builder(ApiKeys.FETCH);
     private static final Field ASKED_NAME = FETCH.request("topics.topic");

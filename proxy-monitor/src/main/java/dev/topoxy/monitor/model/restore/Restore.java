@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * The stores that one thread brings up to date for one purpose. Amounts are offsets, of which a compacted topic has more
- * than records.
+ * The progress of one Streams thread in restoring the state stores of its active, standby or warm-up tasks, or its
+ * global tables. Amounts are counted in offsets, so for a compacted topic they exceed the number of records.
  *
  * @param thread the number of the stream thread
  * @param member its id in the group. An instance only joins after it has loaded its global tables.

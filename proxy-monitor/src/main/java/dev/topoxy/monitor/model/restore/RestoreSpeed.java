@@ -10,8 +10,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * How fast one consumer catches up, over all its connections. It only shows its position when it has passed on a whole
- * response, so the speed is measured up to its last request and not up to now.
+ * Measures how fast a restore consumer or a global consumer catches up, over all its connections, and estimates when it
+ * will finish. A consumer only shows its position when it has passed on a whole response and fetches again, so the
+ * speed is measured up to its last request and not up to now.
  */
 public final class RestoreSpeed {
     /** Long enough to even out the responses, and short enough to follow a log whose start is compacted. */

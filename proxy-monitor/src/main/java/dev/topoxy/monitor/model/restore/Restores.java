@@ -12,11 +12,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The restores of one application.
+ * The state restores of one Streams application: those that are under way, and earlier ones that did not finish.
  *
- * @param all those that are under way, sorted by role, instance and thread. A standby task is only listed while it is behind.
- * @param attempts the runs of instances that have not finished their restores, oldest first. They are left out as soon as the
- *     application has got past them.
+ * @param all those that are under way, sorted by role, instance and thread. A standby task is only listed while it is
+ *     behind.
+ * @param attempts the runs of instances that have not finished their restores, oldest first. They are left out as soon
+ *     as the application has got past them.
  * @param caughtUpAt when a thread last reached the end of a changelog or a global table after being behind for a while
  */
 public record Restores(List<Restore> all, List<Attempt> attempts, Optional<Instant> caughtUpAt) {

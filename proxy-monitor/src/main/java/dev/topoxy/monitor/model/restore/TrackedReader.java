@@ -11,8 +11,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The mutable form of a {@link ChangelogReader}. Times are milliseconds since the epoch. Thread-safe. It allocates nothing
- * for a partition that it knows.
+ * Tracks the progress of a restore consumer or a global consumer on one connection, as its requests and responses pass.
+ * {@link ChangelogReader} is the immutable snapshot. Times are milliseconds since the epoch. Thread-safe. It allocates
+ * nothing for a partition that it knows.
  */
 final class TrackedReader {
     private static final int MAX_PARTITIONS = 256;
