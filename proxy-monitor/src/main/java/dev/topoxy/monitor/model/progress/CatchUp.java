@@ -32,6 +32,8 @@ record CatchUp(long peak, long trough, long target) {
             long unreached = all.target < all.peak ? target : lag;
             return new CatchUp(lag, lag, all.trough < all.peak ? trough : unreached);
         }
-        return new CatchUp(peak, gains ? lag : trough, allLag < all.target ? peak : target);
+        // Lulls that are too short to show in the rates also move a target, which would otherwise stay far behind.
+        boolean isLow = gains || (all.target < all.peak && allLag < all.trough);
+        return new CatchUp(peak, isLow ? lag : trough, allLag < all.target ? peak : target);
     }
 }

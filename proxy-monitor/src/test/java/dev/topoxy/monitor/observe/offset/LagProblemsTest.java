@@ -93,7 +93,8 @@ class LagProblemsTest {
         }
 
         world.input(0);
-        expectEnd(300);
+        // It first has to make up for the last burst.
+        expectEnd(3 * period + 120);
     }
 
     @Test
