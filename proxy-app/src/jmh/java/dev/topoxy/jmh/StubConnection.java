@@ -15,7 +15,7 @@ import dev.topoxy.core.log.ConnectionId;
 import dev.topoxy.core.wire.ApiVersionRange;
 import dev.topoxy.filters.description.TopologyDescriptionFilters;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
-import dev.topoxy.filters.description.TopologyListener;
+import dev.topoxy.filters.description.PushListener;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.group.StreamsGroups;
 import io.netty.util.concurrent.EventExecutor;
@@ -137,7 +137,7 @@ public <R extends ApiMessage> CompletableFuture<R> ask(ApiMessage request, int n
                 store,
                 TopologyDescriptionSettings.memory(),
                 groups,
-                TopologyListener.NONE,
+                PushListener.NONE,
                 HeapShare.unlimited(),
                 System::nanoTime);
         return Feature.inOrder(List.of(filters.restarts(), filters, groups));

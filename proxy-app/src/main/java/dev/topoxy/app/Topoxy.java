@@ -11,9 +11,9 @@ import dev.topoxy.app.config.InvalidConfigException;
 import dev.topoxy.app.config.ProxyConfig;
 import dev.topoxy.app.logging.LogbackProvider;
 import dev.topoxy.app.startup.ConfigFile;
+import dev.topoxy.app.startup.ConfigSummary;
 import dev.topoxy.app.startup.ProcessSignals;
 import dev.topoxy.app.startup.RunningProxy;
-import dev.topoxy.app.startup.Summary;
 import dev.topoxy.core.server.ClassPreloader;
 import dev.topoxy.filters.description.plugin.PluginCheck;
 import dev.topoxy.filters.description.plugin.PluginLoadException;
@@ -191,7 +191,7 @@ public final class Topoxy {
     /** Adds the checks that a start or reload leaves out, and prints the result. */
     private int check(ProxyConfig config) {
         List<String> errors = new ArrayList<>();
-        List<String> warnings = new ArrayList<>(Summary.warnings(config));
+        List<String> warnings = new ArrayList<>(ConfigSummary.warnings(config));
         for (ClusterConfig cluster : config.clusters()) {
             String prefix = "cluster '" + cluster.name() + "': ";
             try {
@@ -206,7 +206,7 @@ public final class Topoxy {
         if (!errors.isEmpty()) {
             return reject(errors);
         }
-        Summary.of(config).forEach(out::println);
+        ConfigSummary.of(config).forEach(out::println);
         warnings.forEach(warning -> out.println("warning: " + warning));
         out.println("The configuration is valid.");
         return OK;

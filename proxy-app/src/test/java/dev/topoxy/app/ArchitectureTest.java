@@ -36,7 +36,7 @@ import dev.topoxy.monitor.model.progress.ClusterOffsets;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
 import dev.topoxy.monitor.observe.offset.OffsetTracker;
 import dev.topoxy.monitor.observe.telemetry.LiveMetrics;
-import dev.topoxy.monitor.observe.traffic.Traffic;
+import dev.topoxy.monitor.observe.traffic.TrafficTracker;
 import dev.topoxy.monitor.report.timeline.TimelineRecorder;
 import dev.topoxy.monitor.share.fleet.Fleet;
 import dev.topoxy.plugin.TopologyDescriptionStore;
@@ -184,7 +184,7 @@ class ArchitectureTest {
                                     StreamsGroups.class,
                                     Fleet.class,
                                     GroupRegistry.class,
-                                    Traffic.class,
+                                    TrafficTracker.class,
                                     ClusterOffsets.class,
                                     OffsetTracker.class,
                                     ProblemTracker.class,
@@ -195,7 +195,7 @@ class ArchitectureTest {
                                     DiscoveredGroups.class)
                             .anyMatch(type::isAssignableTo)));
 
-    /** {@code Admin} hands the views to {@code Clusters}, which restricts them for each request. */
+    /** {@code Admin} hands the views to {@code ClusterLookup}, which restricts them for each request. */
     @ArchTest
     static final ArchRule endpoints_keep_no_view_beyond_a_request = noFields()
             .that()

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.app.cli.Command;
 import dev.topoxy.app.cli.CommandException;
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.filters.testkit.Topologies;
 import dev.topoxy.testkit.AuditRun;
 import dev.topoxy.testkit.BrokerSasl;
@@ -176,10 +176,10 @@ class AuditIT {
 
     private static List<String> lags() throws Exception {
         try {
-            return Records.parse(command().run(List.of("--bootstrap-servers", open, "--format", "json"), Map.of()))
+            return JsonRecords.parse(command().run(List.of("--bootstrap-servers", open, "--format", "json"), Map.of()))
                     .findValuesAsText("lag");
         } catch (CommandException e) {
-            return Records.parse(e.output()).findValuesAsText("lag");
+            return JsonRecords.parse(e.output()).findValuesAsText("lag");
         }
     }
 

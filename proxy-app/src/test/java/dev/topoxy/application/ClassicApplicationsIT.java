@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.filters.group.ClassicLayout;
-import dev.topoxy.filters.group.classic.ClassicDescription;
+import dev.topoxy.filters.group.classic.ClassicGroupDescription;
 import dev.topoxy.testkit.ClassicApp;
 import dev.topoxy.testkit.ClassicApp.ThreadTasks;
 import dev.topoxy.testkit.ClassicShop;
@@ -253,7 +253,8 @@ class ClassicApplicationsIT {
                     client.call(new DescribeGroupsRequestData().setGroups(List.of(pair.id)), 5)
                             .body();
         }
-        Optional<ClassicLayout> layout = ClassicDescription.of(response.groups().get(0))
+        Optional<ClassicLayout> layout = ClassicGroupDescription.of(
+                        response.groups().get(0))
                 .map(group -> group.layout(Optional.empty(), Instant.now()));
         assertThat(layout.filter(ClassicLayout::complete)).isPresent();
         Map<String, Set<String>> sources = new TreeMap<>();

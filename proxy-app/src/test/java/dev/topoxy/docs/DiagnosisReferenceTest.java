@@ -2,10 +2,10 @@ package dev.topoxy.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.risk.Risk;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.member.MemberState;
 import dev.topoxy.monitor.model.offset.PartitionState;
 import java.io.IOException;
@@ -45,10 +45,10 @@ class DiagnosisReferenceTest {
     @Test
     void the_table_of_durations_is_up_to_date() throws IOException {
         StringBuilder table = new StringBuilder("\n| name | after | conclusion |\n|---|---|---|\n");
-        for (Patience patience : Patience.values()) {
+        for (DiagnosisTimeouts timeout : DiagnosisTimeouts.values()) {
             table.append("| %s | %s | %s |\n"
                     .formatted(
-                            Records.word(patience).replace('_', ' '), exact(patience.duration()), patience.meaning()));
+                            JsonRecords.word(timeout).replace('_', ' '), exact(timeout.duration()), timeout.meaning()));
         }
 
         GeneratedPart.assertMatches("durations.md", table.toString());
@@ -72,6 +72,6 @@ class DiagnosisReferenceTest {
     }
 
     private static List<String> words(Enum<?>[] constants) {
-        return Stream.of(constants).map(Records::word).toList();
+        return Stream.of(constants).map(JsonRecords::word).toList();
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.monitor.judge.risk.Risk;
 import dev.topoxy.testkit.BrokerSasl;
 import dev.topoxy.testkit.NewTopics;
@@ -250,7 +250,7 @@ final class EndangeredApp implements AutoCloseable {
 
     /** Waits until the proxy shows a risk, and returns it. */
     JsonNode awaitWarning(Risk.Kind kind) {
-        String word = Records.word(kind);
+        String word = JsonRecords.word(kind);
         List<JsonNode> found = new ArrayList<>();
         await("a warning of " + word).untilAsserted(() -> {
             JsonNode shown = shown();
@@ -268,7 +268,7 @@ final class EndangeredApp implements AutoCloseable {
     /** Like {@link #awaitWarning}, and checks that the application has no other risk. */
     JsonNode awaitOnly(Risk.Kind kind) throws IOException {
         JsonNode risk = awaitWarning(kind);
-        assertThat(risks()).containsExactly(Records.word(kind));
+        assertThat(risks()).containsExactly(JsonRecords.word(kind));
         return risk;
     }
 }

@@ -6,7 +6,7 @@ import dev.topoxy.filters.description.store.kafka.ProxiedCluster;
 import dev.topoxy.filters.support.KafkaAccess;
 import dev.topoxy.monitor.share.transport.FleetTopic;
 import dev.topoxy.monitor.share.transport.FleetTransport;
-import dev.topoxy.monitor.share.transport.Interest;
+import dev.topoxy.monitor.share.transport.GroupSubscription;
 import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;
@@ -51,7 +51,7 @@ class FleetOutageIT {
                     public void receive(String groupId, byte[] message) {}
 
                     @Override
-                    public void receiving(Interest interest) {
+                    public void receiving(GroupSubscription subscription) {
                         state.set(RECEIVING);
                     }
 

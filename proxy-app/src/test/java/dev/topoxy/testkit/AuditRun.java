@@ -1,7 +1,7 @@
 package dev.topoxy.testkit;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,6 +46,6 @@ public record AuditRun(int exitCode, String out, String err, Duration took) {
 
     /** Returns the output of {@code --format json}. */
     public JsonNode json() throws IOException {
-        return Records.parse(out);
+        return JsonRecords.parse(out);
     }
 }

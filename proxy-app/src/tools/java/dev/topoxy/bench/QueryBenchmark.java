@@ -1,7 +1,7 @@
 package dev.topoxy.bench;
 
 import dev.topoxy.app.config.ConfigLoader;
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.app.startup.RunningProxy;
 import dev.topoxy.monitor.observe.offset.QueryBudget;
 import dev.topoxy.testkit.ChildJvm;
@@ -242,7 +242,7 @@ final class QueryBenchmark implements AutoCloseable {
                     .forEach(key -> producer.send(new ProducerRecord<>(topic, "key" + key, "order"))));
             Thread.sleep(BETWEEN_LOOKS.toMillis());
             try (InputStream in = details.toURL().openStream()) {
-                statuses.add(Records.parse(new String(in.readAllBytes(), StandardCharsets.UTF_8))
+                statuses.add(JsonRecords.parse(new String(in.readAllBytes(), StandardCharsets.UTF_8))
                         .path("status")
                         .asText());
             }

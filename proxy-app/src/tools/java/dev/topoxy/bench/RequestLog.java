@@ -1,7 +1,7 @@
 package dev.topoxy.bench;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.testkit.KafkaCluster;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -43,7 +43,8 @@ record RequestLog(Path file) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 // The broker may still be writing the last line.
                 if (line.contains("\"clientId\":\"topoxy-queries\"") && line.endsWith(")")) {
-                    requests.add(parse(Records.parse(line.substring(line.indexOf('{'), line.lastIndexOf('}') + 1))));
+                    requests.add(
+                            parse(JsonRecords.parse(line.substring(line.indexOf('{'), line.lastIndexOf('}') + 1))));
                 }
             }
         }

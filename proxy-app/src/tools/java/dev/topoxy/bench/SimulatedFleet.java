@@ -7,7 +7,7 @@ import dev.topoxy.filters.support.KafkaAccess;
 import dev.topoxy.monitor.observe.telemetry.TelemetrySettings;
 import dev.topoxy.monitor.share.transport.FleetTopic;
 import dev.topoxy.monitor.share.transport.FleetTransport;
-import dev.topoxy.monitor.share.transport.Interest;
+import dev.topoxy.monitor.share.transport.GroupSubscription;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -70,8 +70,8 @@ final class SimulatedFleet implements AutoCloseable {
     private final class Imitator implements FleetTransport.Receiver {
 
         @Override
-        public Interest interest() {
-            return Interest.in(Set.of(real.group()));
+        public GroupSubscription subscription() {
+            return GroupSubscription.in(Set.of(real.group()));
         }
 
         @Override

@@ -3,7 +3,7 @@ package dev.topoxy.monitor;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.filters.coordinator.version.TopologyVersions;
 import dev.topoxy.monitor.model.discovery.DiscoveredGroups;
-import dev.topoxy.monitor.model.expectation.Norms;
+import dev.topoxy.monitor.model.expectation.DeclaredLimitsByPattern;
 import dev.topoxy.monitor.observe.telemetry.LiveMetrics;
 
 /**
@@ -21,4 +21,4 @@ record ApplicationSources(
         LiveMetrics metrics,
         DiscoveredGroups discovered,
         boolean exportsDiscovered,
-        Norms norms) {}
+        DeclaredLimitsByPattern declaredLimits) {}

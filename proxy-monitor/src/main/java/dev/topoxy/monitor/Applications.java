@@ -167,7 +167,7 @@ public final class Applications {
     /** Returns the number of exported problems of each kind that occurs, without groups never seen at a proxy. */
     public Map<Kind, Integer> problemCounts() {
         return diagnosed().stream()
-                .filter(verdict -> !verdict.sight().isOnlyListed())
+                .filter(verdict -> !verdict.visibility().isOnlyListed())
                 .flatMap(verdict -> verdict.findings().exported().stream())
                 .collect(Collectors.toMap(kind -> kind, kind -> 1, Integer::sum));
     }
@@ -193,7 +193,7 @@ public final class Applications {
     public void demand(String name) {
         if (!groups.shows(name)) {
             demandAll();
-        } else if (!verdictOn(name).sight().isFollowed()) {
+        } else if (!verdictOn(name).visibility().isFollowed()) {
             diagnosis.ifPresent(running -> running.fleet().demand(name));
         }
     }
@@ -205,7 +205,9 @@ public final class Applications {
 
     /** Returns why the instances of an application at other proxies may be missing. */
     public Optional<String> whyIncomplete(String name) {
-        return lastVerdict(name).map(verdict -> verdict.sight().whyIncomplete()).orElseGet(this::whyIncomplete);
+        return lastVerdict(name)
+                .map(verdict -> verdict.visibility().whyIncomplete())
+                .orElseGet(this::whyIncomplete);
     }
 
     /** Returns why discovered applications may be missing, each with its fix. Empty while discovery is off. */

@@ -10,7 +10,7 @@ import dev.topoxy.monitor.model.discovery.ClusterInventory;
 import dev.topoxy.monitor.model.discovery.DiscoveredGroup;
 import dev.topoxy.monitor.model.progress.ClusterOffsets;
 import dev.topoxy.monitor.observe.offset.BrokerQueries;
-import dev.topoxy.monitor.observe.offset.GroupFacts;
+import dev.topoxy.monitor.observe.offset.ObservedOffsets;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +71,7 @@ public record ClusterAudit(List<Audited> applications, List<String> gaps) {
                 List.copyOf(gaps));
     }
 
-    private static Application snapshot(String name, DiscoveredGroup group, GroupFacts offsets, ModelClock clock) {
+    private static Application snapshot(String name, DiscoveredGroup group, ObservedOffsets offsets, ModelClock clock) {
         Application.Builder builder = Application.builder(name, clock.instant())
                 .membership(group.membership())
                 .discovered(Optional.of(group));

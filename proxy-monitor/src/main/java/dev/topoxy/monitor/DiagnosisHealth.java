@@ -4,7 +4,7 @@ import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.support.FeatureLoggers;
 import dev.topoxy.filters.support.HumanReadable;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
@@ -71,7 +71,7 @@ public final class DiagnosisHealth {
 
     /** Returns why the last verdicts no longer count, as sentences for the user. */
     Optional<String> whyOverdue() {
-        if (Patience.VERDICT.isOverAfter(age())) {
+        if (DiagnosisTimeouts.VERDICT.isOverAfter(age())) {
             return Optional.of("Topoxy has not completed a diagnosis for " + HumanReadable.duration(age())
                     + ", so what it shows may be out of date. Check its log, and restart it if this lasts.");
         }

@@ -7,7 +7,7 @@ import dev.topoxy.monitor.judge.diagnosis.Diagnosis;
 import dev.topoxy.monitor.judge.diagnosis.Lineage;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.ProblemTracker;
-import dev.topoxy.monitor.judge.diagnosis.UnknownStatus;
+import dev.topoxy.monitor.judge.diagnosis.UnknownStatusReason;
 import dev.topoxy.monitor.judge.risk.RiskChecks;
 import dev.topoxy.monitor.judge.risk.RiskReport;
 import dev.topoxy.monitor.model.application.Application;
@@ -36,13 +36,13 @@ final class Diagnostician {
 
     private static final String AWAITED = "Topoxy is reading what it knew about this application before it started.";
 
-    private final Snapshots snapshots;
+    private final ApplicationSnapshots snapshots;
     private final Fleet fleet;
     private final ClusterOffsets offsets;
     private final ProblemTracker problems;
     private final TimelineRecorder timelines;
     private final Checkpoints checkpoints;
-    private final SteadyTexts texts;
+    private final StableProblemTexts texts;
     private final DiagnosisHealth health;
     private final Verdicts verdicts;
     private final InstantSource clock;
@@ -50,11 +50,11 @@ final class Diagnostician {
     /** Empty if nobody can look at the risks, so that the brokers are not asked. */
     private final Optional<RiskChecks> risks;
 
-    private final DescriptionUpdates descriptions;
+    private final BackgroundDescriptionTasks descriptions;
 
     Diagnostician(
             String cluster,
-            Snapshots snapshots,
+            ApplicationSnapshots snapshots,
             Optional<RiskChecks> risks,
             Checkpoints checkpoints,
             HeapShare share,
@@ -68,11 +68,11 @@ final class Diagnostician {
 
         problems = new ProblemTracker(cluster, share, runner.clock()::nanoTime);
         timelines = new TimelineRecorder(share, runner);
-        texts = new SteadyTexts(share, runner.clock()::nanoTime);
+        texts = new StableProblemTexts(share, runner.clock()::nanoTime);
         clock = runner.clock();
         health = new DiagnosisHealth(cluster, runner.clock()::nanoTime);
         verdicts = new Verdicts(verdictsShare, health);
-        descriptions = new DescriptionUpdates(runner.newQueue("versions-" + cluster));
+        descriptions = new BackgroundDescriptionTasks(runner.newQueue("versions-" + cluster));
         problems.subscribe(timelines::record);
         problems.keepIn(checkpoints, runner.clock());
         offsets.keepIn(checkpoints);
@@ -156,7 +156,7 @@ final class Diagnostician {
 
     /** Updates the problems and the timeline of an application, and returns the verdict. */
     private Verdict diagnose(String name, Lineage lineage) {
-        Snapshots.Snapshot snapshot = snapshots.advance(name);
+        ApplicationSnapshots.Snapshot snapshot = snapshots.advance(name);
         Application application = snapshot.application();
         Optional<String> whyMembersUnknown = snapshots.whyMembersUnknown(name);
         List<Problem> found = new ArrayList<>(Diagnosis.of(application, whyMembersUnknown.isEmpty()));
@@ -183,11 +183,11 @@ final class Diagnostician {
                 application,
                 Optional.of(application.time()),
                 // A full share may have lost the evidence of a problem.
-                snapshots.shortage(name).or(() -> whyMembersUnknown).or(() -> doubt(application)),
+                snapshots.shortage(name).or(() -> whyMembersUnknown).or(() -> whyNotKnownToWork(application)),
                 true,
                 whyMembersUnknown.isEmpty() && Diagnosis.isStopped(application),
                 findings(application, reported),
-                snapshot.sight());
+                snapshot.visibility());
     }
 
     /**
@@ -217,17 +217,19 @@ final class Diagnostician {
     private Verdict withoutDiagnosis(String name, String reason) {
         return verdicts.find(name).map(last -> last.outdated(reason)).orElseGet(() -> {
             Application blank = Application.blank(name, clock.instant());
-            return Verdict.unknown(blank, reason, snapshots.sight(blank, blank.offsets()));
+            return Verdict.unknown(blank, reason, snapshots.visibility(blank, blank.offsets()));
         });
     }
 
     /** Returns why an application is not known to work. */
-    private Optional<String> doubt(Application application) {
+    private Optional<String> whyNotKnownToWork(Application application) {
         if (fleet.awaitsFirstSummaries()) {
             return fleet.whyMembersAreMissing(application.name())
-                    .or(() -> Optional.of(UnknownStatus.reason(application)));
+                    .or(() -> Optional.of(UnknownStatusReason.reason(application)));
         }
-        return Diagnosis.isWorking(application) ? Optional.empty() : Optional.of(UnknownStatus.reason(application));
+        return Diagnosis.isWorking(application)
+                ? Optional.empty()
+                : Optional.of(UnknownStatusReason.reason(application));
     }
 
     private Verdict.Findings findings(Application application, List<Problem> reported) {

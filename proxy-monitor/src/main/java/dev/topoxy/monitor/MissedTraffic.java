@@ -2,9 +2,9 @@ package dev.topoxy.monitor;
 
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Recorder;
-import dev.topoxy.monitor.observe.group.Gaps;
 import dev.topoxy.monitor.observe.group.HeartbeatSampler;
-import dev.topoxy.monitor.observe.traffic.Attribution;
+import dev.topoxy.monitor.observe.group.ObservationGaps;
+import dev.topoxy.monitor.observe.traffic.ClientAttribution;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -17,17 +17,18 @@ import org.apache.kafka.common.protocol.ApiKeys;
  *
  * @param present the real time, and not that of the entry of the backlog
  */
-record MissedTraffic(Attribution attribution, Gaps gaps, InstantSource present) implements Recorder.GapListener {
+record MissedTraffic(ClientAttribution attribution, ObservationGaps gaps, InstantSource present)
+        implements Recorder.GapListener {
 
     @Override
     public void backlogFull(Optional<ClientConnection> connection) {
-        var gap = Gaps.Gap.ofFullBacklog(present.instant());
+        var gap = ObservationGaps.Gap.ofFullBacklog(present.instant());
         connection.map(this::groupsOf).ifPresentOrElse(ids -> gaps.add(ids, gap), () -> gaps.addForAll(gap));
     }
 
     @Override
     public void unknownVersion(ClientConnection connection, ApiKeys api, short version) {
-        var gap = Gaps.Gap.ofUnknownVersion(present.instant(), api, version);
+        var gap = ObservationGaps.Gap.ofUnknownVersion(present.instant(), api, version);
         List<String> groupIds = groupsOf(connection);
         if (!groupIds.isEmpty()) {
             gaps.add(groupIds, gap);

@@ -20,7 +20,7 @@ import dev.topoxy.monitor.model.application.TopologyWatcher;
 import dev.topoxy.monitor.model.application.TrafficSource;
 import dev.topoxy.monitor.model.discovery.DiscoveredGroups;
 import dev.topoxy.monitor.model.discovery.Discovery;
-import dev.topoxy.monitor.model.expectation.Norms;
+import dev.topoxy.monitor.model.expectation.DeclaredLimitsByPattern;
 import dev.topoxy.monitor.model.progress.ClusterOffsets;
 import dev.topoxy.monitor.observe.group.ConsumerGroups;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
@@ -31,7 +31,7 @@ import dev.topoxy.monitor.observe.offset.OffsetFeature;
 import dev.topoxy.monitor.observe.telemetry.LiveMetrics;
 import dev.topoxy.monitor.observe.telemetry.TelemetryFilters;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
-import dev.topoxy.monitor.observe.traffic.Traffic;
+import dev.topoxy.monitor.observe.traffic.TrafficTracker;
 import dev.topoxy.monitor.share.checkpoint.Checkpoints;
 import dev.topoxy.monitor.share.fleet.Fleet;
 import dev.topoxy.monitor.share.fleet.FleetExchange;
@@ -52,8 +52,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
  */
 public final class Monitor implements Feature, AutoCloseable {
 
-    private static final MonitorSettings ALL_OFF =
-            new MonitorSettings(Optional.empty(), Optional.empty(), Optional.empty(), false, Norms.NONE);
+    private static final MonitorSettings ALL_OFF = new MonitorSettings(
+            Optional.empty(), Optional.empty(), Optional.empty(), false, DeclaredLimitsByPattern.NONE);
 
     /** Covers the last writes of checkpoints and timelines. A diagnosis that hangs prevents them. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(9);
@@ -66,14 +66,14 @@ public final class Monitor implements Feature, AutoCloseable {
     private final ModelClock clock;
     private final BrokerQueries queries;
     private final GroupRegistry groups;
-    private final Traffic traffic;
+    private final TrafficTracker traffic;
     private final OffsetFeature offsets;
     private final Fleet fleet;
     private final Checkpoints checkpoints;
     private final OwnApplications own;
     private final TopologyWatcher topologies;
     private final Feature observers;
-    private final Snapshots snapshots;
+    private final ApplicationSnapshots snapshots;
     private final Diagnostician diagnostician;
     private final TaskQueue signsOfLife;
     private final TaskQueue diagnoses;
@@ -96,7 +96,7 @@ public final class Monitor implements Feature, AutoCloseable {
         clock = runner.clock();
         HeapShare share = setup.groupsShare();
         groups = new GroupRegistry(share, clock::nanoTime, clock);
-        traffic = new Traffic(share, clock::nanoTime, clock);
+        traffic = new TrafficTracker(share, clock::nanoTime, clock);
         groups.subscribe(traffic::record);
         missedTraffic = new MissedTraffic(traffic.attribution(), groups.gaps(), system.clock());
         offsets = new OffsetFeature(setup.cluster(), traffic, queries, share, runner);
@@ -119,7 +119,7 @@ public final class Monitor implements Feature, AutoCloseable {
                 clock);
         groups.subscribe(topologies::record);
         ClientSettingsTracker clients = new ClientSettingsTracker(traffic, fleet, checkpoints, share, clock);
-        Waits waits = new Waits(setup, traffic, fleet, checkpoints, clock);
+        WaitObservers waits = new WaitObservers(setup, traffic, fleet, checkpoints, clock);
         observers = Feature.inOrder(List.of(
                 waits.observers(),
                 groups,
@@ -128,7 +128,7 @@ public final class Monitor implements Feature, AutoCloseable {
                 clients,
                 new ClassicGroups(groups, share),
                 new ConsumerGroups(groups, traffic.names()::nameOf)));
-        snapshots = new Snapshots(
+        snapshots = new ApplicationSnapshots(
                 newSources(),
                 fleet,
                 seen,
@@ -252,7 +252,7 @@ public final class Monitor implements Feature, AutoCloseable {
                 liveMetrics(),
                 discovered(),
                 settings.exportsDiscovered(),
-                settings.norms());
+                settings.declaredLimits());
     }
 
     /** Returns the applications that readers may see, until the next change of settings. */

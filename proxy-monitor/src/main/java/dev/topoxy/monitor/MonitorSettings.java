@@ -1,7 +1,7 @@
 package dev.topoxy.monitor;
 
 import dev.topoxy.monitor.model.discovery.Brokers;
-import dev.topoxy.monitor.model.expectation.Norms;
+import dev.topoxy.monitor.model.expectation.DeclaredLimitsByPattern;
 import dev.topoxy.monitor.observe.telemetry.TelemetrySettings;
 import dev.topoxy.monitor.share.transport.FleetTransport;
 import java.time.Duration;
@@ -13,14 +13,14 @@ import java.util.Optional;
  * @param fleet the way to the other proxies
  * @param discovery the way to the brokers, to find applications that use no proxy
  * @param exportsDiscovered whether this process exports the lag of those applications
- * @param norms what the operator has declared normal
+ * @param declaredLimits what the operator has declared normal
  */
 public record MonitorSettings(
         Optional<TelemetrySettings> telemetry,
         Optional<FleetTransport.Connector> fleet,
         Optional<Brokers.Connector> discovery,
         boolean exportsDiscovered,
-        Norms norms) {
+        DeclaredLimitsByPattern declaredLimits) {
 
     Optional<Duration> telemetryInterval() {
         return telemetry.map(TelemetrySettings::interval);

@@ -69,7 +69,7 @@ final class Observations implements TaskRunner.Backend, ModelClock {
 
     /** Returns what stands in for the observers of a feature on the event loop. */
     Observer recorder(ClientConnection connection, Feature feature, Recorder.GapListener gaps) {
-        return new Recorder(connection, new Recorder.Audience(backlog, APIS, feature::observers, gaps));
+        return new Recorder(connection, new Recorder.Subscribers(backlog, APIS, feature::observers, gaps));
     }
 
     /** Appends news that belongs to no connection, and that holds the given data. It is dropped if there is no room. */

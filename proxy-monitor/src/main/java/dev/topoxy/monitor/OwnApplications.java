@@ -4,7 +4,7 @@ import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
-import dev.topoxy.monitor.observe.group.Retention;
+import dev.topoxy.monitor.observe.group.RetentionPeriods;
 import dev.topoxy.monitor.observe.offset.OffsetTracker;
 import dev.topoxy.monitor.share.checkpoint.Checkpoints;
 import java.util.Optional;
@@ -25,7 +25,7 @@ final class OwnApplications {
     OwnApplications(GroupRegistry groups, OffsetTracker offsets, HeapShare share, ModelClock clock) {
         this.groups = groups;
         this.offsets = offsets;
-        earlier = new BoundedMap<>(share, Retention.GROUP, clock::nanoTime);
+        earlier = new BoundedMap<>(share, RetentionPeriods.GROUP, clock::nanoTime);
     }
 
     /** Remembers them across a restart, unless other proxies write to the same store. */

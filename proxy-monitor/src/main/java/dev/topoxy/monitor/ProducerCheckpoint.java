@@ -1,7 +1,7 @@
 package dev.topoxy.monitor;
 
 import dev.topoxy.monitor.model.application.TrafficSource;
-import dev.topoxy.monitor.observe.traffic.Traffic;
+import dev.topoxy.monitor.observe.traffic.TrafficTracker;
 import dev.topoxy.monitor.share.checkpoint.Checkpoints;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 record ProducerCheckpoint(List<String> transactionalIds) {
 
-    static void register(Checkpoints checkpoints, Traffic here, TrafficSource everywhere) {
+    static void register(Checkpoints checkpoints, TrafficTracker here, TrafficSource everywhere) {
         checkpoints.register(
                 "producers",
                 ProducerCheckpoint.class,

@@ -21,18 +21,18 @@ import java.util.function.UnaryOperator;
  * can see. The application's status follows from these. Immutable.
  *
  * @param diagnosedAt empty if no rule has looked at the application
- * @param doubt why it is not known to work, as sentences for the user
+ * @param whyNotKnownToWork why it is not known to work, as sentences for the user
  * @param isCurrent false if the problems are those of an earlier time, so that they decide nothing
  * @param isStopped false while this proxy may have missed members
  */
 public record Verdict(
         Application application,
         Optional<Instant> diagnosedAt,
-        Optional<String> doubt,
+        Optional<String> whyNotKnownToWork,
         boolean isCurrent,
         boolean isStopped,
         Findings findings,
-        Sight sight) {
+        Visibility visibility) {
 
     /**
      * The problems and risks of an application. The leading problem comes first.
@@ -84,33 +84,34 @@ public record Verdict(
      * @param whyIncomplete why its instances at other proxies may be missing
      * @param whyNoMetrics why its clients report no metrics
      */
-    public record Sight(
+    public record Visibility(
             boolean isFollowed,
             boolean isOnlyListed,
             GroupOffsets exported,
             Optional<String> whyIncomplete,
             Optional<String> whyNoMetrics) {
 
-        static final Sight NONE = new Sight(false, false, GroupOffsets.NONE, Optional.empty(), Optional.empty());
+        static final Visibility NONE =
+                new Visibility(false, false, GroupOffsets.NONE, Optional.empty(), Optional.empty());
 
-        Sight withoutFigures(String reason) {
-            return new Sight(isFollowed, isOnlyListed, GroupOffsets.NONE, whyIncomplete, Optional.of(reason));
+        Visibility withoutFigures(String reason) {
+            return new Visibility(isFollowed, isOnlyListed, GroupOffsets.NONE, whyIncomplete, Optional.of(reason));
         }
     }
 
     /** Returns the verdict on an application that has not been diagnosed. */
     public static Verdict unknown(Application application, String reason) {
-        return unknown(application, reason, Sight.NONE);
+        return unknown(application, reason, Visibility.NONE);
     }
 
-    static Verdict unknown(Application application, String reason, Sight sight) {
-        Sight blind = sight.withoutFigures(reason);
+    static Verdict unknown(Application application, String reason, Visibility visibility) {
+        Visibility blind = visibility.withoutFigures(reason);
         return new Verdict(application, Optional.empty(), Optional.of(reason), false, false, Findings.NONE, blind);
     }
 
     /** Returns this verdict after a diagnosis has failed, or is overdue. */
     Verdict outdated(String reason) {
-        return new Verdict(application, diagnosedAt, Optional.of(reason), false, false, findings, sight);
+        return new Verdict(application, diagnosedAt, Optional.of(reason), false, false, findings, visibility);
     }
 
     /** Returns a small verdict that only has the problems of this one. */
@@ -123,12 +124,19 @@ public record Verdict(
                 isCurrent,
                 isStopped,
                 findings.withRisks(RiskReport.unchecked(reason)),
-                sight.withoutFigures(reason));
+                visibility.withoutFigures(reason));
     }
 
     /** Returns this verdict with problems that name no other applications than these. */
     Verdict restrictedTo(Predicate<String> names) {
-        return new Verdict(application, diagnosedAt, doubt, isCurrent, isStopped, findings.restrictedTo(names), sight);
+        return new Verdict(
+                application,
+                diagnosedAt,
+                whyNotKnownToWork,
+                isCurrent,
+                isStopped,
+                findings.restrictedTo(names),
+                visibility);
     }
 
     public String name() {
@@ -152,24 +160,24 @@ public record Verdict(
             case CRITICAL -> Status.CRITICAL;
             case WARNING -> Status.WARNING;
             case RESTORING -> Status.RESTORING;
-            case INFO -> doubt.isEmpty() ? Status.HEALTHY : Status.UNKNOWN;
+            case INFO -> whyNotKnownToWork.isEmpty() ? Status.HEALTHY : Status.UNKNOWN;
         };
     }
 
     /** Returns the reason if the status is unknown. */
     public Optional<String> whyUnknown() {
-        return status() == Status.UNKNOWN ? doubt : Optional.empty();
+        return status() == Status.UNKNOWN ? whyNotKnownToWork : Optional.empty();
     }
 
     /** Returns the risks, which do not change the status. */
     public RiskReport risks() {
-        return findings.risks.without(application.norm()::ignores);
+        return findings.risks.without(application.declaredLimits()::ignores);
     }
 
     /** Returns the risks that the operator has declared normal. */
     public List<Risk> ignoredRisks() {
         return findings.risks.risks().stream()
-                .filter(risk -> application.norm().ignores(risk.kind()))
+                .filter(risk -> application.declaredLimits().ignores(risk.kind()))
                 .toList();
     }
 
@@ -178,7 +186,7 @@ public record Verdict(
      * show.
      */
     public GroupOffsets offsetsHere() {
-        return isCurrent ? sight.exported : GroupOffsets.NONE;
+        return isCurrent ? visibility.exported : GroupOffsets.NONE;
     }
 
     /** Returns whether the records that this proxy answers for wait for a reason that is normal for the application. */
@@ -186,9 +194,9 @@ public record Verdict(
         GroupOffsets offsets = offsetsHere();
         boolean isExpected = offsets.usualPause().isPresent()
                 || offsets.age()
-                        .flatMap(age -> application.norm().maxDelay().filter(max -> age.compareTo(max) <= 0))
+                        .flatMap(age -> application.declaredLimits().maxDelay().filter(max -> age.compareTo(max) <= 0))
                         .isPresent();
-        return (isExpected && doubt.isEmpty())
+        return (isExpected && whyNotKnownToWork.isEmpty())
                 || findings.ignored.stream().anyMatch(problem -> problem.kind().delaysOthers());
     }
 }

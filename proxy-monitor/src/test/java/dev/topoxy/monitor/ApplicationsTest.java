@@ -145,7 +145,7 @@ class ApplicationsTest {
         diagnoseFor(120, model::diagnose);
 
         assertThat(withoutRoom.verdictOn(SHOP).problems()).isEmpty();
-        assertThat(withoutRoom.verdictOn(SHOP).sight().whyNoMetrics()).isEqualTo(groupsShare.shortage());
+        assertThat(withoutRoom.verdictOn(SHOP).visibility().whyNoMetrics()).isEqualTo(groupsShare.shortage());
     }
 
     @Test
@@ -227,7 +227,7 @@ class ApplicationsTest {
 
     private Optional<String> whyNoMetrics() {
         model.diagnose();
-        return model.applications().verdictOn(SHOP).sight().whyNoMetrics();
+        return model.applications().verdictOn(SHOP).visibility().whyNoMetrics();
     }
 
     private void diagnoseFor(int seconds, Runnable diagnosis) {

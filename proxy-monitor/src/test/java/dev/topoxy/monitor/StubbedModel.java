@@ -17,12 +17,12 @@ import dev.topoxy.monitor.model.application.TopologyWatcher;
 import dev.topoxy.monitor.model.application.TrafficSource;
 import dev.topoxy.monitor.model.application.WaitSource;
 import dev.topoxy.monitor.model.discovery.DiscoveredGroups;
-import dev.topoxy.monitor.model.expectation.Norms;
+import dev.topoxy.monitor.model.expectation.DeclaredLimitsByPattern;
 import dev.topoxy.monitor.model.progress.ClusterOffsets;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
 import dev.topoxy.monitor.observe.telemetry.LiveMetrics;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
-import dev.topoxy.monitor.observe.traffic.Traffic;
+import dev.topoxy.monitor.observe.traffic.TrafficTracker;
 import dev.topoxy.monitor.share.checkpoint.Checkpoints;
 import dev.topoxy.monitor.share.fleet.Fleet;
 import dev.topoxy.monitor.share.fleet.Mode;
@@ -53,7 +53,7 @@ public final class StubbedModel {
     private Optional<TopologyHistory> history = Optional.empty();
     private int maxDescriptionBytes;
     private boolean exportsDiscovered;
-    private Norms norms = Norms.NONE;
+    private DeclaredLimitsByPattern declaredLimits = DeclaredLimitsByPattern.NONE;
     private Function<String, Optional<Deployment>> deployments = name -> Optional.empty();
     private Function<String, TopologyChanges> allowedChanges = name -> TopologyChanges.REJECT;
     private TopologySummaryCache summaries = new TopologySummaryCache(HeapShare.unlimited(), new Throttle());
@@ -74,7 +74,7 @@ public final class StubbedModel {
         this.clock = clock;
         runner = Clocks.inline(clock);
         fleet = Fleets.of(registry);
-        traffic = new TrafficSource(new Traffic(HeapShare.unlimited(), clock::nanoTime, clock), fleet);
+        traffic = new TrafficSource(new TrafficTracker(HeapShare.unlimited(), clock::nanoTime, clock), fleet);
     }
 
     public StubbedModel streams(StreamsGroups value) {
@@ -107,8 +107,8 @@ public final class StubbedModel {
         return this;
     }
 
-    public StubbedModel norms(Norms value) {
-        norms = value;
+    public StubbedModel norms(DeclaredLimitsByPattern value) {
+        declaredLimits = value;
         return this;
     }
 
@@ -166,7 +166,7 @@ public final class StubbedModel {
         var versions = new TopologyVersions(
                 watcher, history, maxDescriptionBytes, (group, version) -> {}, groupsShare, storeTime);
         var catalog = new GroupCatalog("main", history, versions, deployments, allowedChanges, summaries, storeTime);
-        return new ApplicationSources(catalog, versions, metrics, discovered, exportsDiscovered, norms);
+        return new ApplicationSources(catalog, versions, metrics, discovered, exportsDiscovered, declaredLimits);
     }
 
     public Running start() {
@@ -177,13 +177,13 @@ public final class StubbedModel {
     public static final class Running {
 
         private final StubbedModel parts;
-        private final Snapshots snapshots;
+        private final ApplicationSnapshots snapshots;
         private final Diagnostician diagnostician;
         private final Applications applications;
 
         private Running(StubbedModel parts) {
             this.parts = parts;
-            snapshots = new Snapshots(
+            snapshots = new ApplicationSnapshots(
                     parts.sources(),
                     parts.fleet,
                     parts.traffic,
@@ -211,8 +211,8 @@ public final class StubbedModel {
         }
 
         /** Applies other norms, as a changed configuration does. */
-        public void declare(Norms norms) {
-            snapshots.use(parts.norms(norms).sources());
+        public void declare(DeclaredLimitsByPattern declaredLimits) {
+            snapshots.use(parts.norms(declaredLimits).sources());
         }
 
         public void diagnose() {

@@ -6,7 +6,7 @@ import dev.topoxy.core.filter.BrokerApis;
 import dev.topoxy.core.wire.ApiVersionRange;
 import dev.topoxy.filters.testkit.RelayedConnection;
 import dev.topoxy.filters.testkit.VirtualTime;
-import dev.topoxy.monitor.judge.diagnosis.UnknownStatus;
+import dev.topoxy.monitor.judge.diagnosis.UnknownStatusReason;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.testkit.TestModel;
 import java.time.Duration;
@@ -76,8 +76,8 @@ class UnknownVersionsTest {
         join("shop");
         time.advance(DIAGNOSIS);
 
-        assertThat(UnknownStatus.reason(find("old"))).contains("OffsetCommit v1,", "Upgrade that client");
-        assertThat(UnknownStatus.reason(find("new"))).contains("OffsetCommit v99", "Upgrade Topoxy");
+        assertThat(UnknownStatusReason.reason(find("old"))).contains("OffsetCommit v1,", "Upgrade that client");
+        assertThat(UnknownStatusReason.reason(find("new"))).contains("OffsetCommit v99", "Upgrade Topoxy");
         assertThat(find("shop").observed().whyIncomplete()).isEmpty();
         assertThat(model.applications().orElseThrow().whyIncomplete()).isEmpty();
     }
@@ -90,7 +90,7 @@ class UnknownVersionsTest {
         stranger.sendUnknownVersion(ApiKeys.JOIN_GROUP, NEXT_JOIN);
         time.advance(DIAGNOSIS);
 
-        assertThat(UnknownStatus.reason(find("shop"))).contains("JoinGroup v" + NEXT_JOIN);
+        assertThat(UnknownStatusReason.reason(find("shop"))).contains("JoinGroup v" + NEXT_JOIN);
         assertThat(model.applications().orElseThrow().whyIncomplete().orElseThrow())
                 .contains("JoinGroup v" + NEXT_JOIN);
 

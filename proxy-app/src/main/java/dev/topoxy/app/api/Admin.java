@@ -9,13 +9,13 @@ import dev.topoxy.app.http.AdminPort;
 import dev.topoxy.app.http.AdminResponse;
 import dev.topoxy.app.http.AdminServer;
 import dev.topoxy.app.http.Route;
+import dev.topoxy.app.metrics.ApplicationMetricsExport;
 import dev.topoxy.app.metrics.EventLoopMetrics;
 import dev.topoxy.app.metrics.Metrics;
-import dev.topoxy.app.metrics.PrometheusExport;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.core.server.StallDetector;
-import dev.topoxy.filters.coordinator.version.NotAvailableException;
+import dev.topoxy.filters.coordinator.version.DescriptionUnavailableException;
 import dev.topoxy.monitor.Applications;
 import dev.topoxy.monitor.observe.telemetry.TelemetrySettings;
 import dev.topoxy.monitor.report.alert.PageLinks;
@@ -89,7 +89,7 @@ public final class Admin implements AutoCloseable {
     }
 
     static Optional<AdminResponse> explain(Throwable failure) {
-        if (failure instanceof NotAvailableException e) {
+        if (failure instanceof DescriptionUnavailableException e) {
             String detail = String.valueOf(e.getMessage());
             return Optional.of(
                     e.isTemporary() ? AdminResponse.retryLater(5, detail) : AdminResponse.problem(503, detail));
@@ -107,7 +107,7 @@ public final class Admin implements AutoCloseable {
                         config.telemetry().filter(TelemetrySettings::prometheus).isPresent())
                 .map(ClusterConfig::name)
                 .collect(Collectors.toSet());
-        server.serve(routes(new Clusters(applications), exported));
+        server.serve(routes(new ClusterLookup(applications), exported));
         this.applications = List.copyOf(applications);
         checkBrokers(clusters);
     }
@@ -139,7 +139,7 @@ public final class Admin implements AutoCloseable {
      *
      * @param exported names of the clusters that export the metrics of their applications
      */
-    List<Route> routes(Clusters clusters, Set<String> exported) {
+    List<Route> routes(ClusterLookup clusters, Set<String> exported) {
         List<Route> routes = new ArrayList<>(health.routes());
         routes.add(Route.get(
                 "/metrics",
@@ -151,7 +151,7 @@ public final class Admin implements AutoCloseable {
         return routes;
     }
 
-    static List<Route> apiRoutes(Clusters clusters, Drawings drawings, Heap heap) {
+    static List<Route> apiRoutes(ClusterLookup clusters, Drawings drawings, Heap heap) {
         List<Route> routes = new ArrayList<>(LogApi.routes());
         routes.addAll(new ApplicationApi(clusters, heap::shortages).routes());
         routes.addAll(
@@ -166,12 +166,12 @@ public final class Admin implements AutoCloseable {
     }
 
     /** Returns the route for the Prometheus metrics of the clusters that export them. */
-    private Route applicationMetrics(Clusters clusters, Set<String> exported) {
+    private Route applicationMetrics(ClusterLookup clusters, Set<String> exported) {
         return Route.get("/metrics/applications", request -> {
             List<Applications> visible = clusters.all(request).stream()
                     .filter(cluster -> exported.contains(cluster.groups().cluster()))
                     .toList();
-            return AdminResponse.text(Metrics.CONTENT_TYPE, out -> PrometheusExport.write(visible, page, out));
+            return AdminResponse.text(Metrics.CONTENT_TYPE, out -> ApplicationMetricsExport.write(visible, page, out));
         });
     }
 

@@ -4,7 +4,7 @@ import dev.topoxy.app.http.AdminRequest;
 import dev.topoxy.app.http.AdminResponse;
 import dev.topoxy.app.http.HttpException;
 import dev.topoxy.app.http.Route;
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.filters.coordinator.version.Group;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.monitor.Applications;
@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param shortages returns the bounds on memory that have been reached
  */
-record ApplicationApi(Clusters clusters, Supplier<List<String>> shortages) {
+record ApplicationApi(ClusterLookup clusters, Supplier<List<String>> shortages) {
 
-    private static final String APPLICATIONS = Clusters.CLUSTER + "/applications";
+    private static final String APPLICATIONS = ClusterLookup.CLUSTER + "/applications";
     private static final String APPLICATION = APPLICATIONS + "/{application}";
     private static final int MAX_PER_PAGE = 1_000;
     private static final int DEFAULT_PER_PAGE = 500;
@@ -61,7 +61,7 @@ record ApplicationApi(Clusters clusters, Supplier<List<String>> shortages) {
                         APPLICATION, request -> AdminResponse.json(details(request, request.argument("application")))),
                 Route.get(APPLICATION + "/history", request -> AdminResponse.json(history(request))),
                 Route.get(APPLICATION + "/timeline", request -> AdminResponse.json(timeline(request))),
-                Route.get(Clusters.CLUSTER + "/events", this::event));
+                Route.get(ClusterLookup.CLUSTER + "/events", this::event));
     }
 
     /** Returns the event that a stream sends now. */
@@ -81,8 +81,8 @@ record ApplicationApi(Clusters clusters, Supplier<List<String>> shortages) {
         gaps.addAll(cluster.discoveryGaps());
         List<Verdict> all = cluster.list();
         Map<String, Integer> counts = new LinkedHashMap<>();
-        Arrays.stream(Status.values()).forEach(status -> counts.put(Records.word(status), 0));
-        all.forEach(verdict -> counts.merge(Records.word(verdict.status()), 1, Integer::sum));
+        Arrays.stream(Status.values()).forEach(status -> counts.put(JsonRecords.word(status), 0));
+        all.forEach(verdict -> counts.merge(JsonRecords.word(verdict.status()), 1, Integer::sum));
         GroupCatalog groups = cluster.groups();
         Set<String> failed = all.stream()
                 .map(Verdict::name)
@@ -91,7 +91,7 @@ record ApplicationApi(Clusters clusters, Supplier<List<String>> shortages) {
         // Within a status, those with a failed description come before those that have nothing to report.
         Comparator<Verdict> order = Comparator.comparing(Verdict::status)
                 .thenComparing(verdict -> verdict.problems().isEmpty() && !failed.contains(verdict.name()));
-        SummaryReader summaries = new SummaryReader(groups);
+        UsedNamesReader summaries = new UsedNamesReader(groups);
         List<Verdict> found = all.stream()
                 .filter(verdict -> summaries.matches(verdict.name(), search))
                 .sorted(order)

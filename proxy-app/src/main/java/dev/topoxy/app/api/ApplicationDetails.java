@@ -3,12 +3,12 @@ package dev.topoxy.app.api;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import dev.topoxy.app.json.Records;
-import dev.topoxy.filters.coordinator.version.UsedNames;
+import dev.topoxy.app.json.JsonRecords;
+import dev.topoxy.filters.coordinator.version.TopicAndStoreNames;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.group.Rebalance;
-import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.monitor.Applications;
 import dev.topoxy.monitor.Verdict;
 import dev.topoxy.monitor.model.application.Application;
@@ -64,7 +64,7 @@ public record ApplicationDetails(
         Application application = verdict.application();
         String name = application.name();
         Optional<Deployment> deployment = cluster.groups().deployment(name);
-        Optional<UsedNames> names = new SummaryReader(cluster.groups()).read(name);
+        Optional<TopicAndStoreNames> names = new UsedNamesReader(cluster.groups()).read(name);
         List<TaskTime> times = TaskTime.all(application);
         return new ApplicationDetails(
                 time,
@@ -76,7 +76,7 @@ public record ApplicationDetails(
                 cluster.groups().topologyState(name).mismatch().orElse(null),
                 NodeLoad.all(application),
                 StoreSize.all(application),
-                names.map(UsedNames::stores).orElse(List.of()),
+                names.map(TopicAndStoreNames::stores).orElse(List.of()),
                 TaskState.all(application),
                 times.stream().map(TaskStreamTime::of).toList(),
                 verdict.risks().hasWindows()
@@ -104,7 +104,10 @@ public record ApplicationDetails(
 
         static TaskStreamTime of(TaskTime task) {
             return new TaskStreamTime(
-                    task.task(), task.time(), task.since().truncatedTo(ChronoUnit.SECONDS), Records.word(task.state()));
+                    task.task(),
+                    task.time(),
+                    task.since().truncatedTo(ChronoUnit.SECONDS),
+                    JsonRecords.word(task.state()));
         }
     }
 
@@ -198,14 +201,14 @@ public record ApplicationDetails(
 
         static RebalanceEntry of(Application application, Rebalance rebalance) {
             List<Pause> pauses = rebalance.interruptions().stream()
-                    .map(each ->
-                            new Pause(each.tasks(), each.from(), each.to().orElse(null), Records.word(each.reason())))
+                    .map(each -> new Pause(
+                            each.tasks(), each.from(), each.to().orElse(null), JsonRecords.word(each.reason())))
                     .toList();
             return new RebalanceEntry(
                     rebalance.number(),
                     rebalance.time(),
-                    Records.word(rebalance.cause()),
-                    rebalance.trigger() == Trigger.UNKNOWN ? null : Records.word(rebalance.trigger()),
+                    JsonRecords.word(rebalance.cause()),
+                    rebalance.trigger() == RebalanceTrigger.UNKNOWN ? null : JsonRecords.word(rebalance.trigger()),
                     rebalance.members(),
                     rebalance.instances(),
                     application.describe(rebalance),

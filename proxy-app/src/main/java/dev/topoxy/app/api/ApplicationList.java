@@ -3,7 +3,7 @@ package dev.topoxy.app.api;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.monitor.Applications;
 import dev.topoxy.monitor.SharedProblem;
@@ -61,7 +61,8 @@ public record ApplicationList(
     record Shared(String kind, String title, Instant since, List<String> applications) {
 
         static Shared of(SharedProblem problem) {
-            return new Shared(Records.word(problem.kind()), problem.title(), problem.since(), problem.applications());
+            return new Shared(
+                    JsonRecords.word(problem.kind()), problem.title(), problem.since(), problem.applications());
         }
     }
 
@@ -115,7 +116,7 @@ public record ApplicationList(
 
         static NewVersion of(Applications cluster, Deployment deployment) {
             return new NewVersion(
-                    Records.word(deployment.state()),
+                    JsonRecords.word(deployment.state()),
                     deployment.switchesProtocol(),
                     cluster.groups()
                             .summary(deployment.groupId())

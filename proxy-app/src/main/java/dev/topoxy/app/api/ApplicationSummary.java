@@ -2,14 +2,14 @@ package dev.topoxy.app.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
-import dev.topoxy.app.config.NormalLines;
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.config.NormalSectionSnippets;
+import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.monitor.Applications;
 import dev.topoxy.monitor.Verdict;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.application.Series;
+import dev.topoxy.monitor.model.application.TimeSeries;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Direction;
 import java.time.Instant;
@@ -146,8 +146,8 @@ public record ApplicationSummary(
 
         private static Finding of(Problem problem, boolean effect, Function<Problem, Optional<String>> ifIntended) {
             return new Finding(
-                    Records.word(problem.kind()),
-                    Records.word(problem.kind().severity()),
+                    JsonRecords.word(problem.kind()),
+                    JsonRecords.word(problem.kind().severity()),
                     effect,
                     problem.title(),
                     problem.text(),
@@ -172,16 +172,16 @@ public record ApplicationSummary(
         GroupOffsets offsets = application.offsets();
         return new ApplicationSummary(
                 application.name(),
-                Records.word(verdict.status()),
+                JsonRecords.word(verdict.status()),
                 verdict.diagnosedAt().orElse(null),
                 verdict.whyUnknown().orElse(null),
                 !cluster.isMonitored(),
                 verdict.isStopped(),
-                kind(cluster, application).map(Records::word).orElse(null),
-                application.membership().protocol().map(Records::word).orElse(null),
+                kind(cluster, application).map(JsonRecords::word).orElse(null),
+                application.membership().protocol().map(JsonRecords::word).orElse(null),
                 Finding.all(
                         verdict.problems(),
-                        problem -> NormalLines.of(
+                        problem -> NormalSectionSnippets.of(
                                 cluster.groups().cluster(),
                                 application,
                                 problem,
@@ -189,7 +189,7 @@ public record ApplicationSummary(
                 Finding.all(verdict.findings().ignored(), any -> Optional.empty()),
                 verdict.risks().risks().stream()
                         .map(risk -> RiskEntry.of(
-                                risk, NormalLines.of(cluster.groups().cluster(), application, risk)))
+                                risk, NormalSectionSnippets.of(cluster.groups().cluster(), application, risk)))
                         .toList(),
                 verdict.ignoredRisks().stream().map(RiskEntry::of).toList(),
                 Numbers.rounded(application.recordsPerSecond(Direction.CONSUMED)),
@@ -212,7 +212,7 @@ public record ApplicationSummary(
                 Instances.of(application),
                 application.instances().isPartial(),
                 application.discovered().map(Discovered::of).orElse(null),
-                verdict.sight().whyNoMetrics().orElse(null),
+                verdict.visibility().whyNoMetrics().orElse(null),
                 cluster.groups()
                         .current(application.name())
                         .map(stored ->
@@ -224,7 +224,7 @@ public record ApplicationSummary(
                         .orElse(null),
                 application
                         .history()
-                        .map(history -> new Series(history.lag(), history.interval()).lastHour())
+                        .map(history -> new TimeSeries(history.lag(), history.interval()).lastHour())
                         .orElse(null));
     }
 
@@ -241,7 +241,7 @@ public record ApplicationSummary(
 
     private static Map<String, Integer> countByState(GroupOffsets offsets) {
         Map<String, Integer> counts = new LinkedHashMap<>();
-        offsets.byState().forEach((state, partitions) -> counts.put(Records.word(state), partitions.size()));
+        offsets.byState().forEach((state, partitions) -> counts.put(JsonRecords.word(state), partitions.size()));
         return counts;
     }
 }

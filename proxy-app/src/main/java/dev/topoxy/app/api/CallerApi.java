@@ -4,7 +4,7 @@ import dev.topoxy.app.config.Role;
 import dev.topoxy.app.http.AdminResponse;
 import dev.topoxy.app.http.Caller;
 import dev.topoxy.app.http.Route;
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
 import java.util.List;
 
 /** API endpoint that tells callers who they are and what they may do. */
@@ -23,7 +23,7 @@ public final class CallerApi {
         static Identity of(Caller caller) {
             return new Identity(
                     caller.name(),
-                    Records.word(caller.login()),
+                    JsonRecords.word(caller.login()),
                     caller.role().orElseThrow().word(),
                     caller.patterns(Role.VIEW),
                     caller.patterns(Role.PUBLISH),

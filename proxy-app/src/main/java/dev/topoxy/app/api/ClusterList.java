@@ -2,7 +2,7 @@ package dev.topoxy.app.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.filters.coordinator.version.DescriptionState;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import java.util.LinkedHashMap;
@@ -29,7 +29,7 @@ public record ClusterList(
             Map<DescriptionState, Integer> counts = cluster.counts();
             Map<String, Integer> groups = new LinkedHashMap<>();
             for (DescriptionState state : DescriptionState.values()) {
-                groups.put(Records.word(state), counts.getOrDefault(state, 0));
+                groups.put(JsonRecords.word(state), counts.getOrDefault(state, 0));
             }
             DeprecatedStates.BY_NAME.forEach((name, state) -> groups.put(name, counts.getOrDefault(state, 0)));
             return new Item(cluster.cluster(), cluster.isLoaded(), cluster.hasHistory(), groups);

@@ -2,7 +2,7 @@ package dev.topoxy.app.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.filters.coordinator.version.DescriptionState;
 import dev.topoxy.filters.coordinator.version.Group;
 
@@ -19,7 +19,7 @@ public record DescriptionStatus(
         @JsonInclude(Include.NON_DEFAULT) boolean failed) {
 
     static DescriptionStatus of(Group group) {
-        return new DescriptionStatus(Records.word(group.state()), unlessObvious(group.reason()), group.failed());
+        return new DescriptionStatus(JsonRecords.word(group.state()), unlessObvious(group.reason()), group.failed());
     }
 
     /** Returns the reason for a group's state, or an empty text if it only says that the description is stored. */

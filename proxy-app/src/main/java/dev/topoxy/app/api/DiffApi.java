@@ -13,13 +13,13 @@ import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.topology.PartialTopologies;
 import dev.topoxy.filters.topology.PartialTopology;
-import dev.topoxy.filters.topology.diff.PartialComparison;
+import dev.topoxy.filters.topology.diff.PartialTopologyComparison;
 import dev.topoxy.filters.topology.diff.TopologyDiff;
 import java.util.List;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /** API endpoints that compare two topology descriptions: two versions of one group, or those of two groups. */
-record DiffApi(Clusters clusters, Drawings drawings) {
+record DiffApi(ClusterLookup clusters, Drawings drawings) {
 
     /** The memory for a comparison and its text, as a multiple of the size of one description. */
     private static final int COPIES = 4;
@@ -52,7 +52,7 @@ record DiffApi(Clusters clusters, Drawings drawings) {
 
         TopologyDiff diff() {
             TopologyDiff diff = isPartial()
-                    ? PartialComparison.between(applicationId, topics(from), topics(to))
+                    ? PartialTopologyComparison.between(applicationId, topics(from), topics(to))
                     : TopologyDiff.between(
                             applicationId,
                             cluster.reader().description(from, COPIES),
@@ -96,30 +96,32 @@ record DiffApi(Clusters clusters, Drawings drawings) {
         }
 
         private AdminResponse tagged(AdminResponse response) {
-            return response.version(Clusters.tag(from) + "-" + Clusters.tag(to));
+            return response.version(ClusterLookup.tag(from) + "-" + ClusterLookup.tag(to));
         }
     }
 
     List<Route> routes() {
         return List.of(
                 Route.heavy(
-                        Clusters.GROUP + "/diff", request -> versions(request).json()),
+                        ClusterLookup.GROUP + "/diff",
+                        request -> versions(request).json()),
                 Route.heavy(
-                        Clusters.GROUP + "/diff.txt",
+                        ClusterLookup.GROUP + "/diff.txt",
                         request -> versions(request).text()),
                 Route.heavy(
-                        Clusters.GROUP + "/diff.svg",
+                        ClusterLookup.GROUP + "/diff.svg",
                         request -> versions(request).svg(drawings)),
                 Route.heavy(
-                        Clusters.GROUP + "/drawing/diff",
+                        ClusterLookup.GROUP + "/drawing/diff",
                         request -> versions(request).drawing(drawings)),
                 Route.heavy(
-                        Clusters.CLUSTER + "/diff", request -> groups(request).json()),
+                        ClusterLookup.CLUSTER + "/diff",
+                        request -> groups(request).json()),
                 Route.heavy(
-                        Clusters.CLUSTER + "/diff.txt",
+                        ClusterLookup.CLUSTER + "/diff.txt",
                         request -> groups(request).text()),
                 Route.heavy(
-                        Clusters.CLUSTER + "/diff.svg",
+                        ClusterLookup.CLUSTER + "/diff.svg",
                         request -> groups(request).svg(drawings)));
     }
 

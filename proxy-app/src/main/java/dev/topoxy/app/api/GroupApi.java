@@ -10,7 +10,7 @@ import dev.topoxy.app.http.AdminRequest;
 import dev.topoxy.app.http.AdminResponse;
 import dev.topoxy.app.http.HttpException;
 import dev.topoxy.app.http.Route;
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.coordinator.version.DescriptionState;
 import dev.topoxy.filters.coordinator.version.Group;
@@ -34,15 +34,15 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
  * @param shortages returns the bounds on memory that have been reached
  * @param maxListBytes limit for the heap size of the names of topics and stores in a list of groups
  */
-record GroupApi(Clusters clusters, Drawings drawings, Supplier<List<String>> shortages, long maxListBytes) {
+record GroupApi(ClusterLookup clusters, Drawings drawings, Supplier<List<String>> shortages, long maxListBytes) {
 
-    private static final String GROUP = Clusters.GROUP;
+    private static final String GROUP = ClusterLookup.GROUP;
     private static final int MAX_PER_PAGE = 1_000;
 
     List<Route> routes() {
         return List.of(
-                Route.get(Clusters.PATH, request -> AdminResponse.json(clusterList(request))),
-                Route.get(Clusters.CLUSTER + "/groups", request -> AdminResponse.json(groups(request))),
+                Route.get(ClusterLookup.PATH, request -> AdminResponse.json(clusterList(request))),
+                Route.get(ClusterLookup.CLUSTER + "/groups", request -> AdminResponse.json(groups(request))),
                 Route.get(
                         GROUP, request -> AdminResponse.json(GroupState.of(clusters.groups(request), group(request)))),
                 Route.get(
@@ -78,7 +78,7 @@ record GroupApi(Clusters clusters, Drawings drawings, Supplier<List<String>> sho
         int limit = request.number("limit", 100, 1, MAX_PER_PAGE);
         String search = request.parameter("search").orElse("").toLowerCase(Locale.ROOT);
         Optional<DescriptionState> state = request.parameter("state").map(GroupApi::state);
-        SummaryReader summaries = new SummaryReader(cluster);
+        UsedNamesReader summaries = new UsedNamesReader(cluster);
         List<String> found = cluster.ids().stream()
                 .filter(id ->
                         state.isEmpty() || cluster.lookUp(id).map(Group::state).equals(state))
@@ -97,7 +97,7 @@ record GroupApi(Clusters clusters, Drawings drawings, Supplier<List<String>> sho
 
     private static DescriptionState state(String word) {
         return Arrays.stream(DescriptionState.values())
-                .filter(state -> Records.word(state).equals(word))
+                .filter(state -> JsonRecords.word(state).equals(word))
                 .findFirst()
                 .or(() -> Optional.ofNullable(DeprecatedStates.BY_NAME.get(word)))
                 .orElseThrow(() -> HttpException.badRequest("There is no such state. See /api/v1/openapi.json."));
@@ -136,7 +136,7 @@ record GroupApi(Clusters clusters, Drawings drawings, Supplier<List<String>> sho
         GroupDocument document = clusters.document(request);
         DescriptionVersion version = clusters.described(request, "version", document);
         return format.apply(new Requested(clusters.groups(request), document.groupId(), version))
-                .version(Clusters.tag(version));
+                .version(ClusterLookup.tag(version));
     }
 
     private static AdminResponse json(Requested topology) {
@@ -167,7 +167,7 @@ record GroupApi(Clusters clusters, Drawings drawings, Supplier<List<String>> sho
                 && cluster.partialTopology(id).isPresent()
                 && group(request).state() != DescriptionState.STORED) {
             return AdminResponse.json(
-                    new PartialDrawing(drawings.of(partial(request), id), true, Clusters.reason(group(request))));
+                    new PartialDrawing(drawings.of(partial(request), id), true, ClusterLookup.reason(group(request))));
         }
         return topology(request, each -> AdminResponse.json(() -> drawings.of(each.diagram(), id)));
     }

@@ -1,6 +1,6 @@
 package dev.topoxy.app.api;
 
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
 import dev.topoxy.filters.description.store.GroupDocument;
@@ -44,7 +44,7 @@ public record GroupHistory(
 
     /** Returns an origin as the API shows it. Pushed versions have none. */
     static @Nullable String word(Origin origin) {
-        return origin == Origin.PUSHED ? null : Records.word(origin);
+        return origin == Origin.PUSHED ? null : JsonRecords.word(origin);
     }
 
     record Rejected(
@@ -59,7 +59,7 @@ public record GroupHistory(
                                 Version.of(each.version()),
                                 each.reason(),
                                 document.runningAt(each)
-                                        .map(running -> Clusters.number(document, running))
+                                        .map(running -> ClusterLookup.number(document, running))
                                         .orElse(null)))
                         .toList(),
                 document.observed().published().stream().map(Version::of).toList());

@@ -1,9 +1,9 @@
 package dev.topoxy.app.api;
 
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
+import dev.topoxy.filters.coordinator.version.DescriptionUnavailableException;
 import dev.topoxy.filters.coordinator.version.Group;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
-import dev.topoxy.filters.coordinator.version.NotAvailableException;
 import dev.topoxy.filters.coordinator.version.TopologySummary;
 import dev.topoxy.filters.topology.PartialTopology;
 import java.time.Instant;
@@ -67,12 +67,12 @@ public record GroupState(
         String problem = null;
         try {
             description = cluster.topology(group.id()).map(Description::of).orElse(null);
-        } catch (NotAvailableException e) {
+        } catch (DescriptionUnavailableException e) {
             problem = e.getMessage();
         }
         return new GroupState(
                 group.id(),
-                Records.word(group.state()),
+                JsonRecords.word(group.state()),
                 group.reason(),
                 group.topologyDescriptionId().orElse(null),
                 group.topologyEpoch().orElse(null),
@@ -83,7 +83,7 @@ public record GroupState(
                 problem,
                 group.partialTopology().filter(PartialTopology::classic).isPresent()
                         ? null
-                        : Records.word(cluster.allowedChanges(group.id())).replace('_', '-'),
+                        : JsonRecords.word(cluster.allowedChanges(group.id())).replace('_', '-'),
                 group.partialTopology().orElse(null),
                 group.partialTopology().orElse(null));
     }

@@ -8,7 +8,7 @@ import dev.topoxy.app.http.AdminResponse;
 import dev.topoxy.app.http.HttpException;
 import dev.topoxy.app.http.Route;
 import dev.topoxy.core.limit.HeapSize;
-import dev.topoxy.filters.coordinator.version.UsedNames;
+import dev.topoxy.filters.coordinator.version.TopicAndStoreNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param maxBytes limit for the heap size of a lineage
  */
-record LineageApi(Clusters clusters, Drawings drawings, long maxBytes) {
+record LineageApi(ClusterLookup clusters, Drawings drawings, long maxBytes) {
 
-    private static final String LINEAGE = Clusters.CLUSTER + "/lineage";
+    private static final String LINEAGE = ClusterLookup.CLUSTER + "/lineage";
 
     record TopicUsers(String topic, List<String> readers, List<String> writers, List<String> internalTo, int skipped) {}
 
@@ -44,7 +44,7 @@ record LineageApi(Clusters clusters, Drawings drawings, long maxBytes) {
             @Nullable List<String> writes,
             @Nullable Boolean writesPartial) {
 
-        static Topics of(UsedNames names) {
+        static Topics of(TopicAndStoreNames names) {
             if (names.described()) {
                 return new Topics(names.group(), names.reads(), names.writes(), null);
             }
@@ -56,8 +56,8 @@ record LineageApi(Clusters clusters, Drawings drawings, long maxBytes) {
 
     List<Route> routes() {
         return List.of(
-                Route.get(Clusters.CLUSTER + "/topics/{topic}", request -> AdminResponse.json(topic(request))),
-                Route.get(Clusters.CLUSTER + "/stores/{store}", request -> AdminResponse.json(store(request))),
+                Route.get(ClusterLookup.CLUSTER + "/topics/{topic}", request -> AdminResponse.json(topic(request))),
+                Route.get(ClusterLookup.CLUSTER + "/stores/{store}", request -> AdminResponse.json(store(request))),
                 Route.heavy(LINEAGE, request -> AdminResponse.json(lineage(request))),
                 Route.heavy(LINEAGE + ".svg", request -> drawings.svg(() -> diagram(request), "", "Lineage")),
                 Route.heavy(LINEAGE + ".dot", request -> Drawings.dot(() -> diagram(request), "Lineage")),
@@ -70,7 +70,7 @@ record LineageApi(Clusters clusters, Drawings drawings, long maxBytes) {
         List<String> readers = new ArrayList<>();
         List<String> writers = new ArrayList<>();
         List<String> internal = new ArrayList<>();
-        SummaryReader summaries = new SummaryReader(clusters.groups(request));
+        UsedNamesReader summaries = new UsedNamesReader(clusters.groups(request));
         summaries.forEach(names -> {
             addIf(names.reads().contains(topic), names.group(), readers);
             addIf(names.writes().contains(topic), names.group(), writers);
@@ -82,7 +82,7 @@ record LineageApi(Clusters clusters, Drawings drawings, long maxBytes) {
     private StoreUsers store(AdminRequest request) {
         String store = request.argument("store");
         List<String> users = new ArrayList<>();
-        SummaryReader summaries = new SummaryReader(clusters.groups(request));
+        UsedNamesReader summaries = new UsedNamesReader(clusters.groups(request));
         summaries.forEach(names -> addIf(names.stores().contains(store), names.group(), users));
         return new StoreUsers(store, users, summaries.skipped());
     }
@@ -96,7 +96,7 @@ record LineageApi(Clusters clusters, Drawings drawings, long maxBytes) {
     private Lineage lineage(AdminRequest request) {
         List<Topics> applications = new ArrayList<>();
         AtomicLong bytes = new AtomicLong();
-        SummaryReader summaries = new SummaryReader(clusters.groups(request));
+        UsedNamesReader summaries = new UsedNamesReader(clusters.groups(request));
         summaries.forEach(names -> {
             Topics topics = Topics.of(names);
             if (bytes.addAndGet(HeapSize.of(topics)) > maxBytes) {

@@ -9,7 +9,7 @@ import dev.topoxy.app.http.AdminResponse;
 import dev.topoxy.app.http.AuditLog;
 import dev.topoxy.app.http.HttpException;
 import dev.topoxy.app.http.Route;
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.filters.support.FeatureLoggers;
 import java.io.IOException;
 import java.util.List;
@@ -95,7 +95,7 @@ final class LogApi {
         }
         JsonNode level;
         try {
-            level = Records.parse(body).path("level");
+            level = JsonRecords.parse(body).path("level");
         } catch (IOException e) {
             throw HttpException.badRequest("The request body is not valid JSON.");
         }

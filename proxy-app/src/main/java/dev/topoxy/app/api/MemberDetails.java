@@ -1,7 +1,7 @@
 package dev.topoxy.app.api;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Partitions;
@@ -60,7 +60,7 @@ public record MemberDetails(
 
         static Heartbeats of(Application application, Member member) {
             return new Heartbeats(
-                    Records.word(application.stateOf(member)),
+                    JsonRecords.word(application.stateOf(member)),
                     member.address(),
                     member.instanceId().orElse(null),
                     member.endpoint().orElse(null),
@@ -78,7 +78,7 @@ public record MemberDetails(
                             || application.instances().isPartial()
                             || application.observed().whyIncomplete().isPresent()
                     ? NONE
-                    : only(Records.word(MemberState.GONE));
+                    : only(JsonRecords.word(MemberState.GONE));
         }
     }
 
@@ -97,7 +97,7 @@ public record MemberDetails(
         static Reported of(Application application, Optional<StreamThread> thread, List<String> active) {
             OptionalDouble busy = thread.map(StreamThread::busy).orElse(OptionalDouble.empty());
             return new Reported(
-                    thread.flatMap(StreamThread::state).map(Records::word).orElse(null),
+                    thread.flatMap(StreamThread::state).map(JsonRecords::word).orElse(null),
                     busy.isPresent() ? Math.round(100 * busy.getAsDouble()) / 100.0 : null,
                     Numbers.rounded(application.rate(
                             flow -> flow.direction() == Direction.CONSUMED && active.contains(flow.task()))));

@@ -1,7 +1,7 @@
 package dev.topoxy.app.api;
 
-import dev.topoxy.app.json.Records;
-import dev.topoxy.monitor.judge.risk.NotChecked;
+import dev.topoxy.app.json.JsonRecords;
+import dev.topoxy.monitor.judge.risk.UncheckedRisks;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -20,10 +20,10 @@ public record NotCheckedEntry(
         String reason,
         @Nullable String right) {
 
-    public static NotCheckedEntry of(NotChecked omitted) {
+    public static NotCheckedEntry of(UncheckedRisks omitted) {
         return new NotCheckedEntry(
-                Records.word(omitted.cause()),
-                omitted.kinds().stream().map(Records::word).toList(),
+                JsonRecords.word(omitted.cause()),
+                omitted.kinds().stream().map(JsonRecords::word).toList(),
                 omitted.topics(),
                 omitted.reason(),
                 omitted.right().orElse(null));

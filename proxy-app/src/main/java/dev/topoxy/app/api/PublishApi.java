@@ -18,13 +18,13 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
  * API endpoint to which users upload the output of {@code Topology#describe()}, for an application whose clients cannot
  * push their topology description.
  */
-record PublishApi(Clusters clusters) {
+record PublishApi(ClusterLookup clusters) {
 
     /** The id of an application is a prefix of the names of its topics. */
     private static final int MAX_GROUP_CHARS = 249;
 
     Route route() {
-        return Route.post(Clusters.GROUP + "/topology", Role.PUBLISH, this::publish)
+        return Route.post(ClusterLookup.GROUP + "/topology", Role.PUBLISH, this::publish)
                 .accepting(TopologyFile.MAX_BYTES);
     }
 

@@ -1,6 +1,6 @@
 package dev.topoxy.app.api;
 
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.monitor.model.restore.Restore;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -30,7 +30,7 @@ public record RestoreEntry(
 
     static RestoreEntry of(Restore restore) {
         return new RestoreEntry(
-                Records.word(restore.role()),
+                JsonRecords.word(restore.role()),
                 restore.instance(),
                 Numbers.boxed(restore.thread()),
                 restore.member().orElse(null),
@@ -41,6 +41,6 @@ public record RestoreEntry(
                 Restore.percent(restore.parts()) / 100.0,
                 Numbers.millis(restore.timeLeft()),
                 restore.isStuck(),
-                Records.word(restore.reason()));
+                JsonRecords.word(restore.reason()));
     }
 }

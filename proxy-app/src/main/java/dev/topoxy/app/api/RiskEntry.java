@@ -1,6 +1,6 @@
 package dev.topoxy.app.api;
 
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.monitor.judge.risk.Risk;
 import java.time.Instant;
 import java.util.List;
@@ -47,7 +47,7 @@ public record RiskEntry(
 
     static RiskEntry of(Risk risk, Optional<String> ifIntended) {
         return new RiskEntry(
-                Records.word(risk.kind()),
+                JsonRecords.word(risk.kind()),
                 risk.kind().losesData(),
                 risk.title(),
                 risk.text(),

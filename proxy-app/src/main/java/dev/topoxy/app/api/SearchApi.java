@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** API endpoint that finds applications, topics and stores by a part of their names. */
-record SearchApi(Clusters clusters) {
+record SearchApi(ClusterLookup clusters) {
 
     private static final int MAX_RESULTS_PER_KIND = 10;
     private static final int MAX_APPLICATIONS = 10;
@@ -23,7 +23,7 @@ record SearchApi(Clusters clusters) {
     record Result(String kind, String name, List<String> applications) {}
 
     Route route() {
-        return Route.get(Clusters.CLUSTER + "/search", request -> AdminResponse.json(search(request)));
+        return Route.get(ClusterLookup.CLUSTER + "/search", request -> AdminResponse.json(search(request)));
     }
 
     private SearchResults search(AdminRequest request) {
@@ -34,7 +34,7 @@ record SearchApi(Clusters clusters) {
         Matches topics = new Matches("topic", query);
         Matches stores = new Matches("store", query);
         cluster.allIds().forEach(id -> applications.add(id, id));
-        SummaryReader summaries = new SummaryReader(cluster);
+        UsedNamesReader summaries = new UsedNamesReader(cluster);
         summaries.forEach(names -> {
             Stream.of(names.reads(), names.writes(), names.internal())
                     .flatMap(List::stream)

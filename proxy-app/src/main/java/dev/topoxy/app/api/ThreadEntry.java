@@ -1,6 +1,6 @@
 package dev.topoxy.app.api;
 
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.monitor.observe.activity.ThreadActivity;
 import java.time.Instant;
 import java.util.List;
@@ -33,7 +33,10 @@ public record ThreadEntry(
                 thread.member().orElse(null),
                 thread.spans().stream()
                         .map(span -> new ActivitySpan(
-                                span.from(), span.to(), Records.word(span.activity()), Numbers.boxed(span.broker())))
+                                span.from(),
+                                span.to(),
+                                JsonRecords.word(span.activity()),
+                                Numbers.boxed(span.broker())))
                         .toList());
     }
 }

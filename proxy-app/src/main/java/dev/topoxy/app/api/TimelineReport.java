@@ -2,7 +2,7 @@ package dev.topoxy.app.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.monitor.observe.telemetry.MetricsHistory;
 import dev.topoxy.monitor.report.timeline.ApplicationTimeline;
 import dev.topoxy.monitor.report.timeline.DayOfLag;
@@ -88,9 +88,9 @@ public record TimelineReport(
             TimelineEvent.Account account = event.account();
             String state = isOpen ? "open" : event.hasEnded() ? "ended" : "unknown";
             return new Event(
-                    Records.word(event.type()),
+                    JsonRecords.word(event.type()),
                     event.type() == Category.ERROR ? event.kind() : event.kind().toLowerCase(Locale.ROOT),
-                    Records.word(account.severity()),
+                    JsonRecords.word(account.severity()),
                     event.time(),
                     event.last(),
                     event.count(),

@@ -3,14 +3,14 @@ package dev.topoxy.app.api;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import dev.topoxy.app.json.Records;
-import dev.topoxy.filters.coordinator.version.UsedNames;
+import dev.topoxy.app.json.JsonRecords;
+import dev.topoxy.filters.coordinator.version.TopicAndStoreNames;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.application.Figures;
+import dev.topoxy.monitor.model.application.LagAndRates;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Backlog;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Commit;
-import dev.topoxy.monitor.observe.offset.PartitionFacts.Log;
+import dev.topoxy.monitor.observe.offset.ObservedPartition.Log;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Flow;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Lag;
@@ -85,7 +85,7 @@ public record TopicState(
 
         static Condition of(PartitionOffsets offsets) {
             return new Condition(
-                    Records.word(offsets.state()), offsets.whyUnknown().orElse(null));
+                    JsonRecords.word(offsets.state()), offsets.whyUnknown().orElse(null));
         }
 
         /** Returns whether there is a state other than "current". Older proxies send none. */
@@ -147,7 +147,7 @@ public record TopicState(
         }
     }
 
-    static List<TopicState> all(Application application, Optional<UsedNames> description) {
+    static List<TopicState> all(Application application, Optional<TopicAndStoreNames> description) {
         SortedMap<String, String> kinds = new TreeMap<>();
         application.offsets().outputs().forEach(output -> kinds.put(output.topic(), "output"));
         for (Flow flow : application.metrics().flows()) {
@@ -168,7 +168,7 @@ public record TopicState(
     }
 
     private static TopicState of(Application application, String topic, String kind) {
-        Figures figures = application.figures(topic::equals);
+        LagAndRates figures = application.figures(topic::equals);
         List<PartitionLag> partitions = figures.isLagEstimated()
                 ? application.metrics().lags().stream()
                         .filter(lag -> lag.topic().equals(topic))
@@ -197,7 +197,7 @@ public record TopicState(
     }
 
     /** Returns the names of those among the lag and two rates that are estimates. */
-    static List<String> estimates(Figures ofLag, Figures ofRates, String in, String out) {
+    static List<String> estimates(LagAndRates ofLag, LagAndRates ofRates, String in, String out) {
         List<String> names = new ArrayList<>();
         if (ofLag.isLagEstimated()) {
             names.add("lag");

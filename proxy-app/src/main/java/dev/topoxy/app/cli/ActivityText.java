@@ -8,7 +8,7 @@ import dev.topoxy.app.api.RestoreEntry;
 import dev.topoxy.app.api.ThreadEntry;
 import dev.topoxy.app.api.ThreadEntry.ActivitySpan;
 import dev.topoxy.filters.support.HumanReadable;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -106,7 +106,7 @@ final class ActivityText {
         Long usual = broker.responseMs();
         return broker.broker() + " (" + broker.address() + "): "
                 + (usual == null ? "not measured" : time(Math.max(1, usual)))
-                + (Patience.RESPONSE.isOverAfter(Duration.ofMillis(broker.overdueMs()))
+                + (DiagnosisTimeouts.RESPONSE.isOverAfter(Duration.ofMillis(broker.overdueMs()))
                         ? ", one response is " + time(broker.overdueMs()) + " overdue"
                         : "");
     }

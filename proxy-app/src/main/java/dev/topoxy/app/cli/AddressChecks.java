@@ -22,19 +22,19 @@ record AddressChecks(ClusterConfig cluster) {
     private static final String BROKERS = "broker addresses";
 
     /** Connects to each broker as Topoxy's own clients do. */
-    Finding brokersOfViewer(Collection<Node> nodes) {
+    DoctorFinding brokersOfViewer(Collection<Node> nodes) {
         return connect(nodes, cluster.access().tls());
     }
 
     /** Connects to each broker as a relayed connection would. */
-    Finding brokers(Collection<Node> nodes) {
-        Finding relayed = connect(nodes, cluster.upstream().tls());
+    DoctorFinding brokers(Collection<Node> nodes) {
+        DoctorFinding relayed = connect(nodes, cluster.upstream().tls());
         if (relayed.isFailure()) {
             boolean lacksCertificate =
                     !cluster.upstream().tls().equals(cluster.access().tls())
                             && !connect(nodes, cluster.access().tls()).isFailure();
             return lacksCertificate
-                    ? Finding.no(
+                    ? DoctorFinding.no(
                             BROKERS,
                             "the brokers accept Topoxy's own TLS settings, but not those of relayed connections",
                             "let applications use the client certificate with --client-login shared, or correct"
@@ -50,7 +50,7 @@ record AddressChecks(ClusterConfig cluster) {
                                         && atPorts.nodePorts()
                                                 .portOf(other.id())
                                                 .equals(port))) {
-                    return Finding.no(
+                    return DoctorFinding.no(
                             BROKERS,
                             "node " + node.id() + " has no port of its own at the proxy",
                             atPorts.nodePorts().missingPortHint(node.id()));
@@ -60,23 +60,23 @@ record AddressChecks(ClusterConfig cluster) {
         return relayed;
     }
 
-    private static Finding connect(Collection<Node> nodes, Optional<BrokerTlsSettings> tls) {
+    private static DoctorFinding connect(Collection<Node> nodes, Optional<BrokerTlsSettings> tls) {
         List<HostPort> addresses = nodes.stream()
                 .map(node -> new HostPort(node.host(), node.port()))
                 .toList();
         return ConnectionCheck.of(addresses, tls).stream()
                 .map(ConnectionCheck::finding)
-                .filter(Finding::isFailure)
+                .filter(DoctorFinding::isFailure)
                 .findFirst()
-                .map(failed ->
-                        Finding.no(BROKERS, failed.text(), failed.fix() + "; see advertised.listeners of the brokers"))
-                .orElseGet(() -> Finding.yes(
+                .map(failed -> DoctorFinding.no(
+                        BROKERS, failed.text(), failed.fix() + "; see advertised.listeners of the brokers"))
+                .orElseGet(() -> DoctorFinding.yes(
                         BROKERS,
                         nodes.size() == 1 ? "the broker responds" : "all " + nodes.size() + " brokers respond"));
     }
 
     /** Stands in for the proxy for a moment, unless it is running, and connects to its advertised address. */
-    Finding proxy() {
+    DoctorFinding proxy() {
         String subject = "proxy address";
         HostPort listen = cluster.listen().address();
         HostPort advertised = cluster.listen().advertised();
@@ -85,17 +85,17 @@ record AddressChecks(ClusterConfig cluster) {
             BrokerSockets.connect(advertised, Optional.empty(), false, ConnectionCheck.TIMEOUT)
                     .close();
             if (isBound && accepts(standIn)) {
-                return Finding.yes(subject, advertised + " can be reached from this machine");
+                return DoctorFinding.yes(subject, advertised + " can be reached from this machine");
             }
-            return Finding.unknown(
+            return DoctorFinding.unknown(
                     subject,
                     "another process accepts connections at " + advertised,
                     "unless that is Topoxy or its load balancer, change listen or advertised");
         } catch (UnknownHostException e) {
-            return Finding.no(
+            return DoctorFinding.no(
                     subject, "the host of " + advertised + " is unknown", "add it to DNS, or correct advertised");
         } catch (IOException e) {
-            return Finding.no(
+            return DoctorFinding.no(
                     subject,
                     advertised + " does not lead to " + listen + " on this machine (" + e.getMessage() + ")",
                     "correct listen or advertised, or forward the port; a load balancer may need a running proxy");

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.topoxy.app.api.ClusterList;
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.log.LogText;
 import java.io.IOException;
@@ -121,7 +121,7 @@ final class AdminClient {
     /** Converts a response to a record. An older or newer proxy may lack or add fields. */
     <T extends Record> T read(JsonNode response, Class<T> type) throws CommandException {
         try {
-            return Records.read(response.isObject() ? response : JsonNodeFactory.instance.objectNode(), type);
+            return JsonRecords.read(response.isObject() ? response : JsonNodeFactory.instance.objectNode(), type);
         } catch (IOException e) {
             throw CommandException.failure(
                     server + " returned a response that is not from Topoxy's API: check --admin");

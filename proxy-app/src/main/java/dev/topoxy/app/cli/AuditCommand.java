@@ -4,7 +4,7 @@ import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.config.CommandLineSetting;
 import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.InvalidConfigException;
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.monitor.ClusterAudit;
@@ -127,11 +127,13 @@ final class AuditCommand extends Command {
         Set<Risk.Kind> kinds = EnumSet.noneOf(Risk.Kind.class);
         for (String name : list(options, IGNORE)) {
             kinds.add(Stream.of(Risk.Kind.values())
-                    .filter(kind -> Records.word(kind).equals(name))
+                    .filter(kind -> JsonRecords.word(kind).equals(name))
                     .findFirst()
                     .orElseThrow(() -> CommandException.usage("--ignore " + LogText.quoted(name)
                             + " is invalid: use some of "
-                            + Stream.of(Risk.Kind.values()).map(Records::word).collect(Collectors.joining(", ")))));
+                            + Stream.of(Risk.Kind.values())
+                                    .map(JsonRecords::word)
+                                    .collect(Collectors.joining(", ")))));
         }
         return kinds;
     }
@@ -143,7 +145,7 @@ final class AuditCommand extends Command {
             throw CommandException.usage(
                     "set --bootstrap-servers to a broker address, or --command-config to a client.properties");
         }
-        settings.put(CommandLineSetting.MODE, Records.word(Mode.VIEWER));
+        settings.put(CommandLineSetting.MODE, JsonRecords.word(Mode.VIEWER));
         settings.put(CommandLineSetting.DISCOVER, "true");
         // It is never opened. Without it, the environment of a proxy could make the configuration invalid.
         settings.put(CommandLineSetting.ADMIN_LISTEN, "127.0.0.1:9190");
@@ -176,7 +178,7 @@ final class AuditCommand extends Command {
         try {
             return new Doctor(cluster, Mode.VIEWER)
                     .whyNoAccess()
-                    .map(Finding::sentences)
+                    .map(DoctorFinding::sentences)
                     .orElse("the brokers have not answered ("
                             + failure.getClass().getSimpleName()
                             + "). Try again, or raise -Xmx in TOPOXY_JVM_OPTS if the cluster is very large.");
@@ -189,7 +191,7 @@ final class AuditCommand extends Command {
     private static String json(AuditReport report) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {
-            Records.write(report, out);
+            JsonRecords.write(report, out);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -2,13 +2,13 @@ package dev.topoxy.app.cli;
 
 import dev.topoxy.app.api.NotCheckedEntry;
 import dev.topoxy.app.api.RiskEntry;
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.ClusterAudit;
 import dev.topoxy.monitor.ClusterAudit.Audited;
-import dev.topoxy.monitor.judge.risk.NotChecked;
 import dev.topoxy.monitor.judge.risk.Risk;
 import dev.topoxy.monitor.judge.risk.RiskReport;
+import dev.topoxy.monitor.judge.risk.UncheckedRisks;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
@@ -45,7 +45,7 @@ record AuditReport(
     private static final String UNANSWERED = "The brokers have not returned the offsets of all partitions.";
 
     private static final List<String> CHANGELOG_KINDS =
-            List.of(Records.word(Risk.Kind.CHANGELOG_NOT_COMPACTED), Records.word(Risk.Kind.CHANGELOG_EXPIRES));
+            List.of(JsonRecords.word(Risk.Kind.CHANGELOG_NOT_COMPACTED), JsonRecords.word(Risk.Kind.CHANGELOG_EXPIRES));
 
     /** Applications with the worst risk come first, and then those with the most lag. */
     private static final Comparator<Audited> WORST_FIRST = Comparator.comparingInt(AuditReport::rank)
@@ -81,15 +81,15 @@ record AuditReport(
             boolean isAnswered =
                     offsets.partitions().stream().allMatch(each -> each.log().isPresent());
             List<String> unchecked = report.notChecked().stream()
-                    .filter(NotChecked::leavesDoubt)
+                    .filter(UncheckedRisks::leavesDoubt)
                     .flatMap(each -> each.kinds().stream())
                     .distinct()
                     .sorted()
-                    .map(Records::word)
+                    .map(JsonRecords::word)
                     .toList();
             return new Entry(
                     application.name(),
-                    application.membership().protocol().map(Records::word).orElse(null),
+                    application.membership().protocol().map(JsonRecords::word).orElse(null),
                     application.instances().count(),
                     offsets.partitions().size(),
                     offsets.lag().isPresent() ? offsets.lag().getAsLong() : null,
@@ -137,29 +137,29 @@ record AuditReport(
                 entries.stream().anyMatch(Entry::mayLoseData),
                 audit.gaps().isEmpty() && entries.stream().allMatch(Entry::complete),
                 audit.gaps(),
-                ignored.stream().sorted().map(Records::word).toList(),
+                ignored.stream().sorted().map(JsonRecords::word).toList(),
                 windowed.stream().sorted().toList(),
                 entries);
     }
 
     /** Removes the doubt whether some changelogs may delete records. The risks that were found in them stay. */
     private static RiskReport confirming(Set<String> windowed, RiskReport report) {
-        List<NotChecked> open = new ArrayList<>();
-        for (NotChecked each : report.notChecked()) {
+        List<UncheckedRisks> open = new ArrayList<>();
+        for (UncheckedRisks each : report.notChecked()) {
             List<String> topics = each.topics().stream()
                     .filter(topic -> !windowed.contains(topic))
                     .toList();
             if (!isAboutKindOfStore(NotCheckedEntry.of(each))) {
                 open.add(each);
             } else if (!topics.isEmpty()) {
-                open.add(new NotChecked(each.cause(), each.kinds(), topics, each.reason(), each.right()));
+                open.add(new UncheckedRisks(each.cause(), each.kinds(), topics, each.reason(), each.right()));
             }
         }
         return new RiskReport(report.risks(), open, report.hasWindows());
     }
 
     private static boolean isAboutKindOfStore(NotCheckedEntry doubt) {
-        return doubt.cause().equals(Records.word(NotChecked.Cause.UNCERTAIN))
+        return doubt.cause().equals(JsonRecords.word(UncheckedRisks.Cause.UNCERTAIN))
                 && !doubt.topics().isEmpty()
                 && CHANGELOG_KINDS.containsAll(doubt.kinds());
     }

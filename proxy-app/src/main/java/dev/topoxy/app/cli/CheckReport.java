@@ -36,7 +36,7 @@ final class CheckReport {
     private static String sentence(Forecast forecast, boolean isLoss) {
         return "With topology.changes: %s, the %s would %s.\n"
                 .formatted(
-                        Baseline.word(forecast.allowed()),
+                        TopologyBaseline.word(forecast.allowed()),
                         forecast.allowed() == TopologyChanges.REJECT ? "broker" : "proxy",
                         forecast.isAccepted()
                                 ? "let this version through" + (isLoss ? " despite the loss" : "")
@@ -64,7 +64,7 @@ final class CheckReport {
             Rejection.of(group, result.diff().consequences())
                     .ifPresent(loss -> json.put("cause", loss.cause()).put("fix", loss.fix()));
             result.forecast()
-                    .ifPresent(forecast -> json.put("topologyChanges", Baseline.word(forecast.allowed()))
+                    .ifPresent(forecast -> json.put("topologyChanges", TopologyBaseline.word(forecast.allowed()))
                             .put("accepted", forecast.isAccepted()));
         });
         try {

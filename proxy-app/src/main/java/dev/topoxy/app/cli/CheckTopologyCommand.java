@@ -70,9 +70,9 @@ final class CheckTopologyCommand extends Command {
         boolean json = choice(options, FORMAT).equals("json");
         String failOn = choice(options, FAIL_ON);
         TopologyFile after = read(options, TOPOLOGY);
-        Optional<Baseline> baseline = options.hasOption(AGAINST)
-                ? Optional.of(Baseline.of(read(options, AGAINST)))
-                : Baseline.fetch(new AdminClient(options, environment), group);
+        Optional<TopologyBaseline> baseline = options.hasOption(AGAINST)
+                ? Optional.of(TopologyBaseline.of(read(options, AGAINST)))
+                : TopologyBaseline.fetch(new AdminClient(options, environment), group);
         if (baseline.isEmpty()) {
             if (!options.hasOption(ALLOW_NEW)) {
                 throw CommandException.failure("the proxy does not know group " + LogText.quoted(group)

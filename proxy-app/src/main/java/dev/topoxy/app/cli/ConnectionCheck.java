@@ -29,7 +29,7 @@ import org.apache.kafka.common.message.ApiVersionsResponseData;
  *
  * @param versions the broker's response, if there is one
  */
-record ConnectionCheck(Finding finding, Optional<ApiVersionsResponseData> versions) {
+record ConnectionCheck(DoctorFinding finding, Optional<ApiVersionsResponseData> versions) {
 
     static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -47,7 +47,7 @@ record ConnectionCheck(Finding finding, Optional<ApiVersionsResponseData> versio
         try (Socket socket = connect(broker, tls)) {
             byte[] response = BrokerSockets.exchange(socket, BrokerSockets.apiVersionsRequest("topoxy-doctor"));
             return new ConnectionCheck(
-                    Finding.yes(SUBJECT, broker + " responds " + (tls.isPresent() ? "with" : "without") + " TLS"),
+                    DoctorFinding.yes(SUBJECT, broker + " responds " + (tls.isPresent() ? "with" : "without") + " TLS"),
                     Optional.of(BrokerSockets.apiVersions(response)));
         } catch (IOException | MalformedFrameException e) {
             return new ConnectionCheck(explain(broker, tls, e), Optional.empty());
@@ -73,42 +73,42 @@ record ConnectionCheck(Finding finding, Optional<ApiVersionsResponseData> versio
                 broker, sockets, tls.map(BrokerTlsSettings::verifyHostname).orElse(true), TIMEOUT);
     }
 
-    private static Finding explain(HostPort broker, Optional<BrokerTlsSettings> tls, Exception failure) {
+    private static DoctorFinding explain(HostPort broker, Optional<BrokerTlsSettings> tls, Exception failure) {
         List<Throwable> causes = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(10)
                 .toList();
         String reason = String.valueOf(causes.get(causes.size() - 1).getMessage());
         if (failure instanceof UnknownHostException) {
-            return Finding.no(
+            return DoctorFinding.no(
                     SUBJECT, "the host of " + broker + " is unknown", "correct the address, or this machine's DNS");
         }
         if (failure instanceof ConnectException
                 || failure instanceof NoRouteToHostException
                 || failure instanceof SocketTimeoutException) {
-            return Finding.no(
+            return DoctorFinding.no(
                     SUBJECT,
                     broker + " does not respond (" + reason + ")",
                     "check the address and the port, and that firewalls let this machine in");
         }
         if (tls.isEmpty()) {
-            return Finding.no(
+            return DoctorFinding.no(
                     SUBJECT,
                     broker + " does not respond like a broker without TLS",
                     "set security.protocol to SSL or SASL_SSL, or correct the port");
         }
         if (causes.stream().anyMatch(CertPathBuilderException.class::isInstance)) {
-            return Finding.no(
+            return DoctorFinding.no(
                     SUBJECT,
                     "the certificate of " + broker + " is not from a trusted CA",
                     "set ssl.truststore.location to the CA certificate of the cluster");
         }
         if (causes.stream().anyMatch(CertificateException.class::isInstance)) {
-            return Finding.no(
+            return DoctorFinding.no(
                     SUBJECT,
                     "the certificate of " + broker + " is not accepted (" + reason + ")",
                     "use a host name that it contains, and check its dates and ssl.truststore.location");
         }
-        return Finding.no(
+        return DoctorFinding.no(
                 SUBJECT,
                 broker + " ended the TLS connection (" + reason + ")",
                 "if it has no TLS, set security.protocol to PLAINTEXT or SASL_PLAINTEXT; otherwise set"

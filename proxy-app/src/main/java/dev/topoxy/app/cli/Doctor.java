@@ -44,7 +44,7 @@ final class Doctor {
     private final KafkaAccess access;
     private final boolean hasClients;
     private final boolean isGateway;
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<DoctorFinding> findings = new ArrayList<>();
 
     Doctor(ClusterConfig cluster, Mode mode) {
         this.cluster = cluster;
@@ -53,9 +53,9 @@ final class Doctor {
         this.access = cluster.access();
     }
 
-    List<Finding> examine() throws InterruptedException {
+    List<DoctorFinding> examine() throws InterruptedException {
         if (cluster.upstream().sendsProxyHeader()) {
-            return List.of(Finding.unknown(
+            return List.of(DoctorFinding.unknown(
                     "connection",
                     "Topoxy's own clients send no PROXY header",
                     "run doctor with an address of the brokers that needs none"));
@@ -78,9 +78,9 @@ final class Doctor {
     }
 
     /** Returns the first reason why Topoxy cannot connect to the brokers or log in, if there is one. */
-    Optional<Finding> whyNoAccess() throws InterruptedException {
+    Optional<DoctorFinding> whyNoAccess() throws InterruptedException {
         return examine().stream()
-                .filter(finding -> finding.answer() == Finding.Answer.NO)
+                .filter(finding -> finding.answer() == DoctorFinding.Answer.NO)
                 .filter(finding ->
                         Set.of(ConnectionCheck.SUBJECT, LOGIN, BROKER_ADDRESSES).contains(finding.subject()))
                 .findFirst();
@@ -93,7 +93,7 @@ final class Doctor {
             boolean storeHasLogin = cluster.kafkaStore()
                     .filter(store -> KafkaTopologyStore.hasOwnConnection(store, access))
                     .isPresent();
-            findings.add(Finding.no(
+            findings.add(DoctorFinding.no(
                             LOGIN,
                             "the brokers require " + String.join(" or ", mechanisms)
                                     + ", and Topoxy has no login of its own",
@@ -113,14 +113,14 @@ final class Doctor {
         }
         try {
             Collection<Node> nodes = admin.describeCluster().nodes().get();
-            findings.add(Finding.yes(
+            findings.add(DoctorFinding.yes(
                     LOGIN,
                     access.login()
                             .map(login -> "accepted with " + login.mechanism())
                             .orElse(access.hasCredentials() ? "with the client certificate" : "not required")));
             AddressChecks addresses = new AddressChecks(cluster);
             findings.add(hasClients ? addresses.brokers(nodes) : addresses.brokersOfViewer(nodes));
-            findings.add(new QueryCheck(cluster, admin).finding());
+            findings.add(new QueryRightsCheck(cluster, admin).finding());
             examineStore();
         } catch (ExecutionException e) {
             findings.add(loginFailure(Objects.requireNonNullElse(e.getCause(), e), server));
@@ -130,29 +130,29 @@ final class Doctor {
     }
 
     /** Quotes no message, because those of login modules and identity providers may contain secrets. */
-    private Finding loginFailure(Throwable failure, HostPort server) {
+    private DoctorFinding loginFailure(Throwable failure, HostPort server) {
         String mechanism = access.login().map(ClientLogin::mechanism).orElse("");
         if (failure instanceof UnsupportedSaslMechanismException) {
-            return Finding.no(
+            return DoctorFinding.no(
                     LOGIN,
                     "the brokers do not offer " + mechanism,
                     "set sasl.mechanism to one of " + ConnectionCheck.mechanisms(server, access.tls()));
         }
         if (failure instanceof IllegalSaslStateException) {
-            return Finding.no(
+            return DoctorFinding.no(
                     LOGIN,
                     server + " expects no login",
                     "set security.protocol to "
                             + KafkaAccess.protocol(access.tls().isPresent(), false) + ", or correct the port");
         }
         if (failure instanceof SaslAuthenticationException) {
-            return Finding.no(
+            return DoctorFinding.no(
                     LOGIN,
                     "the login with " + mechanism + " was rejected",
                     "correct the credentials, and check that they are for this cluster");
         }
         if (failure instanceof TimeoutException) {
-            return Finding.no(
+            return DoctorFinding.no(
                     BROKER_ADDRESSES,
                     server + " responds, but the brokers do not at the addresses that they advertise",
                     "correct advertised.listeners of the brokers, or this machine's DNS and firewalls");
@@ -161,7 +161,7 @@ final class Doctor {
         while (root.getCause() != null) {
             root = root.getCause();
         }
-        return Finding.no(
+        return DoctorFinding.no(
                 LOGIN,
                 "failed with " + root.getClass().getSimpleName(),
                 "check the sasl.* settings and the source of tokens or tickets; TOPOXY_LOG_LEVEL=INFO shows more");
@@ -175,8 +175,8 @@ final class Doctor {
             int colon = topic.text().lastIndexOf(": ");
             findings.add(
                     topic.isUsable()
-                            ? Finding.yes(subject, topic.text())
-                            : Finding.no(
+                            ? DoctorFinding.yes(subject, topic.text())
+                            : DoctorFinding.no(
                                             subject,
                                             topic.text().substring(0, colon),
                                             topic.text().substring(colon + 2))

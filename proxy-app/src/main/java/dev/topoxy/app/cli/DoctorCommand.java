@@ -50,10 +50,10 @@ final class DoctorCommand extends Command {
         config.warnings().forEach(warning -> screen.append("warning: " + warning + "\n"));
         long failures = 0;
         for (ClusterConfig cluster : config.clusters()) {
-            List<Finding> findings = examine(cluster, config.mode(), environment);
+            List<DoctorFinding> findings = examine(cluster, config.mode(), environment);
             screen.append("cluster '" + cluster.name() + "' at " + cluster.access() + "\n");
             findings.forEach(finding -> screen.append(finding.lines()));
-            failures += findings.stream().filter(Finding::isFailure).count();
+            failures += findings.stream().filter(DoctorFinding::isFailure).count();
         }
         if (failures > 0) {
             throw CommandException.rejection(
@@ -68,7 +68,7 @@ final class DoctorCommand extends Command {
         return screen.toString();
     }
 
-    private static List<Finding> examine(ClusterConfig cluster, Mode mode, Map<String, String> environment)
+    private static List<DoctorFinding> examine(ClusterConfig cluster, Mode mode, Map<String, String> environment)
             throws CommandException {
         MutedLog log = new MutedLog(environment);
         try {

@@ -25,42 +25,42 @@ record FeatureChecks(ClusterConfig cluster, ApiVersionsResponseData broker) {
     private static final NavigableMap<Integer, String> RELEASES = new TreeMap<>(
             Map.of(1, "3", 22, "4.0", 26, "4.1", METADATA_LEVEL_4_2, "4.2", 30, "4.3", 31, "4.4 or newer"));
 
-    List<Finding> findings() {
+    List<DoctorFinding> findings() {
         return List.of(version(), streamsProtocol(), metrics(), deployments());
     }
 
-    private Finding version() {
+    private DoctorFinding version() {
         return supportedLevel()
                 .map(RELEASES::floorEntry)
-                .map(release -> Finding.yes("broker version", "Kafka " + release.getValue()))
-                .orElseGet(() -> Finding.unknown(
+                .map(release -> DoctorFinding.yes("broker version", "Kafka " + release.getValue()))
+                .orElseGet(() -> DoctorFinding.unknown(
                         "broker version", "not reported, as by Kafka with ZooKeeper and by other implementations", ""));
     }
 
-    private Finding streamsProtocol() {
+    private DoctorFinding streamsProtocol() {
         String subject = "streams protocol";
         if (hasStreamsProtocol()) {
-            return Finding.yes(subject, "applications can use group.protocol=streams");
+            return DoctorFinding.yes(subject, "applications can use group.protocol=streams");
         }
         // Kafka 4.1 has the protocol as early access, which is not for production.
         String fix = has(ApiKeys.STREAMS_GROUP_HEARTBEAT) && supportedLevel().orElse(0) >= METADATA_LEVEL_4_2
                 ? "upgrade the cluster's feature to streams.version=1, as in docs/quickstart.md"
                 : "upgrade the brokers to Kafka 4.2 or newer";
-        return Finding.no(subject, "applications can only use the classic protocol", fix)
+        return DoctorFinding.no(subject, "applications can only use the classic protocol", fix)
                 .requiredIf(false);
     }
 
-    private Finding metrics() {
+    private DoctorFinding metrics() {
         String subject = "client metrics";
         if (has(ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS)) {
-            return Finding.yes(
+            return DoctorFinding.yes(
                     subject,
                     "the brokers collect them"
                             + (cluster.telemetry().isPresent() ? ", and Topoxy shows those that they ask for" : ""));
         }
         return cluster.telemetry().isPresent()
-                ? Finding.yes(subject, "Topoxy collects them")
-                : Finding.no(
+                ? DoctorFinding.yes(subject, "Topoxy collects them")
+                : DoctorFinding.no(
                                 subject,
                                 "nobody collects them",
                                 "set " + (cluster.monitors() ? "telemetry.enabled" : "monitor.applications")
@@ -68,23 +68,24 @@ record FeatureChecks(ClusterConfig cluster, ApiVersionsResponseData broker) {
                         .requiredIf(false);
     }
 
-    private Finding deployments() {
+    private DoctorFinding deployments() {
         String subject = "deployments";
         TopologyChangeSettings changes = cluster.topologyChanges();
         if (!hasStreamsProtocol()) {
-            return Finding.no(subject, "Topoxy only reviews changed topologies with the streams protocol", "see above")
+            return DoctorFinding.no(
+                            subject, "Topoxy only reviews changed topologies with the streams protocol", "see above")
                     .requiredIf(changes.isEnabled());
         }
         if (level(METADATA_VERSION) >= GroupReset.METADATA_LEVEL_4_3
                 || changes.minBrokerVersion()
                         .filter(release -> release.isAtLeast(GroupReset.FIRST_SAFE_RELEASE))
                         .isPresent()) {
-            return Finding.yes(
+            return DoctorFinding.yes(
                     subject,
                     "changed topologies are safe for these brokers"
                             + (changes.isEnabled() ? "" : "; topology.changes enables them"));
         }
-        return Finding.no(
+        return DoctorFinding.no(
                         subject,
                         "changed topics can damage brokers of 4.2.0, which look like later ones",
                         "when all brokers run " + GroupReset.FIRST_SAFE_RELEASE + " or later, set "

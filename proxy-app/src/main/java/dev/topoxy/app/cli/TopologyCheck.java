@@ -39,7 +39,7 @@ record TopologyCheck(TopologyDiff diff, boolean isRollback, Optional<Forecast> f
     /** Whether a version would be let into its group, with the group's {@code topology.changes}. */
     record Forecast(TopologyChanges allowed, boolean isAccepted) {}
 
-    static TopologyCheck of(String group, Baseline baseline, TopologyFile file) {
+    static TopologyCheck of(String group, TopologyBaseline baseline, TopologyFile file) {
         Set<String> newTopics = TopologyNames.topics(file.written().subtopologies());
         StreamsGroupTopologyDescription running = baseline.running()
                 .description(group, topic -> topic.startsWith(group + "-") && !newTopics.contains(topic));
@@ -111,7 +111,7 @@ record TopologyCheck(TopologyDiff diff, boolean isRollback, Optional<Forecast> f
         return Optional.of(new Consequence(
                 Severity.WARNING,
                 "The broker will reject this version",
-                reason + ". To deploy it, set topology.changes to " + Baseline.word(needed) + "."));
+                reason + ". To deploy it, set topology.changes to " + TopologyBaseline.word(needed) + "."));
     }
 
     private static Map<String, List<Set<String>>> topics(StreamsGroupTopologyDescription description) {

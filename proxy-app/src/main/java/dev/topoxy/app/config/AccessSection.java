@@ -22,35 +22,36 @@ final class AccessSection {
     private static final String TOO_SHORT = "is shorter than " + Token.MIN_LENGTH
             + " characters and could be guessed: create a %s with 'openssl rand -hex 32'";
 
-    private static final Single<String> HEADER =
-            Types.matching("the name of a header", Pattern.compile("[A-Za-z0-9_-]+"), "is not the name of a header");
+    private static final Single<String> HEADER = ValueTypes.matching(
+            "the name of a header", Pattern.compile("[A-Za-z0-9_-]+"), "is not the name of a header");
 
     static final ConfigKey<String> ADMIN_TOKEN = ConfigKey.optional(
             "token",
-            Types.TOKEN,
+            ValueTypes.TOKEN,
             "none",
             "Bearer token of an administrator, with at least " + Token.MIN_LENGTH + " characters. Best set as "
                     + "`${VARIABLE}`. If other machines can reach `listen`, you need this, `tokens`, `sso` or client "
                     + "certificates.");
     static final ConfigKey<Publish> PUBLISH = ConfigKey.of(
             "publish",
-            Types.oneOf(Publish.class),
+            ValueTypes.oneOf(Publish.class),
             "authorized",
             "Who may publish topologies: `authorized` callers, or `anyone` on a port without tokens and `sso`.");
 
     private static final ConfigKey<Role> ROLE =
-            ConfigKey.required("role", Types.oneOf(Role.class), "Each role includes those before it.");
+            ConfigKey.required("role", ValueTypes.oneOf(Role.class), "Each role includes those before it.");
     private static final ConfigKey<List<String>> APPLICATIONS = ConfigKey.optional(
             "applications",
-            Types.APPLICATION_PATTERNS,
+            ValueTypes.APPLICATION_PATTERNS,
             "all",
             "Applications for which the role applies. `*` stands for any text.");
 
     private static final ConfigKey<String> NAME =
-            ConfigKey.required("name", Types.NON_EMPTY_TEXT, "Name of the caller in the log.");
-    private static final ConfigKey<String> TOKEN = ConfigKey.optional("token", Types.TOKEN, "none", "Bearer token.");
+            ConfigKey.required("name", ValueTypes.NON_EMPTY_TEXT, "Name of the caller in the log.");
+    private static final ConfigKey<String> TOKEN =
+            ConfigKey.optional("token", ValueTypes.TOKEN, "none", "Bearer token.");
     private static final ConfigKey<Path> TOKEN_FILE = ConfigKey.optional(
-            "token.file", Types.FILE, "none", "File that contains the token. Changes apply within seconds.");
+            "token.file", ValueTypes.FILE, "none", "File that contains the token. Changes apply within seconds.");
 
     static final Section TOKENS = new Section(
             "admin.tokens[]",
@@ -59,9 +60,12 @@ final class AccessSection {
             List.of());
 
     private static final ConfigKey<List<String>> USERS = ConfigKey.optional(
-            "users", new ListOf<>(Types.NON_EMPTY_TEXT), "none", "Users who get the role. `*` stands for any text.");
+            "users",
+            new ListOf<>(ValueTypes.NON_EMPTY_TEXT),
+            "none",
+            "Users who get the role. `*` stands for any text.");
     private static final ConfigKey<List<String>> GROUPS =
-            ConfigKey.optional("groups", new ListOf<>(Types.NON_EMPTY_TEXT), "none", "Groups that get the role.");
+            ConfigKey.optional("groups", new ListOf<>(ValueTypes.NON_EMPTY_TEXT), "none", "Groups that get the role.");
 
     private static final Section RULES = new Section(
             "admin.sso.roles[]",
@@ -75,12 +79,12 @@ final class AccessSection {
             "Addresses of the reverse proxy.");
     private static final ConfigKey<String> PASSWORD = ConfigKey.optional(
             "password",
-            Types.SECRET,
+            ValueTypes.SECRET,
             "none",
             "Password that the reverse proxy sends in `Authorization: Basic`, with at least " + Token.MIN_LENGTH
                     + " characters. Without it, whoever connects from `trusted` can act as any user.");
     private static final ConfigKey<Path> PASSWORD_FILE = ConfigKey.optional(
-            "password.file", Types.FILE, "none", "File that contains the password. Changes apply within seconds.");
+            "password.file", ValueTypes.FILE, "none", "File that contains the password. Changes apply within seconds.");
     private static final ConfigKey<String> USER_HEADER =
             ConfigKey.of("user.header", HEADER, "X-Forwarded-User", "Header that names the user.");
     private static final ConfigKey<String> GROUPS_HEADER = ConfigKey.of(

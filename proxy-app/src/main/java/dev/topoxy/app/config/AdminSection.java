@@ -25,37 +25,37 @@ final class AdminSection {
             "listen",
             new Single<>(
                     "host:port or none",
-                    text -> text.equalsIgnoreCase("none") ? Optional.empty() : Optional.of(Types.hostPort(text))),
+                    text -> text.equalsIgnoreCase("none") ? Optional.empty() : Optional.of(ValueTypes.hostPort(text))),
             "127.0.0.1:9190",
             "Address for health checks, metrics, the API and the web page. `none` disables them. The environment "
                     + "variable `" + LISTEN_VARIABLE + "` changes the default.");
     private static final ConfigKey<URI> URL = ConfigKey.optional(
             "url",
-            Types.httpUrl("https://topoxy.example.com"),
+            ValueTypes.httpUrl("https://topoxy.example.com"),
             "from `listen`",
             "Address of the web page in a browser, for the links in [alerts](alerts.md).");
     private static final ConfigKey<AdminConfig.Open> OPEN = ConfigKey.of(
             "open",
-            Types.oneOf(AdminConfig.Open.class),
+            ValueTypes.oneOf(AdminConfig.Open.class),
             "health",
             "What is served without a token: `nothing`, `health` (`/livez`, `/readyz`, `/startupz`) or `metrics` "
                     + "(health and `/metrics`). The static files of the web page are always served.");
     static final ConfigKey<ServedApplications> APPLICATIONS = ConfigKey.of(
             "applications",
-            Types.oneOf(ServedApplications.class),
+            ValueTypes.oneOf(ServedApplications.class),
             "all",
             "`all`, or `own` to serve only the applications that connect through this proxy, whatever the caller's"
                     + " role. Set `own` in sidecars that share a store.");
     private static final ConfigKey<List<String>> ALLOWED_HOSTS = ConfigKey.optional(
             "allowed.hosts",
-            Types.HOST_NAMES,
+            ValueTypes.HOST_NAMES,
             "`localhost` and the host of `listen`",
             "Host names that requests without a token may use, in addition to IP addresses. This protects against"
                     + " web sites that access the server through a visitor's browser (DNS rebinding). Not needed with"
                     + " `tls`.");
     private static final ConfigKey<Boolean> INSECURE = ConfigKey.of(
             "insecure",
-            Types.BOOLEAN,
+            ValueTypes.BOOLEAN,
             "false",
             "Set `true` if something else encrypts the traffic from other machines, such as a service mesh. It also "
                     + "allows a port without any token, with a warning.");

@@ -15,7 +15,7 @@ final class ApplicationPatterns implements ValueType<List<String>> {
     private static final Pattern REGULAR_EXPRESSION = Pattern.compile("(^|[-_])\\.\\*|\\.\\+|^\\^|\\$$|[|?\\[\\\\]");
 
     private final ListOf<String> list =
-            new ListOf<>(new Single<>("a pattern like orders-*", Types.NON_EMPTY_TEXT.parser()));
+            new ListOf<>(new Single<>("a pattern like orders-*", ValueTypes.NON_EMPTY_TEXT.parser()));
 
     @Override
     public String description() {

@@ -65,7 +65,7 @@ record BootstrapServers(List<HostPort> addresses, Optional<SecurityProtocol> pro
         }
         String[] parts = text.split("://", 2);
         if (parts.length == 1) {
-            return new Server(Types.hostPort(text), Optional.empty());
+            return new Server(ValueTypes.hostPort(text), Optional.empty());
         }
         SecurityProtocol protocol = Arrays.stream(SecurityProtocol.values())
                 .filter(each -> each.name.equalsIgnoreCase(parts[0]))
@@ -73,6 +73,6 @@ record BootstrapServers(List<HostPort> addresses, Optional<SecurityProtocol> pro
                 .orElseThrow(() -> new IllegalArgumentException(
                         "has a scheme that does not tell whether the brokers use" + " TLS: use one of "
                                 + String.join(", ", SecurityProtocol.names()) + ", or only host:port"));
-        return new Server(Types.hostPort(parts[1].replaceFirst("/$", "")), Optional.of(protocol));
+        return new Server(ValueTypes.hostPort(parts[1].replaceFirst("/$", "")), Optional.of(protocol));
     }
 }

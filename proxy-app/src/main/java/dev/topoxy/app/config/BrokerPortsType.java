@@ -36,7 +36,7 @@ final class BrokerPortsType implements ValueType<NodePorts> {
         mapping.entries().forEach((key, entry) -> {
             String entryPath = path + "." + key;
             try {
-                int nodeId = Types.number(key, "a node id", 0, Integer.MAX_VALUE);
+                int nodeId = ValueTypes.number(key, "a node id", 0, Integer.MAX_VALUE);
                 PORT.read(entry.value(), entryPath, errors).ifPresent(port -> {
                     if (ports.containsValue(port)) {
                         errors.add(
@@ -69,6 +69,6 @@ final class BrokerPortsType implements ValueType<NodePorts> {
     }
 
     private static int port(String text) {
-        return Types.number(text, "a port", 1, 65535);
+        return ValueTypes.number(text, "a port", 1, 65535);
     }
 }

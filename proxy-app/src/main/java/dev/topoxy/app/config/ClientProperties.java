@@ -186,7 +186,7 @@ final class ClientProperties {
     }
 
     Optional<SecurityProtocol> protocol() {
-        return get(PROTOCOL, Types.oneOf(List.of(SecurityProtocol.values()), protocol -> protocol.name));
+        return get(PROTOCOL, ValueTypes.oneOf(List.of(SecurityProtocol.values()), protocol -> protocol.name));
     }
 
     /** Returns the value, or empty if it is missing or invalid. */

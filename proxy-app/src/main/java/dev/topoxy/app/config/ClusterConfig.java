@@ -7,7 +7,7 @@ import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.lineage.OpenLineageSettings;
 import dev.topoxy.filters.description.plugin.ServiceSetup;
 import dev.topoxy.filters.support.KafkaAccess;
-import dev.topoxy.monitor.model.expectation.Norms;
+import dev.topoxy.monitor.model.expectation.DeclaredLimitsByPattern;
 import dev.topoxy.monitor.observe.telemetry.TelemetrySettings;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +26,7 @@ import java.util.Optional;
  * @param queries whether Topoxy asks the brokers for offsets itself
  * @param discover whether Topoxy also lists the applications that do not connect through it
  * @param exportDiscovered whether it exports their lag
- * @param norms what is normal for its applications
+ * @param declaredLimits what is normal for its applications
  */
 public record ClusterConfig(
         String name,
@@ -43,7 +43,7 @@ public record ClusterConfig(
         boolean queries,
         boolean discover,
         boolean exportDiscovered,
-        Norms norms) {
+        DeclaredLimitsByPattern declaredLimits) {
 
     /** Returns whether descriptions are in the store that all proxies of a fleet share. */
     boolean hasSharedStore() {

@@ -17,7 +17,7 @@ import dev.topoxy.filters.deploy.TopologyChanges;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.lineage.OpenLineageSettings;
 import dev.topoxy.filters.support.KafkaAccess;
-import dev.topoxy.monitor.model.expectation.Norms;
+import dev.topoxy.monitor.model.expectation.DeclaredLimitsByPattern;
 import dev.topoxy.monitor.observe.telemetry.TelemetrySettings;
 import dev.topoxy.monitor.share.fleet.Mode;
 import io.netty.util.NetUtil;
@@ -40,7 +40,7 @@ final class ClusterSection {
 
     static final ConfigKey<String> NAME = ConfigKey.of(
             "name",
-            Types.matching(
+            ValueTypes.matching(
                     "a name",
                     Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}"),
                     "is not a name: specify up to 100 letters, digits, '.', '_' or '-'"),
@@ -53,54 +53,54 @@ final class ClusterSection {
             "Addresses of one or more brokers of the cluster. `SSL://` or `SASL_SSL://` before them enables TLS.");
     static final ConfigKey<HostPort> LISTEN = ConfigKey.of(
             "listen",
-            Types.HOST_PORT,
+            ValueTypes.HOST_PORT,
             "127.0.0.1:19092",
             "Address that clients use as `bootstrap.servers`. The ports of the brokers are opened on the same "
                     + "host.");
     static final ConfigKey<HostPort> ADVERTISED = ConfigKey.optional(
             "advertised",
-            Types.HOST_PORT,
+            ValueTypes.HOST_PORT,
             "as `listen`",
             "Address that clients connect to, if it differs from `listen`. Required if `listen` is a wildcard address."
                     + " If the ports differ, the advertised ports of the brokers are shifted by the same amount.");
     private static final ConfigKey<Integer> MAX_CONNECTIONS = ConfigKey.of(
             "max.connections",
-            Types.integer("a number of connections", 0, Integer.MAX_VALUE),
+            ValueTypes.integer("a number of connections", 0, Integer.MAX_VALUE),
             "0",
             "Maximum number of open client connections to this cluster. `0` means no limit.");
 
     private static final ConfigKey<Boolean> REPAIRS = ConfigKey.of(
             "streams.repairs",
-            Types.BOOLEAN,
+            ValueTypes.BOOLEAN,
             "true",
             "Whether Topoxy [repairs](operations.md#repairs-of-the-streams-protocol) faults that a broken connection"
                     + " causes with `group.protocol=streams`, such as a lost assignment.");
     static final ConfigKey<Boolean> MONITOR = ConfigKey.of(
             "monitor.applications",
-            Types.BOOLEAN,
+            ValueTypes.BOOLEAN,
             "true",
             "Whether Topoxy watches applications for lag, problems and risks. Topology descriptions and deployments"
                     + " also work [without monitoring](operations.md#without-monitoring).");
     static final ConfigKey<Boolean> QUERIES = ConfigKey.of(
             "broker.queries",
-            Types.BOOLEAN,
+            ValueTypes.BOOLEAN,
             "true",
             "Whether Topoxy asks the brokers for the [lag](applications.md#lag) of stopped and blocked applications, and for what shows [risks](risks.md).");
 
     static final ConfigKey<Boolean> DISCOVER = ConfigKey.of(
             "discover",
-            Types.BOOLEAN,
+            ValueTypes.BOOLEAN,
             "false",
             "Whether Topoxy also [lists](applications.md#discovery) the Streams applications that do not connect"
                     + " through it.");
 
     static final ConfigKey<Boolean> EXPORT_DISCOVERED = ConfigKey.of(
             "export.discovered",
-            Types.BOOLEAN,
+            ValueTypes.BOOLEAN,
             "false",
             "Whether Prometheus also gets the lag of discovered applications. Set it in one process only.");
 
-    private static final Single<TopologyChanges> ALLOWED_CHANGES = Types.oneOf(TopologyChanges.class);
+    private static final Single<TopologyChanges> ALLOWED_CHANGES = ValueTypes.oneOf(TopologyChanges.class);
 
     private static final ConfigKey<TopologyChanges> CHANGES = ConfigKey.of(
             TopologyChangeSettings.CHANGES_NAME,
@@ -118,7 +118,7 @@ final class ClusterSection {
                     + " stands for any text. If several patterns match, the most specific one applies.");
     private static final ConfigKey<Duration> CHANGES_TIMEOUT = ConfigKey.of(
             TopologyChangeSettings.TIMEOUT_NAME,
-            Types.millis(1, Integer.MAX_VALUE),
+            ValueTypes.millis(1, Integer.MAX_VALUE),
             String.valueOf(TopologyChangeSettings.DEFAULT_TIMEOUT.toMillis()),
             "Time that new instances with a changed topology wait for the last old instance to stop. After that, they"
                     + " are rejected.");
@@ -131,7 +131,7 @@ final class ClusterSection {
                     + " therefore rejected unless this is `4.2.1` or later.");
     private static final ConfigKey<ProxyProtocolPolicy.Mode> PROXY_PROTOCOL = ConfigKey.of(
             "proxy.protocol",
-            Types.oneOf(ProxyProtocolPolicy.Mode.class),
+            ValueTypes.oneOf(ProxyProtocolPolicy.Mode.class),
             "off",
             "Whether load balancers in front of the proxy send a PROXY protocol header (version 1 or 2) with the "
                     + "client's address: `off`, `allowed` or `required`.");
@@ -152,7 +152,7 @@ final class ClusterSection {
                     + ". Of two nodes with the same port, the second one gets it when the first is no longer running.");
     private static final ConfigKey<Integer> FIRST_NODE_ID = ConfigKey.of(
             "node.id.first",
-            Types.integer("a node id", 0, Integer.MAX_VALUE),
+            ValueTypes.integer("a node id", 0, Integer.MAX_VALUE),
             "0",
             "Node id of the first port in the range `ports`.");
     private static final ConfigKey<NodeNames> HOSTS = ConfigKey.optional(
@@ -206,7 +206,7 @@ final class ClusterSection {
 
     private ClusterSection() {}
 
-    static Cluster read(SectionReader cluster, String name, Mode mode, Norms norms) {
+    static Cluster read(SectionReader cluster, String name, Mode mode, DeclaredLimitsByPattern declaredLimits) {
         SectionReader topology = cluster.section(TopologySection.SECTION);
         Optional<Path> pluginsDirectory = TopologySection.pluginsDirectory(topology);
         UpstreamSection.Upstream brokers = UpstreamSection.read(cluster, pluginsDirectory);
@@ -263,7 +263,7 @@ final class ClusterSection {
                         queries,
                         discover,
                         exportDiscovered,
-                        norms)));
+                        declaredLimits)));
     }
 
     private static void checkAddresses(

@@ -26,24 +26,24 @@ final class EndpointSettings {
     private static final String AUTHORIZATION = "Authorization";
 
     private static final ConfigKey<String> TOKEN = ConfigKey.optional(
-            "token", Types.TOKEN, "none", "Bearer token. Best set as `${VARIABLE}`. Use it with https only.");
+            "token", ValueTypes.TOKEN, "none", "Bearer token. Best set as `${VARIABLE}`. Use it with https only.");
     private static final ConfigKey<String> USERNAME = ConfigKey.optional(
-            "username", Types.NON_EMPTY_TEXT, "none", "User name for Basic authentication, instead of `token`.");
+            "username", ValueTypes.NON_EMPTY_TEXT, "none", "User name for Basic authentication, instead of `token`.");
     private static final ConfigKey<String> PASSWORD = ConfigKey.optional(
-            "password", Types.SECRET, "none", "Password for Basic authentication. Best set as `${VARIABLE}`.");
+            "password", ValueTypes.SECRET, "none", "Password for Basic authentication. Best set as `${VARIABLE}`.");
     private static final ConfigKey<Map<String, String>> HEADERS = ConfigKey.optional(
             "headers",
-            new MapOf<>("values", Types.TEXT),
+            new MapOf<>("values", ValueTypes.TEXT),
             "none",
             "Further headers of each request, such as `api-key`. Their values are never logged.");
     private static final ConfigKey<HostPort> PROXY = ConfigKey.optional(
             "proxy",
-            new Single<>("host:port", text -> Types.HOST_PORT.parser().apply(text.replaceAll("^http://|/$", ""))),
+            new Single<>("host:port", text -> ValueTypes.HOST_PORT.parser().apply(text.replaceAll("^http://|/$", ""))),
             "as in Java's `https.proxyHost`",
             "HTTP proxy through which the server is reached.");
     private static final ConfigKey<Duration> TIMEOUT = ConfigKey.of(
             "timeout.ms",
-            Types.millis(1, Types.HOUR_MS),
+            ValueTypes.millis(1, ValueTypes.HOUR_MS),
             String.valueOf(HttpEndpoint.DEFAULT_TIMEOUT.toMillis()),
             "Time limit for a request.");
 
@@ -62,7 +62,7 @@ final class EndpointSettings {
                 path,
                 help,
                 ConfigKey.required(
-                        "url", Types.HTTP_URL, "URL that receives POST requests, such as `" + example + "`."),
+                        "url", ValueTypes.HTTP_URL, "URL that receives POST requests, such as `" + example + "`."),
                 more,
                 List.of());
     }

@@ -1,6 +1,6 @@
 package dev.topoxy.app.config;
 
-import dev.topoxy.monitor.model.expectation.Norms;
+import dev.topoxy.monitor.model.expectation.DeclaredLimitsByPattern;
 import dev.topoxy.monitor.report.alert.AlertSettings;
 import java.util.stream.Stream;
 
@@ -25,7 +25,7 @@ final class MonitorWarnings {
         cluster.optionalSection(TelemetrySection.SECTION)
                 .filter(telemetry -> telemetry.getOrDefault(TelemetrySection.ENABLED))
                 .ifPresent(telemetry -> telemetry.warn(NO_EFFECT));
-        if (!config.norms().equals(Norms.NONE)) {
+        if (!config.declaredLimits().equals(DeclaredLimitsByPattern.NONE)) {
             cluster.warn(ClusterSection.MONITOR, "is false, so the section normal has no effect on this cluster");
         }
         if (!alerts.routes().isEmpty()) {

@@ -4,8 +4,8 @@ import dev.topoxy.app.config.ValueType.ListOf;
 import dev.topoxy.app.config.ValueType.Single;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.risk.Risk;
-import dev.topoxy.monitor.model.expectation.Norm;
-import dev.topoxy.monitor.model.expectation.Norms;
+import dev.topoxy.monitor.model.expectation.DeclaredLimits;
+import dev.topoxy.monitor.model.expectation.DeclaredLimitsByPattern;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,12 +31,15 @@ final class NormalSection {
 
     /** Long enough for a job that runs once a year. */
     private static final ValueType<Duration> LIMIT =
-            Types.millis(1000, Duration.ofDays(400).toMillis());
+            ValueTypes.millis(1000, Duration.ofDays(400).toMillis());
 
     static final ConfigKey<List<String>> APPLICATIONS =
-            ConfigKey.required("applications", Types.APPLICATION_PATTERNS, "`*` stands for any text.");
+            ConfigKey.required("applications", ValueTypes.APPLICATION_PATTERNS, "`*` stands for any text.");
     static final ConfigKey<List<String>> CLUSTERS = ConfigKey.optional(
-            "clusters", new ListOf<>(Types.NON_EMPTY_TEXT), "all", "Names of the clusters in which the entry applies.");
+            "clusters",
+            new ListOf<>(ValueTypes.NON_EMPTY_TEXT),
+            "all",
+            "Names of the clusters in which the entry applies.");
     static final ConfigKey<Duration> MAX_DELAY = ConfigKey.optional(
             "max.delay.ms", LIMIT, "learned", "Time that records may wait while the application runs.");
     static final ConfigKey<Duration> MAX_STOPPED = ConfigKey.optional(
@@ -71,31 +74,32 @@ final class NormalSection {
     }
 
     /** Returns the declared limits of each of the clusters with these names. */
-    static Map<String, Norms> read(SectionReader root, List<String> clusters) {
-        Map<String, List<Norms.Entry>> entries = new HashMap<>();
+    static Map<String, DeclaredLimitsByPattern> read(SectionReader root, List<String> clusters) {
+        Map<String, List<DeclaredLimitsByPattern.Entry>> entries = new HashMap<>();
         clusters.forEach(cluster -> entries.put(cluster, new ArrayList<>()));
         for (SectionReader entry : root.list(SECTION)) {
-            Norm norm = norm(entry);
+            DeclaredLimits declaredLimits = declaredLimits(entry);
             List<String> patterns = entry.get(APPLICATIONS).orElse(List.of());
             for (String cluster : entry.get(CLUSTERS).orElse(clusters)) {
-                List<Norms.Entry> ofCluster = entries.get(cluster);
+                List<DeclaredLimitsByPattern.Entry> ofCluster = entries.get(cluster);
                 if (ofCluster == null) {
                     entry.error(
                             CLUSTERS, "'" + cluster + "' is not a cluster: use one of " + String.join(", ", clusters));
                 } else {
-                    patterns.forEach(pattern -> ofCluster.add(new Norms.Entry(pattern, norm)));
+                    patterns.forEach(
+                            pattern -> ofCluster.add(new DeclaredLimitsByPattern.Entry(pattern, declaredLimits)));
                 }
             }
         }
         return entries.entrySet().stream()
-                .collect(Collectors.toMap(Map.Entry::getKey, each -> new Norms(each.getValue())));
+                .collect(Collectors.toMap(Map.Entry::getKey, each -> new DeclaredLimitsByPattern(each.getValue())));
     }
 
-    private static Norm norm(SectionReader entry) {
+    private static DeclaredLimits declaredLimits(SectionReader entry) {
         if (entry.isMap() && !entry.has(MAX_DELAY) && !entry.has(MAX_STOPPED) && !entry.has(IGNORE)) {
             entry.error("has no effect: specify max.delay.ms, max.stopped.ms or ignore");
         }
-        return new Norm(
+        return new DeclaredLimits(
                 entry.get(MAX_DELAY),
                 entry.get(MAX_STOPPED),
                 Set.copyOf(entry.get(IGNORE).orElse(List.of())));

@@ -6,7 +6,7 @@ import dev.topoxy.core.server.DrainSettings;
 import dev.topoxy.core.server.RelaySettings;
 import dev.topoxy.core.server.TcpTimeouts;
 import dev.topoxy.filters.description.plugin.StartPolicy;
-import dev.topoxy.monitor.model.expectation.Norms;
+import dev.topoxy.monitor.model.expectation.DeclaredLimitsByPattern;
 import dev.topoxy.monitor.report.alert.AlertSettings;
 import dev.topoxy.monitor.share.fleet.Mode;
 import io.netty.util.internal.PlatformDependent;
@@ -21,104 +21,107 @@ final class ProxySection {
 
     private static final ConfigKey<Integer> MAX_REQUEST_BYTES = ConfigKey.of(
             "socket.request.max.bytes",
-            Types.bytes(1024, Integer.MAX_VALUE),
+            ValueTypes.bytes(1024, Integer.MAX_VALUE),
             "104857600",
             "Largest request that a client may send, in bytes. A larger request closes the connection.");
     private static final ConfigKey<Duration> CONNECT_TIMEOUT = ConfigKey.of(
             "connect.timeout.ms",
-            Types.millis(1, Types.HOUR_MS),
+            ValueTypes.millis(1, ValueTypes.HOUR_MS),
             "10000",
             "Time limit for resolving the name of a broker, and for connecting to one of its addresses.");
     private static final ConfigKey<Duration> HANDSHAKE_TIMEOUT = ConfigKey.of(
             "handshake.timeout.ms",
-            Types.millis(1, Types.HOUR_MS),
+            ValueTypes.millis(1, ValueTypes.HOUR_MS),
             "10000",
             "Time limit for each of these steps: a client's PROXY header and TLS handshake, a client's first "
                     + "complete request, and a broker's TLS handshake and login.");
     private static final ConfigKey<Integer> EVENT_LOOP_THREADS = ConfigKey.of(
             "event.loop.threads",
-            Types.integer("a number of threads", 0, 1024),
+            ValueTypes.integer("a number of threads", 0, 1024),
             "0",
             "Number of threads that relay data. `0` means one per processor, or two with the Java options of a sidecar.");
 
     private static final ConfigKey<Duration> SHUTDOWN_DELAY = ConfigKey.of(
             "shutdown.delay.ms",
-            Types.millis(0, Types.HOUR_MS),
+            ValueTypes.millis(0, ValueTypes.HOUR_MS),
             "0",
             "Time between SIGTERM and the start of the shutdown. During this time the proxy reports that it is not"
                     + " ready, but still accepts connections. In Kubernetes, set 10000 so that endpoints are updated "
                     + "first.");
     private static final ConfigKey<Duration> SHUTDOWN_DEADLINE = ConfigKey.of(
             "shutdown.deadline.ms",
-            Types.millis(0, Types.HOUR_MS),
+            ValueTypes.millis(0, ValueTypes.HOUR_MS),
             "20000",
             "Time that pending requests have to finish during a shutdown. A sidecar relays for this long, unless its"
                     + " application disconnects sooner. Remaining connections are then closed. See [Stopping](operations.md#stopping).");
 
     private static final ConfigKey<Integer> MAX_CONNECTIONS = ConfigKey.of(
             "max.connections",
-            Types.integer("a number of connections", 0, Integer.MAX_VALUE),
+            ValueTypes.integer("a number of connections", 0, Integer.MAX_VALUE),
             "0",
             "Maximum number of open client connections. Further connections are closed immediately. With `0`, only "
                     + "the [heap](operations.md#heap) limits them. Each connection needs two file descriptors.");
     private static final ConfigKey<Integer> MAX_CONNECTIONS_PER_IP = ConfigKey.of(
             "max.connections.per.ip",
-            Types.integer("a number of connections", 0, Integer.MAX_VALUE),
+            ValueTypes.integer("a number of connections", 0, Integer.MAX_VALUE),
             "0",
             "Maximum number of open connections per client IP address. `0` means no limit.");
     private static final ConfigKey<Integer> MAX_IN_FLIGHT_REQUESTS = ConfigKey.of(
             "max.in.flight.requests.per.connection",
-            Types.integer("a number of requests", 1, 1_000_000),
+            ValueTypes.integer("a number of requests", 1, 1_000_000),
             "1000",
             "Maximum number of pending requests per connection. At the limit, the proxy stops reading from the "
                     + "client until half of the responses have been sent.");
     private static final ConfigKey<Integer> QUEUED_MAX_REQUEST_BYTES = ConfigKey.of(
             "queued.max.request.bytes",
-            Types.bytes(1, Integer.MAX_VALUE),
+            ValueTypes.bytes(1, Integer.MAX_VALUE),
             "67108864",
             "Memory for incomplete requests that the proxy has to read as a whole, shared by all connections. At the"
                     + " limit, the proxy stops reading from connections that need more, and closes those that send less"
                     + " than 16 KiB per second. The default is at most a quarter of the direct memory.");
     private static final ConfigKey<Duration> REQUEST_STALL_TIMEOUT = ConfigKey.of(
             "request.stall.timeout.ms",
-            Types.millis(1, Types.HOUR_MS),
+            ValueTypes.millis(1, ValueTypes.HOUR_MS),
             "30000",
             "Time that a client may pause in the middle of a request before the connection is closed. Also the time "
                     + "that either side may delay the end of a connection.");
     private static final ConfigKey<Duration> MAX_IDLE = ConfigKey.of(
             "connections.max.idle.ms",
-            Types.millis(0, Integer.MAX_VALUE),
+            ValueTypes.millis(0, Integer.MAX_VALUE),
             "0",
             "Time after which an idle connection is closed. `0` leaves this to the brokers.");
     private static final ConfigKey<Duration> GC_PAUSE = ConfigKey.of(
             "gc.pause.ms.per.minute",
-            Types.millis(0, 60_000),
+            ValueTypes.millis(0, 60_000),
             "100",
             "Time per minute that long garbage collections may pause the proxy. Above it, clients that keep sending"
                     + " very large requests are throttled. `0` disables this.");
 
     private static final ConfigKey<Duration> KEEPALIVE_IDLE = ConfigKey.of(
             "keepalive.idle.ms",
-            Types.millis(1000, Types.HOUR_MS),
+            ValueTypes.millis(1000, ValueTypes.HOUR_MS),
             "60000",
             "Idle time after which the kernel sends the first keep-alive probe.");
     private static final ConfigKey<Duration> KEEPALIVE_INTERVAL = ConfigKey.of(
-            "keepalive.interval.ms", Types.millis(1000, Types.HOUR_MS), "10000", "Time between two keep-alive probes.");
+            "keepalive.interval.ms",
+            ValueTypes.millis(1000, ValueTypes.HOUR_MS),
+            "10000",
+            "Time between two keep-alive probes.");
     private static final ConfigKey<Integer> KEEPALIVE_COUNT = ConfigKey.of(
             "keepalive.count",
-            Types.integer("a number of probes", 1, 127),
+            ValueTypes.integer("a number of probes", 1, 127),
             "3",
             "Number of unanswered keep-alive probes after which the connection is closed.");
     private static final ConfigKey<Duration> BROKER_USER_TIMEOUT = ConfigKey.of(
             "broker.user.timeout.ms",
-            Types.millis(0, Types.HOUR_MS),
+            ValueTypes.millis(0, ValueTypes.HOUR_MS),
             "60000",
             "Time that data sent to a broker may remain unacknowledged before the connection is closed "
                     + "(`TCP_USER_TIMEOUT`). `0` means the kernel's default of about 15 minutes. On Linux this value "
                     + "replaces `keepalive.count` for broker connections.");
     private static final ConfigKey<Duration> CLIENT_USER_TIMEOUT = ConfigKey.of(
             "client.user.timeout.ms",
-            Types.millis(0, Types.HOUR_MS),
+            ValueTypes.millis(0, ValueTypes.HOUR_MS),
             "0",
             "Time that data sent to a client may remain unacknowledged before the connection is closed. `0` means the"
                     + " kernel's default. Consumers that pause between polls also stop acknowledging data, so set this"
@@ -151,7 +154,7 @@ final class ProxySection {
 
     static final ConfigKey<Mode> MODE = ConfigKey.of(
             "mode",
-            Types.oneOf(Mode.class),
+            ValueTypes.oneOf(Mode.class),
             "gateway",
             "`gateway`, `sidecar` or `viewer`. See [Several proxies](concepts.md#several-proxies). The environment"
                     + " variable `"
@@ -159,7 +162,7 @@ final class ProxySection {
 
     private static final ConfigKey<Boolean> FAIL_FAST = ConfigKey.optional(
             "startup.fail.fast",
-            Types.BOOLEAN,
+            ValueTypes.BOOLEAN,
             "`false` for a sidecar, otherwise `true`",
             "Whether the proxy stops if the brokers refuse the `kafka` store, or if a plugin does not start. With `false`, it"
                     + " relays traffic and retries. See [Failures](stores.md#failures).");
@@ -293,13 +296,17 @@ final class ProxySection {
         List<String> names = clusters.stream()
                 .map(cluster -> cluster.getOrDefault(ClusterSection.NAME))
                 .toList();
-        Map<String, Norms> norms = NormalSection.read(root, names);
+        Map<String, DeclaredLimitsByPattern> declaredLimits = NormalSection.read(root, names);
         List<Cluster> read = IntStream.range(0, clusters.size())
                 .mapToObj(i -> ClusterSection.read(
-                        clusters.get(i), names.get(i), mode, norms.getOrDefault(names.get(i), Norms.NONE)))
+                        clusters.get(i),
+                        names.get(i),
+                        mode,
+                        declaredLimits.getOrDefault(names.get(i), DeclaredLimitsByPattern.NONE)))
                 .toList();
         if (mode != Mode.VIEWER) {
-            read.forEach(cluster -> cluster.config().ifPresent(config -> SharedLogin.check(cluster.reader(), config)));
+            read.forEach(cluster ->
+                    cluster.config().ifPresent(config -> SharedLoginWarnings.check(cluster.reader(), config)));
         }
         return read;
     }

@@ -10,7 +10,7 @@ import static org.apache.kafka.common.config.SaslConfigs.SASL_OAUTHBEARER_TOKEN_
 import dev.topoxy.core.broker.LoginSettings;
 import dev.topoxy.core.tls.Secret;
 import dev.topoxy.filters.support.ClientLogin;
-import dev.topoxy.filters.support.ClientSecurity;
+import dev.topoxy.filters.support.ClientSecurityValidator;
 import dev.topoxy.filters.support.KafkaAccess;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -122,10 +122,12 @@ final class SaslProperties {
     /** Validates the settings at once, because Kafka's own messages about a JAAS entry may quote the password. */
     private Optional<ClientLogin> written(String mechanism, KafkaAccess.Plugins plugins) {
         ClientLogin login = new ClientLogin.Written(mechanism, secrets());
-        Optional<ClientSecurity.InvalidSetting> problem;
+        Optional<ClientSecurityValidator.InvalidSetting> problem;
         try {
             problem = new KafkaAccess("localhost:9092", Optional.empty(), Optional.of(login), plugins)
-                    .create(Map.of(), settings -> new ClientSecurity(new AdminClientConfig(settings)).problem());
+                    .create(
+                            Map.of(),
+                            settings -> new ClientSecurityValidator(new AdminClientConfig(settings)).problem());
         } catch (KafkaException e) {
             String message = String.valueOf(e.getMessage());
             String key = values.keySet().stream()

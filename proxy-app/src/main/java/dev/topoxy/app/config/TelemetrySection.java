@@ -14,15 +14,18 @@ import java.util.regex.Pattern;
 final class TelemetrySection {
 
     static final ConfigKey<Boolean> ENABLED = ConfigKey.of(
-            "enabled", Types.BOOLEAN, "true", "Whether Topoxy requests metrics from clients if the brokers do not.");
+            "enabled",
+            ValueTypes.BOOLEAN,
+            "true",
+            "Whether Topoxy requests metrics from clients if the brokers do not.");
     private static final ConfigKey<Duration> INTERVAL = ConfigKey.of(
             "interval.ms",
-            Types.millis(1000, Types.HOUR_MS),
+            ValueTypes.millis(1000, ValueTypes.HOUR_MS),
             String.valueOf(TelemetrySettings.DEFAULT_INTERVAL.toMillis()),
             "Time between two reports of a client.");
     private static final ConfigKey<List<String>> METRICS = ConfigKey.optional(
             "metrics",
-            new ListOf<>(Types.matching(
+            new ListOf<>(ValueTypes.matching(
                     "a prefix of metric names",
                     Pattern.compile("[a-z0-9._]{1,200}|\\*"),
                     "is not a prefix of metric names: use a value like org.apache.kafka.consumer., or * for all")),
@@ -31,7 +34,7 @@ final class TelemetrySection {
                     + "`org.apache.kafka.consumer.coordinator.`. `*` requests all metrics.");
     private static final ConfigKey<Boolean> PROMETHEUS = ConfigKey.of(
             "prometheus",
-            Types.BOOLEAN,
+            ValueTypes.BOOLEAN,
             "true",
             "Whether `/metrics/applications` exports the live metrics of this cluster.");
 

@@ -28,46 +28,52 @@ final class TlsSection {
 
     private static final ConfigKey<Path> KEYSTORE = ConfigKey.optional(
             "ssl.keystore.location",
-            Types.FILE,
+            ValueTypes.FILE,
             "none",
             "Keystore with the private key and its certificates, in PKCS12, JKS or PEM format. The format is "
                     + "detected. If it has several keys, the one that fits the peer is used.");
     private static final ConfigKey<String> KEYSTORE_PASSWORD = ConfigKey.optional(
-            "ssl.keystore.password", Types.SECRET, "none", "Password of the keystore. Best set as `${VARIABLE}`.");
+            "ssl.keystore.password", ValueTypes.SECRET, "none", "Password of the keystore. Best set as `${VARIABLE}`.");
     private static final ConfigKey<Path> KEYSTORE_PASSWORD_FILE = ConfigKey.optional(
-            "ssl.keystore.password.file", Types.FILE, "none", "File that contains the password of the keystore.");
+            "ssl.keystore.password.file", ValueTypes.FILE, "none", "File that contains the password of the keystore.");
     private static final ConfigKey<List<Path>> CERTIFICATES = ConfigKey.optional(
             "ssl.certificate.location",
-            new ListOf<>(Types.FILE),
+            new ListOf<>(ValueTypes.FILE),
             "none",
             "PEM file with the certificate chain, such as `tls.crt`. Use it with `ssl.key.location` instead of a "
                     + "keystore. Several files serve several host names.");
     private static final ConfigKey<List<Path>> KEYS = ConfigKey.optional(
             "ssl.key.location",
-            new ListOf<>(Types.FILE),
+            new ListOf<>(ValueTypes.FILE),
             "none",
             "PEM file with the private key for `ssl.certificate.location`, such as `tls.key` (PKCS8, PKCS1 or"
                     + " SEC1).");
     private static final ConfigKey<String> KEY_PASSWORD = ConfigKey.optional(
             "ssl.key.password",
-            Types.SECRET,
+            ValueTypes.SECRET,
             "as `ssl.keystore.password`",
             "Password of an encrypted private key. Best set as `${VARIABLE}`.");
     private static final ConfigKey<Path> KEY_PASSWORD_FILE = ConfigKey.optional(
-            "ssl.key.password.file", Types.FILE, "none", "File that contains the password of the private key.");
+            "ssl.key.password.file", ValueTypes.FILE, "none", "File that contains the password of the private key.");
     private static final ConfigKey<Path> TRUSTSTORE = ConfigKey.optional(
             "ssl.truststore.location",
-            Types.FILE,
+            ValueTypes.FILE,
             "Java's CA certificates",
             "Truststore with the CA certificates that the peer's certificate is verified against, in PEM, PKCS12 "
                     + "or JKS format.");
     private static final ConfigKey<String> TRUSTSTORE_PASSWORD = ConfigKey.optional(
-            "ssl.truststore.password", Types.SECRET, "none", "Password of the truststore. Best set as `${VARIABLE}`.");
+            "ssl.truststore.password",
+            ValueTypes.SECRET,
+            "none",
+            "Password of the truststore. Best set as `${VARIABLE}`.");
     private static final ConfigKey<Path> TRUSTSTORE_PASSWORD_FILE = ConfigKey.optional(
-            "ssl.truststore.password.file", Types.FILE, "none", "File that contains the password of the truststore.");
+            "ssl.truststore.password.file",
+            ValueTypes.FILE,
+            "none",
+            "File that contains the password of the truststore.");
     private static final ConfigKey<List<String>> PROTOCOLS = ConfigKey.of(
             "ssl.enabled.protocols",
-            new ListOf<>(Types.oneOf(TlsSettings.DEFAULT_PROTOCOLS, word -> word)),
+            new ListOf<>(ValueTypes.oneOf(TlsSettings.DEFAULT_PROTOCOLS, word -> word)),
             String.join(",", TlsSettings.DEFAULT_PROTOCOLS),
             "Enabled TLS versions.");
     private static final ConfigKey<List<String>> CIPHER_SUITES = ConfigKey.optional(
@@ -77,7 +83,7 @@ final class TlsSection {
             "Enabled cipher suites, in order of preference.");
     private static final ConfigKey<ClientAuthentication> CLIENT_AUTH = ConfigKey.of(
             "ssl.client.auth",
-            Types.oneOf(ClientAuthentication.class),
+            ValueTypes.oneOf(ClientAuthentication.class),
             "none",
             "Whether clients must present a certificate: `none`, `requested` or `required`.");
     private static final ConfigKey<String> PRINCIPAL_MAPPING_RULES = ConfigKey.of(
@@ -87,17 +93,17 @@ final class TlsSection {
             "Rules that map the name in a client certificate to a user name, in Kafka's syntax.");
     private static final ConfigKey<String> HOSTNAME_CHECK = ConfigKey.of(
             "ssl.endpoint.identification.algorithm",
-            Types.oneOf(List.of("https", "none"), word -> word),
+            ValueTypes.oneOf(List.of("https", "none"), word -> word),
             "https",
             "Verification of the host name in a broker's certificate. `none` disables it, so that any certificate"
                     + " of a trusted CA is accepted.");
 
     private static final ConfigKey<String> TRUSTED_TEXT = ConfigKey.optional(
-            "ssl.truststore.certificates", Types.NON_EMPTY_TEXT, "none", "The CA certificates as PEM text.");
+            "ssl.truststore.certificates", ValueTypes.NON_EMPTY_TEXT, "none", "The CA certificates as PEM text.");
     private static final ConfigKey<String> CHAIN_TEXT = ConfigKey.optional(
-            "ssl.keystore.certificate.chain", Types.NON_EMPTY_TEXT, "none", "The certificate chain as PEM text.");
+            "ssl.keystore.certificate.chain", ValueTypes.NON_EMPTY_TEXT, "none", "The certificate chain as PEM text.");
     private static final ConfigKey<String> KEY_TEXT =
-            ConfigKey.optional("ssl.keystore.key", Types.NON_EMPTY_TEXT, "none", "Its private key as PEM text.");
+            ConfigKey.optional("ssl.keystore.key", ValueTypes.NON_EMPTY_TEXT, "none", "Its private key as PEM text.");
 
     static final Section CLIENTS = section(
             "clusters[].tls",

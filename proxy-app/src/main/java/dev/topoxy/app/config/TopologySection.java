@@ -44,25 +44,25 @@ final class TopologySection {
             .withAlias("group.streams.topology.description.plugin.class");
     static final ConfigKey<Integer> MAX_BYTES = ConfigKey.of(
             "group.streams.topology.description.max.bytes",
-            Types.bytes(0, Integer.MAX_VALUE),
+            ValueTypes.bytes(0, Integer.MAX_VALUE),
             String.valueOf(TopologyDescriptionSettings.DEFAULT_MAX_BYTES),
             "Largest topology description that is accepted, in bytes. `0` means no limit.");
     private static final ConfigKey<NativeMode> NATIVE = ConfigKey.of(
             "native",
-            Types.oneOf(NativeMode.class),
+            ValueTypes.oneOf(NativeMode.class),
             "auto",
             "Behavior in front of brokers that support topology descriptions (4.4 and newer). `auto` serves them "
                     + "if the broker has no plugin, `always-proxy` always serves them, and `never` leaves them to the "
                     + "broker.");
     private static final ConfigKey<DescribeTopics> DESCRIBE_TOPICS = ConfigKey.of(
             "describe.topics",
-            Types.oneOf(DescribeTopics.class),
+            ValueTypes.oneOf(DescribeTopics.class),
             "group",
             "Who can read a topology description. `group`: clients that may describe the group, as in Kafka 4.4. "
                     + "`authorized`: only clients that may also describe every topic in it.");
     private static final ConfigKey<RefreshMode> REFRESH = ConfigKey.of(
             "refresh",
-            Types.oneOf(RefreshMode.class),
+            ValueTypes.oneOf(RefreshMode.class),
             "auto",
             "When an application is asked again for a description that was stored or rejected. `on-restart`: once for"
                     + " each instance that starts. `auto`: the same, unless a plugin has only the KIP's interface. See"
@@ -75,38 +75,39 @@ final class TopologySection {
                     + "loader. A relative path is resolved against the installation directory.");
     private static final ConfigKey<Duration> PLUGIN_TIMEOUT = ConfigKey.of(
             "plugin.timeout.ms",
-            Types.millis(1, Types.HOUR_MS),
+            ValueTypes.millis(1, ValueTypes.HOUR_MS),
             String.valueOf(TopologyDescriptionSettings.DEFAULT_PLUGIN_TIMEOUT.toMillis()),
             "Time limit for a plugin call. The client then gets a response without it.");
     private static final ConfigKey<Integer> PLUGIN_THREADS = ConfigKey.of(
             "plugin.threads",
-            Types.integer("a number of threads", 1, 1024),
+            ValueTypes.integer("a number of threads", 1, 1024),
             String.valueOf(TopologyDescriptionSettings.DEFAULT_PLUGIN_THREADS),
             "Number of threads that call the plugin.");
     private static final ConfigKey<Integer> PLUGIN_QUEUE = ConfigKey.of(
             "plugin.queue",
-            Types.integer("a number of calls", 1, 1_000_000),
+            ValueTypes.integer("a number of calls", 1, 1_000_000),
             String.valueOf(TopologyDescriptionSettings.DEFAULT_PLUGIN_QUEUE),
             "Maximum number of plugin calls that wait for a thread. Further calls are rejected.");
     static final ConfigKey<Map<String, String>> PLUGIN_CONFIG = ConfigKey.optional(
             "plugin.config",
-            new MapOf<>("values", Types.TEXT),
+            new MapOf<>("values", ValueTypes.TEXT),
             "empty",
             "Settings that are passed to the plugin. For the settings of the built-in stores, see "
                     + "[stores.md](stores.md).");
 
     private static final ConfigKey<Map<String, String>> KAFKA_COPY = ConfigKey.optional(
             "kafka.copy",
-            new MapOf<>("values", Types.TEXT),
+            new MapOf<>("values", ValueTypes.TEXT),
             "no copy",
             "Copies what a plugin accepts to a [`kafka` store](stores.md#kafka) with these settings, or with its defaults"
                     + " for `{}`. Proxies with a plugin need this for a viewer, history and timelines.");
 
-    private static final Single<String> NAMESPACE_TYPE = Types.nonEmpty("a namespace such as kafka://broker1:9092");
+    private static final Single<String> NAMESPACE_TYPE =
+            ValueTypes.nonEmpty("a namespace such as kafka://broker1:9092");
 
     private static final ConfigKey<EventType> EVENT_TYPE = ConfigKey.optional(
             "event.type",
-            Types.oneOf(EventType.class),
+            ValueTypes.oneOf(EventType.class),
             "`run` for DataHub's URL, otherwise `job`",
             "Whether a description is sent as a `JobEvent` or as a `RunEvent`.");
     private static final ConfigKey<String> NAMESPACE = ConfigKey.optional(
@@ -122,7 +123,7 @@ final class TopologySection {
                     + "producers.");
     private static final ConfigKey<Integer> QUEUE = ConfigKey.of(
             "queue",
-            Types.integer("a number of groups", 1, 1_000_000),
+            ValueTypes.integer("a number of groups", 1, 1_000_000),
             String.valueOf(OpenLineageSettings.DEFAULT_QUEUE),
             "Maximum number of groups whose latest description waits to be sent. At the limit, the oldest one is "
                     + "dropped.");

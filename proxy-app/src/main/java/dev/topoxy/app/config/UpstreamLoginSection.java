@@ -2,7 +2,7 @@ package dev.topoxy.app.config;
 
 import dev.topoxy.core.broker.LoginSettings;
 import dev.topoxy.core.tls.Secret;
-import dev.topoxy.filters.description.plugin.ClientPlugins;
+import dev.topoxy.filters.description.plugin.KafkaClientPlugins;
 import dev.topoxy.filters.description.plugin.PluginLoadException;
 import dev.topoxy.filters.description.plugin.PluginLoader;
 import java.io.IOException;
@@ -26,54 +26,57 @@ final class UpstreamLoginSection {
 
     private static final ConfigKey<String> MECHANISM = ConfigKey.required(
             "sasl.mechanism",
-            Types.oneOf(List.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", OAUTHBEARER), word -> word),
+            ValueTypes.oneOf(List.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", OAUTHBEARER), word -> word),
             "SASL mechanism of the proxy's login.");
     private static final ConfigKey<String> USERNAME =
-            ConfigKey.optional("sasl.username", Types.NON_EMPTY_TEXT, "none", "User name for PLAIN and SCRAM.");
+            ConfigKey.optional("sasl.username", ValueTypes.NON_EMPTY_TEXT, "none", "User name for PLAIN and SCRAM.");
     private static final ConfigKey<String> PASSWORD = ConfigKey.optional(
-            "sasl.password", Types.SECRET, "none", "Password for PLAIN and SCRAM. Best set as `${VARIABLE}`.");
+            "sasl.password", ValueTypes.SECRET, "none", "Password for PLAIN and SCRAM. Best set as `${VARIABLE}`.");
     private static final ConfigKey<Path> PASSWORD_FILE = ConfigKey.optional(
-            "sasl.password.file", Types.FILE, "none", "File that contains the password. It is read at each login.");
+            "sasl.password.file",
+            ValueTypes.FILE,
+            "none",
+            "File that contains the password. It is read at each login.");
     private static final ConfigKey<URI> TOKEN_ENDPOINT = ConfigKey.optional(
             "sasl.oauthbearer.token.endpoint.url",
-            Types.HTTP_URL,
+            ValueTypes.HTTP_URL,
             "none",
             "Token endpoint of the identity provider, for OAUTHBEARER.");
     private static final ConfigKey<String> CLIENT_ID = ConfigKey.optional(
             "sasl.oauthbearer.client.credentials.client.id",
-            Types.NON_EMPTY_TEXT,
+            ValueTypes.NON_EMPTY_TEXT,
             "none",
             "Client id for OAUTHBEARER.");
     private static final ConfigKey<String> CLIENT_SECRET = ConfigKey.optional(
             "sasl.oauthbearer.client.credentials.client.secret",
-            Types.SECRET,
+            ValueTypes.SECRET,
             "none",
             "Client secret for OAUTHBEARER. Best set as `${VARIABLE}`.");
     private static final ConfigKey<Path> CLIENT_SECRET_FILE = ConfigKey.optional(
             "sasl.oauthbearer.client.credentials.client.secret.file",
-            Types.FILE,
+            ValueTypes.FILE,
             "none",
             "File that contains the client secret. A change requires a restart.");
     private static final ConfigKey<String> SCOPE = ConfigKey.optional(
             "sasl.oauthbearer.scope",
-            Types.TEXT,
+            ValueTypes.TEXT,
             "none",
             "Scope to request for OAUTHBEARER, if the identity provider requires one.");
     private static final ConfigKey<String> CALLBACK_HANDLER = ConfigKey.optional(
             "sasl.login.callback.handler.class",
-            Types.NON_EMPTY_TEXT,
+            ValueTypes.NON_EMPTY_TEXT,
             "none",
             "Class that provides the tokens for OAUTHBEARER, instead of a token endpoint. It implements Kafka's "
                     + "`AuthenticateCallbackHandler` and is loaded from `plugins.directory`. See "
                     + "[managed clusters](installing.md#amazon-msk-with-iam).");
     private static final ConfigKey<String> CLIENT_HANDLER = ConfigKey.optional(
             "sasl.client.callback.handler.class",
-            Types.NON_EMPTY_TEXT,
+            ValueTypes.NON_EMPTY_TEXT,
             "the login handler if it is Amazon's, otherwise Kafka's",
             "Class that provides the token for each connection, from the same plugin as the login handler.");
     private static final ConfigKey<String> JAAS_CONFIG = ConfigKey.optional(
             "sasl.jaas.config",
-            Types.SECRET,
+            ValueTypes.SECRET,
             "none",
             "The credentials as Kafka's clients write them, or options for `sasl.login.callback.handler.class`.");
 
@@ -147,7 +150,7 @@ final class UpstreamLoginSection {
                 sasl,
                 List.of(MECHANISM, USERNAME, PASSWORD, TOKEN_ENDPOINT, CLIENT_ID, CLIENT_SECRET, SCOPE, JAAS_CONFIG)));
         return properties
-                .read(ClientPlugins.of(pluginsDirectory))
+                .read(KafkaClientPlugins.of(pluginsDirectory))
                 .flatMap(login -> properties.forRelay(login, pluginsDirectory));
     }
 

@@ -5,7 +5,7 @@ import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.broker.LoginSettings;
 import dev.topoxy.core.server.UpstreamSettings;
 import dev.topoxy.core.tls.BrokerTlsSettings;
-import dev.topoxy.filters.description.plugin.ClientPlugins;
+import dev.topoxy.filters.description.plugin.KafkaClientPlugins;
 import dev.topoxy.filters.support.ClientLogin;
 import dev.topoxy.filters.support.KafkaAccess;
 import java.nio.file.Path;
@@ -32,26 +32,26 @@ final class UpstreamSection {
 
     static final ConfigKey<Path> COMMAND_CONFIG = ConfigKey.optional(
             "command.config",
-            Types.FILE,
+            ValueTypes.FILE,
             "none",
             "A `client.properties`. Its `bootstrap.servers`, `security.protocol`, `ssl.*` and `sasl.*` are used. The"
                     + " credentials serve the `kafka` store and Topoxy's own queries. See"
                     + " [managed clusters](installing.md#managed-clusters).");
     static final ConfigKey<Map<String, String>> CLIENT_PROPERTIES = ConfigKey.optional(
             "client.properties",
-            new MapOf<>("values", Types.TEXT),
+            new MapOf<>("values", ValueTypes.TEXT),
             "empty",
             "Settings that add to those of `command.config`. `security.protocol`, `ssl.*` and `sasl.*` can also be"
                     + " written directly in `upstream`.");
     static final ConfigKey<Logins> CLIENT_LOGIN = ConfigKey.of(
             "client.login",
-            Types.oneOf(Logins.class),
+            ValueTypes.oneOf(Logins.class),
             "own",
             "`shared` lets clients use the login and certificate of those settings, so anyone who reaches the proxy"
                     + " acts as that user.");
     private static final ConfigKey<Boolean> SEND_PROXY_PROTOCOL = ConfigKey.of(
             "proxy.protocol.send",
-            Types.BOOLEAN,
+            ValueTypes.BOOLEAN,
             "false",
             "Whether to send a PROXY protocol header (version 2) with the client's address at the start of each "
                     + "broker connection. Kafka brokers do not support it, but a load balancer in front of them may.");
@@ -138,7 +138,7 @@ final class UpstreamSection {
                 : Optional.empty();
         Optional<BrokerTlsSettings> relayTls = section.or(() -> ownTls.map(tls -> isShared ? tls : tls.withoutKeys()));
 
-        KafkaAccess.Plugins plugins = ClientPlugins.of(pluginsDirectory);
+        KafkaAccess.Plugins plugins = KafkaClientPlugins.of(pluginsDirectory);
         SaslProperties sasl = new SaslProperties(properties);
         Optional<ClientLogin> ownLogin =
                 protocol.filter(UpstreamSection::usesSasl).flatMap(any -> sasl.read(plugins));

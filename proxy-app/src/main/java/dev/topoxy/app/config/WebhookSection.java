@@ -14,7 +14,7 @@ final class WebhookSection {
     /** Contains the default of {@code webhook.url}. */
     private static final String URL_VARIABLE = "TOPOXY_WEBHOOK_URL";
 
-    private static final ValueType<URI> URL_TYPE = Types.httpUrl("https://chat.example.com/hooks/KEY");
+    private static final ValueType<URI> URL_TYPE = ValueTypes.httpUrl("https://chat.example.com/hooks/KEY");
 
     static final ConfigKey<URI> URL = ConfigKey.optional(
             "url",
@@ -24,7 +24,7 @@ final class WebhookSection {
     private static final ConfigKey<URI> ROUTE_URL =
             ConfigKey.required("url", URL_TYPE, "URL for these applications. Best set as `${VARIABLE}`.");
     private static final ConfigKey<List<String>> APPLICATIONS =
-            ConfigKey.required("applications", Types.APPLICATION_PATTERNS, "`*` stands for any text.");
+            ConfigKey.required("applications", ValueTypes.APPLICATION_PATTERNS, "`*` stands for any text.");
 
     private static final EndpointSettings ROUTES = new EndpointSettings(
             "webhook.routes[]",

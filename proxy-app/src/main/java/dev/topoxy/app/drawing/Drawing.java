@@ -3,7 +3,7 @@ package dev.topoxy.app.drawing;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.topoxy.app.drawing.Diagram.Mark;
-import dev.topoxy.filters.coordinator.version.NotAvailableException;
+import dev.topoxy.filters.coordinator.version.DescriptionUnavailableException;
 import java.util.List;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
@@ -110,7 +110,7 @@ public record Drawing(int width, int height, List<Frame> frames, List<Shape> sha
      * @param applicationId id of the drawn application, which internal topics have as a prefix; empty for diagrams of
      *     several applications
      * @param maxNodes limit for the nodes that ELK works with at once; a long edge has one in each layer that it crosses
-     * @throws NotAvailableException if the diagram is too large
+     * @throws DescriptionUnavailableException if the diagram is too large
      */
     public static Drawing of(Diagram diagram, String applicationId, int maxNodes) {
         requireAtMost(
@@ -121,7 +121,8 @@ public record Drawing(int width, int height, List<Frame> frames, List<Shape> sha
     /** Stops a layout that has too many nodes. Public, because ELK's side has another class loader. */
     public static void requireAtMost(long maxNodes, long nodes) {
         if (nodes > maxNodes) {
-            throw new NotAvailableException("The drawing needs more memory than it may use. Raise -Xmx.", false);
+            throw new DescriptionUnavailableException(
+                    "The drawing needs more memory than it may use. Raise -Xmx.", false);
         }
     }
 

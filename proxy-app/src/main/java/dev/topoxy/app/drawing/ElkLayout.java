@@ -4,7 +4,7 @@ import dev.topoxy.app.drawing.Graph.Box;
 import dev.topoxy.app.drawing.Graph.Link;
 import dev.topoxy.app.drawing.Graph.Port;
 import dev.topoxy.app.drawing.Graph.Text;
-import dev.topoxy.filters.coordinator.version.NotAvailableException;
+import dev.topoxy.filters.coordinator.version.DescriptionUnavailableException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -93,7 +93,7 @@ public final class ElkLayout implements BiFunction<Graph, Integer, Layout> {
         @Override
         public IElkProgressMonitor subTask(float work) {
             if (System.nanoTime() - start > MAX_SECONDS * 1_000_000_000L) {
-                throw new NotAvailableException(TOO_LARGE, false);
+                throw new DescriptionUnavailableException(TOO_LARGE, false);
             }
             Drawing.requireAtMost(maxNodes, countNodes(root));
             return this;
@@ -170,7 +170,7 @@ public final class ElkLayout implements BiFunction<Graph, Integer, Layout> {
         try {
             new ElkLayered().doCompoundLayout(layered, new Limits(layered, maxNodes));
         } catch (StackOverflowError e) {
-            throw new NotAvailableException(TOO_LARGE, false);
+            throw new DescriptionUnavailableException(TOO_LARGE, false);
         }
         transformer.applyLayout(layered);
         return result(root, graph);

@@ -131,7 +131,7 @@ final class Placement {
      * first, so these topics are below their writers if possible.
      */
     private Set<Connection> findUpwards() {
-        Loops loops = new Loops(frames + blocks.size());
+        LoopDetector loops = new LoopDetector(frames + blocks.size());
         List<Connection> writes = new ArrayList<>();
         for (Connection connection : linked) {
             if (connection.to().isTopic()) {

@@ -2,7 +2,7 @@ package dev.topoxy.app.http;
 
 import dev.topoxy.app.config.Role;
 import dev.topoxy.app.json.Json;
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -69,7 +69,7 @@ public record AdminResponse(
 
     /** Returns a response whose content is only computed for clients that do not have its {@link #version}. */
     public static AdminResponse json(Supplier<Record> value) {
-        return ok(JSON, out -> Records.write(value.get(), out));
+        return ok(JSON, out -> JsonRecords.write(value.get(), out));
     }
 
     /** Returns a response with text in UTF-8. */
@@ -85,7 +85,7 @@ public record AdminResponse(
     public static AdminResponse event(String name, Record value) {
         return ok(EventStreams.TYPE, out -> {
             bytes("event: " + name + "\ndata: ").write(out);
-            Records.write(value, out);
+            JsonRecords.write(value, out);
             out.write('\n');
         });
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Writes JSON that is safe to display anywhere. Characters that could be interpreted as markup, as a line break or as a
  * change of text direction are escaped. Unpaired surrogates are preserved.
  *
- * <p>Logs, health checks and errors use this class alone. {@link Records} loads Jackson databind, which is slow to start.
+ * <p>Logs, health checks and errors use this class alone. {@link JsonRecords} loads Jackson databind, which is slow to start.
  */
 public final class Json {
 

@@ -1,6 +1,6 @@
 package dev.topoxy.app.metrics;
 
-import dev.topoxy.filters.description.TopologyListener;
+import dev.topoxy.filters.description.PushListener;
 import dev.topoxy.filters.description.plugin.PluginListener;
 import dev.topoxy.filters.description.plugin.PluginOperation;
 import dev.topoxy.filters.description.plugin.PushFailedException;
@@ -10,7 +10,7 @@ import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Counts the topology descriptions and plugin calls of one cluster. */
-public final class TopologyMetrics extends ClusterMeters implements TopologyListener, PluginListener {
+public final class TopologyMetrics extends ClusterMeters implements PushListener, PluginListener {
     private final LongAdder requested = counter(Metric.PUSHES_REQUESTED);
     private final LongAdder received = counter(Metric.PUSHES_RECEIVED);
     private final LongAdder stored = counter(Metric.PUSHES_TAKEN);

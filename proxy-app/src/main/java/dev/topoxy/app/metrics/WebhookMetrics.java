@@ -1,6 +1,6 @@
 package dev.topoxy.app.metrics;
 
-import dev.topoxy.monitor.report.alert.Delivery;
+import dev.topoxy.monitor.report.alert.DeliveryResult;
 import dev.topoxy.monitor.report.alert.Webhooks;
 
 /** Exports how many webhook messages about the applications of one cluster were sent, rejected or dropped. */
@@ -8,7 +8,7 @@ public record WebhookMetrics(String cluster, Webhooks webhooks) implements Metri
 
     @Override
     public void collect(Samples out) {
-        for (Delivery result : Delivery.values()) {
+        for (DeliveryResult result : DeliveryResult.values()) {
             out.add(Metric.WEBHOOK_MESSAGES, webhooks.count(result), cluster, result);
         }
     }

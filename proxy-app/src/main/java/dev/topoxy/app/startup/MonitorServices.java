@@ -99,7 +99,7 @@ final class MonitorServices implements AutoCloseable {
                 fleet,
                 config.discover() ? Optional.of(new BrokerClientConnector(config.access())) : Optional.empty(),
                 config.exportDiscovered(),
-                config.norms()));
+                config.declaredLimits()));
     }
 
     private static FleetTransport.Connector fleetOf(ClusterConfig config, KafkaTopologyStore kafka) {

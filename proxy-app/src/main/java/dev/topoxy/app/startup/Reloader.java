@@ -5,7 +5,7 @@ import dev.topoxy.app.config.AdminAccess;
 import dev.topoxy.app.config.AdminConfig;
 import dev.topoxy.app.config.InvalidConfigException;
 import dev.topoxy.app.config.ProxyConfig;
-import dev.topoxy.app.config.Removals;
+import dev.topoxy.app.config.RemovedSettings;
 import dev.topoxy.app.metrics.Metric;
 import dev.topoxy.app.metrics.MetricSource;
 import dev.topoxy.app.metrics.Samples;
@@ -134,7 +134,7 @@ final class Reloader implements MetricSource {
 
     private void apply(ConfigFile file, ProxyConfig changed) {
         errors = List.of();
-        List<String> removed = Removals.between(current, changed);
+        List<String> removed = RemovedSettings.between(current, changed);
         if (!removed.isEmpty() && !confirmed) {
             String waiting = "The changed configuration is not applied, because it removes "
                     + String.join(", ", removed) + ". If the file is complete, send SIGHUP or restart the proxy.";
@@ -192,11 +192,11 @@ final class Reloader implements MetricSource {
         log.info("Applied the configuration {}", file);
         changed.clusters().stream()
                 .filter(cluster -> !current.clusters().contains(cluster))
-                .forEach(cluster -> log.info(Summary.of(cluster, started.mode())));
+                .forEach(cluster -> log.info(ConfigSummary.of(cluster, started.mode())));
         current.clusters().stream()
                 .filter(cluster -> changed.cluster(cluster.name()).isEmpty())
                 .forEach(cluster -> log.info("cluster '{}': removed", cluster.name()));
-        Summary.warnings(changed).forEach(log::warn);
+        ConfigSummary.warnings(changed).forEach(log::warn);
         List<String> later = changed.restartSettings(started);
         if (!later.isEmpty()) {
             log.warn("Restart the proxy to apply the changes to {}", String.join(", ", later));

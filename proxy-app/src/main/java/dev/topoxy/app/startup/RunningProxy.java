@@ -121,8 +121,8 @@ public final class RunningProxy implements AutoCloseable {
         }
         health.listening();
 
-        Summary.of(started).forEach(log::info);
-        Summary.warnings(started).forEach(log::warn);
+        ConfigSummary.of(started).forEach(log::info);
+        ConfigSummary.warnings(started).forEach(log::warn);
         if (server.isEmpty()) {
             log.info("Ready. Applications appear as their proxies send summaries.");
             return;
@@ -186,7 +186,7 @@ public final class RunningProxy implements AutoCloseable {
      * file. If it is invalid or cannot be applied, logs the reason and continues with the previous configuration.
      */
     public void serve(Optional<ConfigFile> file, ProcessSignals signals) throws InterruptedException {
-        HeapGrowth growth = new HeapGrowth();
+        HeapGrowthLimiter growth = new HeapGrowthLimiter();
         for (Request request = signals.await(INTERVAL); request != Request.STOP; request = signals.await(INTERVAL)) {
             growth.check();
             update(file, request);

@@ -92,7 +92,7 @@ abstract class AbstractApiTest {
     void serve(TopologyHistory history) throws IOException {
         model = startModel(history, new ReportedMetrics("orders"));
         List<Route> routes = new ArrayList<>(
-                Admin.apiRoutes(new Clusters(List.of(model.applications())), new Drawings(heap.admin()), heap));
+                Admin.apiRoutes(new ClusterLookup(List.of(model.applications())), new Drawings(heap.admin()), heap));
         routes.addAll(PageFiles.routes(() -> {}));
         routes.addAll(new Health().routes());
         AdminConfig config = new AdminConfig(

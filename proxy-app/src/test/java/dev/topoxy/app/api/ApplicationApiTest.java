@@ -72,7 +72,7 @@ class ApplicationApiTest {
                 config,
                 AdminPorts.plain(listen),
                 share,
-                new ApplicationApi(new Clusters(List.of(model.applications())), List::of).routes(),
+                new ApplicationApi(new ClusterLookup(List.of(model.applications())), List::of).routes(),
                 Admin::explain));
     }
 

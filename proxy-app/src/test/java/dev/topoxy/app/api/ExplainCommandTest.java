@@ -6,15 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.app.cli.Command;
 import dev.topoxy.app.cli.CommandException;
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.topology.TopologyVersion;
 import dev.topoxy.monitor.Verdict;
-import dev.topoxy.monitor.judge.diagnosis.UnknownStatus;
+import dev.topoxy.monitor.judge.diagnosis.UnknownStatusReason;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Norm;
-import dev.topoxy.monitor.model.expectation.Norms;
+import dev.topoxy.monitor.model.expectation.DeclaredLimits;
+import dev.topoxy.monitor.model.expectation.DeclaredLimitsByPattern;
 import dev.topoxy.monitor.model.offset.PartitionState;
 import dev.topoxy.monitor.observe.group.Membership;
 import dev.topoxy.monitor.testkit.Offsets;
@@ -80,8 +80,8 @@ class ExplainCommandTest extends AbstractApiTest {
 
     @Test
     void an_ignored_problem_is_shown_as_such() throws Exception {
-        model.declare(new Norms(List.of(new Norms.Entry(
-                "orders", new Norm(Optional.empty(), Optional.empty(), Set.of("deployment_refused"))))));
+        model.declare(new DeclaredLimitsByPattern(List.of(new DeclaredLimitsByPattern.Entry(
+                "orders", new DeclaredLimits(Optional.empty(), Optional.empty(), Set.of("deployment_refused"))))));
         rejectDeployment("A store is renamed.");
 
         assertThat(explain("orders"))
@@ -125,9 +125,12 @@ class ExplainCommandTest extends AbstractApiTest {
                 .build();
         ByteArrayOutputStream written = new ByteArrayOutputStream();
 
-        Records.write(
+        JsonRecords.write(
                 ApplicationDetails.of(
-                        model.applications(), Verdict.unknown(orders, UnknownStatus.reason(orders)), now, List.of()),
+                        model.applications(),
+                        Verdict.unknown(orders, UnknownStatusReason.reason(orders)),
+                        now,
+                        List.of()),
                 written);
 
         JsonNode response = MAPPER.readTree(written.toByteArray());

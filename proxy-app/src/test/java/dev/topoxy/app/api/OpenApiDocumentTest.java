@@ -54,7 +54,7 @@ class OpenApiDocumentTest extends AbstractApiTest {
 
     @Test
     void every_path_of_the_api_is_documented() throws Exception {
-        Set<String> routes = Admin.apiRoutes(new Clusters(List.of()), new Drawings(heap.admin()), heap).stream()
+        Set<String> routes = Admin.apiRoutes(new ClusterLookup(List.of()), new Drawings(heap.admin()), heap).stream()
                 .map(route -> "/" + String.join("/", route.pattern()))
                 .collect(Collectors.toSet());
         assertThat(new OpenApi(json("/api/v1/openapi.json")).paths()).containsAll(routes);

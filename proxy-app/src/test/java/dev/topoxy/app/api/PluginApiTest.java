@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.app.http.AdminServer;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.description.PushListener;
 import dev.topoxy.filters.description.TopologyDescriptionFilters;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
-import dev.topoxy.filters.description.TopologyListener;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.ScriptedService;
 import dev.topoxy.filters.topology.TopologyVersion;
@@ -35,7 +35,7 @@ class PluginApiTest extends AbstractApiTest {
                         plugin,
                         TopologyDescriptionSettings.memory(),
                         streams,
-                        TopologyListener.NONE,
+                        PushListener.NONE,
                         HeapShare.unlimited(),
                         System::nanoTime)
                 .history());

@@ -111,7 +111,7 @@ class RolesApiTest extends AbstractApiTest {
         health.listening();
         admin = Admin.start(
                 config, AdminPorts.plain(new HostPort("127.0.0.1", FreePorts.one())), heap, health, new Metrics());
-        routes = admin.routes(new Clusters(List.of(cluster)), Set.of("main"));
+        routes = admin.routes(new ClusterLookup(List.of(cluster)), Set.of("main"));
         server.orElseThrow().configure(config);
         server.orElseThrow().serve(routes);
     }
@@ -218,7 +218,7 @@ class RolesApiTest extends AbstractApiTest {
     @Test
     void a_port_that_serves_only_some_applications_reveals_no_others_to_an_administrator() throws Exception {
         Applications served = cluster.restrictedTo(name -> name.startsWith(OWN));
-        server.orElseThrow().serve(admin.routes(new Clusters(List.of(served)), Set.of("main")));
+        server.orElseThrow().serve(admin.routes(new ClusterLookup(List.of(served)), Set.of("main")));
 
         for (Route route : routes) {
             List<Integer> statuses = new ArrayList<>();

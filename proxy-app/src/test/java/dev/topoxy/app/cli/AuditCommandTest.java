@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.topoxy.app.api.RiskEntry;
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.monitor.ClusterAudit;
-import dev.topoxy.monitor.judge.risk.NotChecked;
 import dev.topoxy.monitor.judge.risk.Risk;
 import dev.topoxy.monitor.judge.risk.RiskReport;
+import dev.topoxy.monitor.judge.risk.UncheckedRisks;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.testkit.FreePorts;
 import java.time.Instant;
@@ -72,8 +72,8 @@ class AuditCommandTest {
                 .hasSize(1);
     }
 
-    private static AuditReport auditWithout(NotChecked.Cause cause, Risk.Kind kind, Set<Risk.Kind> ignored) {
-        var omitted = new NotChecked(cause, List.of(kind), List.of(), "No answer.", Optional.empty());
+    private static AuditReport auditWithout(UncheckedRisks.Cause cause, Risk.Kind kind, Set<Risk.Kind> ignored) {
+        var omitted = new UncheckedRisks(cause, List.of(kind), List.of(), "No answer.", Optional.empty());
         List<ClusterAudit.Audited> applications = Stream.of("orders", "invoices")
                 .map(name -> new ClusterAudit.Audited(
                         Application.builder(name, Instant.EPOCH).build(),
@@ -85,21 +85,21 @@ class AuditCommandTest {
 
     @ParameterizedTest
     @CsvSource({"UNCERTAIN, CHANGELOG_NOT_COMPACTED", "DENIED, SLOW_FAILOVER", "UNANSWERED, MIN_INSYNC_REPLICAS"})
-    void a_doubt_is_named_once_with_the_option_that_accepts_it(NotChecked.Cause cause, Risk.Kind kind) {
+    void a_doubt_is_named_once_with_the_option_that_accepts_it(UncheckedRisks.Cause cause, Risk.Kind kind) {
         AuditReport report = auditWithout(cause, kind, Set.of(Risk.Kind.OFFSETS_EXPIRE));
 
         assertThat(report.complete()).isFalse();
         assertThat(AuditText.of(report))
                 .containsOnlyOnce("No answer.")
-                .containsOnlyOnce("--ignore offsets_expire," + Records.word(kind) + "\n")
+                .containsOnlyOnce("--ignore offsets_expire," + JsonRecords.word(kind) + "\n")
                 .endsWith("Result: could not tell whether data is at risk; fully checked 0 of 2 applications.\n");
         assertThat(auditWithout(cause, kind, Set.of(kind)).verdict())
                 .startsWith("found no risk")
-                .endsWith("ignoring " + Records.word(kind));
+                .endsWith("ignoring " + JsonRecords.word(kind));
     }
 
-    private static AuditReport auditOfTwoChangelogs(NotChecked.Cause cause, String... windowed) {
-        var doubt = new NotChecked(
+    private static AuditReport auditOfTwoChangelogs(UncheckedRisks.Cause cause, String... windowed) {
+        var doubt = new UncheckedRisks(
                 cause,
                 List.of(Risk.Kind.CHANGELOG_EXPIRES),
                 List.of("a-changelog", "b-changelog"),
@@ -113,16 +113,16 @@ class AuditCommandTest {
 
     @Test
     void a_changelog_that_deletes_is_in_doubt_until_it_is_confirmed_by_name() {
-        AuditReport half = auditOfTwoChangelogs(NotChecked.Cause.UNCERTAIN, "b-changelog");
+        AuditReport half = auditOfTwoChangelogs(UncheckedRisks.Cause.UNCERTAIN, "b-changelog");
 
         assertThat(half.complete()).isFalse();
         assertThat(AuditText.of(half))
                 .contains("changelog_expires in a-changelog\n", "--windowed b-changelog,a-changelog\n")
                 .doesNotContain("--ignore");
-        assertThat(auditOfTwoChangelogs(NotChecked.Cause.UNCERTAIN, "a-changelog", "b-changelog")
+        assertThat(auditOfTwoChangelogs(UncheckedRisks.Cause.UNCERTAIN, "a-changelog", "b-changelog")
                         .complete())
                 .isTrue();
-        assertThat(auditOfTwoChangelogs(NotChecked.Cause.DENIED, "a-changelog", "b-changelog")
+        assertThat(auditOfTwoChangelogs(UncheckedRisks.Cause.DENIED, "a-changelog", "b-changelog")
                         .complete())
                 .as("settings that were not read")
                 .isFalse();

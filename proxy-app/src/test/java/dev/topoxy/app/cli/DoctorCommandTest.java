@@ -80,8 +80,8 @@ class DoctorCommandTest {
                         .add(new FinalizedFeatureKey().setName(name).setMaxVersionLevel(level.shortValue())));
         return new FeatureChecks(cluster(settings), broker)
                 .findings().stream()
-                        .filter(Finding::isFailure)
-                        .map(Finding::subject)
+                        .filter(DoctorFinding::isFailure)
+                        .map(DoctorFinding::subject)
                         .toList();
     }
 }

@@ -6,7 +6,7 @@ import dev.topoxy.app.api.ApplicationDetails;
 import dev.topoxy.app.api.TimelineReport;
 import dev.topoxy.app.api.TimelineReport.Event;
 import dev.topoxy.app.api.TimelineReport.Lag;
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -36,7 +36,7 @@ class ExplanationTest {
         Instant now = Instant.EPOCH;
         return Explanation.of(
                 "main",
-                Optional.of(Records.read(Records.parse(response.replace('\'', '"')), ApplicationDetails.class)),
+                Optional.of(JsonRecords.read(JsonRecords.parse(response.replace('\'', '"')), ApplicationDetails.class)),
                 new TimelineReport("shop", now, now, true, null, new Lag(0, List.of()), List.of()));
     }
 

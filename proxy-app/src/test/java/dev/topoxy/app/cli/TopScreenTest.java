@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.app.api.ApplicationDetails;
 import dev.topoxy.app.api.ApplicationList;
-import dev.topoxy.app.json.Records;
+import dev.topoxy.app.json.JsonRecords;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class TopScreenTest {
 
     private static <T extends Record> T json(Class<T> type, String text) throws Exception {
-        return Records.read(Records.parse(text.replace('\'', '"')), type);
+        return JsonRecords.read(JsonRecords.parse(text.replace('\'', '"')), type);
     }
 
     @Test

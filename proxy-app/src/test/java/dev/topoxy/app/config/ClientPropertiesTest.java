@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.topoxy.app.startup.Summary;
+import dev.topoxy.app.startup.ConfigSummary;
 import dev.topoxy.core.broker.LoginSettings;
 import dev.topoxy.core.tls.Secret;
 import dev.topoxy.filters.support.ClientLogin;
@@ -144,9 +144,9 @@ class ClientPropertiesTest {
         assertThat(own.clusters().get(0).upstream().tls()).isPresent();
         assertThat(own.clusters().get(0).upstream().login()).isEmpty();
         assertThat(shared.clusters().get(0).upstream().login()).isPresent();
-        assertThat(Summary.of(own).get(0)).contains("security.protocol=SASL_PLAINTEXT, and log in");
-        assertThat(Summary.of(shared).get(0)).contains("security.protocol=PLAINTEXT, and all act as");
-        assertThat(List.of(own, shared, Summary.of(own)).toString()).doesNotContain(SECRET);
+        assertThat(ConfigSummary.of(own).get(0)).contains("security.protocol=SASL_PLAINTEXT, and log in");
+        assertThat(ConfigSummary.of(shared).get(0)).contains("security.protocol=PLAINTEXT, and all act as");
+        assertThat(List.of(own, shared, ConfigSummary.of(own)).toString()).doesNotContain(SECRET);
     }
 
     @Test
@@ -346,9 +346,10 @@ class ClientPropertiesTest {
     void a_reload_without_the_credentials_counts_as_a_removal() throws Exception {
         ProxyConfig running = load(CONFLUENT, "own");
 
-        assertThat(Removals.between(running, load(CONFLUENT.substring(0, CONFLUENT.indexOf("sasl.jaas")), "own")))
+        assertThat(RemovedSettings.between(
+                        running, load(CONFLUENT.substring(0, CONFLUENT.indexOf("sasl.jaas")), "own")))
                 .containsExactly("Topoxy's own credentials of cluster 'main'");
-        assertThat(Removals.between(running, load(CONFLUENT.replace(SECRET, "new"), "own")))
+        assertThat(RemovedSettings.between(running, load(CONFLUENT.replace(SECRET, "new"), "own")))
                 .isEmpty();
     }
 

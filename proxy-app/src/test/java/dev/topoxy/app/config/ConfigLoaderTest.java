@@ -21,10 +21,10 @@ import dev.topoxy.filters.description.RefreshMode;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.lineage.EventType;
 import dev.topoxy.filters.description.lineage.OpenLineageSettings;
-import dev.topoxy.filters.description.plugin.ClientPlugins;
+import dev.topoxy.filters.description.plugin.KafkaClientPlugins;
 import dev.topoxy.filters.support.HttpEndpoint;
 import dev.topoxy.filters.support.KafkaAccess;
-import dev.topoxy.monitor.model.expectation.Norms;
+import dev.topoxy.monitor.model.expectation.DeclaredLimitsByPattern;
 import dev.topoxy.monitor.observe.telemetry.TelemetrySettings;
 import java.io.IOException;
 import java.net.URI;
@@ -67,7 +67,7 @@ class ConfigLoaderTest {
                         true,
                         false,
                         false,
-                        Norms.NONE));
+                        DeclaredLimitsByPattern.NONE));
     }
 
     @Test
@@ -166,7 +166,7 @@ class ConfigLoaderTest {
                                         "b1:9092,[::1]:9093",
                                         Optional.empty(),
                                         Optional.empty(),
-                                        new ClientPlugins(directory.resolve("jars"))),
+                                        new KafkaClientPlugins(directory.resolve("jars"))),
                                 27,
                                 true,
                                 Optional.of(new TopologyDescriptionSettings(
@@ -207,7 +207,7 @@ class ConfigLoaderTest {
                                 true,
                                 false,
                                 false,
-                                Norms.NONE),
+                                DeclaredLimitsByPattern.NONE),
                         new ClusterConfig(
                                 "two",
                                 ListenSettings.plain(
@@ -228,7 +228,7 @@ class ConfigLoaderTest {
                                 true,
                                 false,
                                 false,
-                                Norms.NONE));
+                                DeclaredLimitsByPattern.NONE));
     }
 
     @Test

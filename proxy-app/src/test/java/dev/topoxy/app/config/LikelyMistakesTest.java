@@ -3,7 +3,7 @@ package dev.topoxy.app.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.topoxy.app.startup.Summary;
+import dev.topoxy.app.startup.ConfigSummary;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -23,7 +23,8 @@ class LikelyMistakesTest {
     void a_monthly_job_is_no_mistake() throws Exception {
         ProxyConfig config = load(CLUSTER + "normal: [{applications: invoices, max.stopped.ms: 32d}]");
 
-        assertThat(config.clusters().get(0).norms().of("invoices").maxStopped()).contains(Duration.ofDays(32));
+        assertThat(config.clusters().get(0).declaredLimits().of("invoices").maxStopped())
+                .contains(Duration.ofDays(32));
     }
 
     @ParameterizedTest
@@ -59,6 +60,6 @@ class LikelyMistakesTest {
         assertThat(config.warnings())
                 .filteredOn(warning -> warning.contains("earlier route"))
                 .hasSize(warnings);
-        assertThat(Summary.of(config)).contains("webhook.routes[1].url: gets " + gets);
+        assertThat(ConfigSummary.of(config)).contains("webhook.routes[1].url: gets " + gets);
     }
 }

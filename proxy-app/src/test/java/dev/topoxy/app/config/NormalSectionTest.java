@@ -7,8 +7,8 @@ import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.judge.risk.Risk;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Norm;
-import dev.topoxy.monitor.model.expectation.Norms;
+import dev.topoxy.monitor.model.expectation.DeclaredLimits;
+import dev.topoxy.monitor.model.expectation.DeclaredLimitsByPattern;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,13 +37,13 @@ class NormalSectionTest {
     @TempDir
     Path directory;
 
-    private Norms load(String cluster, String yaml) throws IOException, InvalidConfigException {
+    private DeclaredLimitsByPattern load(String cluster, String yaml) throws IOException, InvalidConfigException {
         Path file = Files.writeString(directory.resolve("topoxy.yaml"), CLUSTERS + yaml);
         return new ConfigLoader(directory, Map.of("HOME", "/root"))
                 .fromFile(file)
                 .cluster(cluster)
                 .orElseThrow()
-                .norms();
+                .declaredLimits();
     }
 
     private static Optional<String> lines(String application, Kind kind, Duration lasted) {
@@ -52,7 +52,7 @@ class NormalSectionTest {
 
     private static Optional<String> lines(
             String application, Kind kind, Duration lasted, Optional<Duration> retention) {
-        return NormalLines.of(
+        return NormalSectionSnippets.of(
                 "main",
                 Application.builder(application, NOW).build(),
                 Problem.of(kind, "", "", "", NOW.minus(lasted)),
@@ -80,13 +80,13 @@ class NormalSectionTest {
             """;
 
         assertThat(load("main", yaml).of("retry-orders"))
-                .isEqualTo(new Norm(
+                .isEqualTo(new DeclaredLimits(
                         Optional.of(Duration.ofMinutes(5)),
                         Optional.of(Duration.ofHours(25)),
                         Set.of("hot_partition", "uneven_tasks")));
         assertThat(load("test", yaml).of("retry-orders").maxDelay()).contains(Duration.ofMinutes(15));
         assertThat(load("main", yaml).of("orders"))
-                .isEqualTo(new Norm(Optional.empty(), Optional.empty(), Set.of("uneven_tasks")));
+                .isEqualTo(new DeclaredLimits(Optional.empty(), Optional.empty(), Set.of("uneven_tasks")));
     }
 
     @ParameterizedTest
@@ -123,8 +123,8 @@ class NormalSectionTest {
 
         assertThat(lines).matches("([ -~]+\n){5}");
         assertThat(load("main", lines).entries())
-                .containsExactly(new Norms.Entry(
-                        name, new Norm(Optional.empty(), Optional.of(Duration.ofMinutes(90)), Set.of())));
+                .containsExactly(new DeclaredLimitsByPattern.Entry(
+                        name, new DeclaredLimits(Optional.empty(), Optional.of(Duration.ofMinutes(90)), Set.of())));
         assertThat(load("test", lines).entries()).isEmpty();
     }
 
@@ -138,7 +138,8 @@ class NormalSectionTest {
         assertThat(lines("a", Kind.LOGIN_FAILED, month)).isEmpty();
         for (Risk.Kind kind : Risk.Kind.values()) {
             Risk risk = new Risk(kind, "", "", List.of(), Optional.empty(), Optional.empty());
-            String lines = NormalLines.of("main", Application.builder("a", NOW).build(), risk)
+            String lines = NormalSectionSnippets.of(
+                            "main", Application.builder("a", NOW).build(), risk)
                     .orElseThrow();
             assertThat(load("main", lines).of("a").ignores(kind)).as("%s", kind).isTrue();
         }

@@ -3,7 +3,7 @@ package dev.topoxy.app.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.topoxy.app.startup.Summary;
+import dev.topoxy.app.startup.ConfigSummary;
 import dev.topoxy.monitor.report.alert.AlertSettings;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,7 +44,7 @@ class WebhookSectionTest {
         assertThat(config.alerts().routes())
                 .extracting(AlertSettings.Route::applications)
                 .containsExactly(List.of("orders-*", "bills"), List.of("*"));
-        assertThat(config + " " + Summary.of(config))
+        assertThat(config + " " + ConfigSummary.of(config))
                 .contains("webhook.routes[0].url")
                 .doesNotContain("s3cr3t");
     }

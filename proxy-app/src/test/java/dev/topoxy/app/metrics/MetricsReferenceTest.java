@@ -124,7 +124,7 @@ class MetricsReferenceTest {
     @ValueSource(strings = {"monitoring/grafana-dashboard.json", "monitoring/prometheus-alerts.yaml", "metrics.md"})
     void dashboard_alerts_and_reference_only_use_existing_metrics(String file) throws IOException {
         Set<String> exposed = series();
-        Arrays.stream(PrometheusExport.Family.values()).forEach(family -> exposed.add(family.metric()));
+        Arrays.stream(ApplicationMetricsExport.Family.values()).forEach(family -> exposed.add(family.metric()));
         Matcher names = Pattern.compile("\\b(topoxy|jvm|process|netty_allocator)_[a-z_]*[a-z]\\b(?!\\*)")
                 .matcher(Files.readString(DOCS.resolve(file)));
         Set<String> named =

@@ -48,7 +48,7 @@ final class TroubledShop {
     /** Returns the lines of {@code /metrics/applications}. */
     static List<String> export(Applications cluster) {
         StringWriter export = new StringWriter();
-        PrometheusExport.write(
+        ApplicationMetricsExport.write(
                 List.of(cluster),
                 Optional.of(new PageLinks(URI.create("https://topoxy.example.com"))),
                 new PrintWriter(export));

@@ -42,7 +42,7 @@ final class NodeEndpointsRewriter extends FrameRewriter {
     private final ByteBufAllocator allocator;
 
     /** The reader that walks the fields before the tags for this rewriter, until it has reached them. */
-    private @Nullable FieldReader leader;
+    private @Nullable FieldReader sharedReader;
 
     private boolean begun;
     private boolean wholeFrame;
@@ -68,7 +68,7 @@ final class NodeEndpointsRewriter extends FrameRewriter {
     @Override
     public void follow(FieldReader reader) {
         if (place == Place.TAG && reader.endsAtTags()) {
-            leader = reader;
+            sharedReader = reader;
             walker.restart(TAGS);
         }
     }
@@ -108,11 +108,11 @@ final class NodeEndpointsRewriter extends FrameRewriter {
         if (mask != null) {
             mask.apply(chunk, from, to);
         }
-        if (leader != null && leader.hasFinished()) {
-            walkFrom = leader.position();
-            leader = null;
+        if (sharedReader != null && sharedReader.hasFinished()) {
+            walkFrom = sharedReader.position();
+            sharedReader = null;
         }
-        if (!walked && leader == null) {
+        if (!walked && sharedReader == null) {
             walk(chunk, walkFrom, to, from + bytesLeft);
         }
         bytesLeft -= to - from;

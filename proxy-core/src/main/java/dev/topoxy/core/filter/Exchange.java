@@ -1,6 +1,6 @@
 package dev.topoxy.core.filter;
 
-import dev.topoxy.core.wire.Batches;
+import dev.topoxy.core.wire.FetchedBatchSummary;
 import dev.topoxy.core.wire.Field;
 import org.apache.kafka.common.Uuid;
 
@@ -42,5 +42,5 @@ public interface Exchange {
     int textHash(Field field);
 
     /** Returns the batches of the current partition of a Fetch response. */
-    Batches batches();
+    FetchedBatchSummary batches();
 }

@@ -1,7 +1,7 @@
 package dev.topoxy.core.filter;
 
 import dev.topoxy.core.wire.BatchHeaders;
-import dev.topoxy.core.wire.Batches;
+import dev.topoxy.core.wire.FetchedBatchSummary;
 import dev.topoxy.core.wire.Field;
 import dev.topoxy.core.wire.FieldReader;
 import dev.topoxy.core.wire.FieldSelection;
@@ -147,7 +147,7 @@ final class FieldTap implements Exchange, FieldReader.Listener {
         }
     }
 
-    void omitRecords(Batches batches) {
+    void omitRecords(FetchedBatchSummary batches) {
         if (count > 0) {
             responses.omitContent();
             headers().adopt(batches);
@@ -162,7 +162,7 @@ final class FieldTap implements Exchange, FieldReader.Listener {
     }
 
     @Override
-    public Batches batches() {
+    public FetchedBatchSummary batches() {
         return headers().batches();
     }
 

@@ -58,7 +58,7 @@ final class Playback implements ClientConnection {
 
     private final ConnectionId id;
     private final String clusterName;
-    private final Recorder.Audience audience;
+    private final Recorder.Subscribers subscribers;
     private final TrafficBacklog.Source source;
 
     /** Null after the end, so that the backlog keeps no closed connection. */
@@ -74,13 +74,13 @@ final class Playback implements ClientConnection {
     private @Nullable Observers observers;
     private final List<Tap> openTaps = new ArrayList<>(0);
 
-    Playback(ClientConnection live, Peers peers, Recorder.Audience audience) {
+    Playback(ClientConnection live, Peers peers, Recorder.Subscribers subscribers) {
         this.live = live;
         this.peers = peers;
-        this.audience = audience;
+        this.subscribers = subscribers;
         id = live.id();
         clusterName = live.clusterName();
-        source = audience.backlog().newSource();
+        source = subscribers.backlog().newSource();
     }
 
     void begin(HeapShare forCopies) {
@@ -110,7 +110,7 @@ final class Playback implements ClientConnection {
             live = null;
             if (entries == 0) {
                 isOver = true;
-                audience.backlog().reportExhaustion(() -> audience.gaps().backlogFull(Optional.empty()));
+                subscribers.backlog().reportExhaustion(() -> subscribers.gaps().backlogFull(Optional.empty()));
             } else {
                 source.conclude(() -> closeObservers(isGap));
             }
@@ -123,10 +123,10 @@ final class Playback implements ClientConnection {
     }
 
     private void createObservers(HeapShare forCopies) {
-        List<Observer> all = audience.observers().apply(this);
+        List<Observer> all = subscribers.observers().apply(this);
         observers = new Observers(all, forCopies, this::contextOf);
         for (Observer each : all) {
-            if (!(each instanceof LoginObserver) && !audience.apis().contains(each.apiKey())) {
+            if (!(each instanceof LoginObserver) && !subscribers.apis().contains(each.apiKey())) {
                 throw new IllegalStateException(each.apiKey() + " has an observer, but is not recorded");
             }
         }
@@ -150,7 +150,7 @@ final class Playback implements ClientConnection {
         observers().connectionClosed();
         observers = null;
         if (isGap) {
-            audience.gaps().backlogFull(Optional.of(this));
+            subscribers.gaps().backlogFull(Optional.of(this));
         }
     }
 

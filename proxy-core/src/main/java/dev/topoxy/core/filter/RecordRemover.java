@@ -1,7 +1,7 @@
 package dev.topoxy.core.filter;
 
 import dev.topoxy.core.wire.BatchHeaders;
-import dev.topoxy.core.wire.Batches;
+import dev.topoxy.core.wire.FetchedBatchSummary;
 import dev.topoxy.core.wire.Field;
 import dev.topoxy.core.wire.FieldReader;
 import dev.topoxy.core.wire.FieldSelection;
@@ -32,7 +32,7 @@ final class RecordRemover implements FieldReader.Listener {
     private int position;
 
     /** The records that have ended since the last copy. */
-    private @Nullable Batches omitted;
+    private @Nullable FetchedBatchSummary omitted;
 
     static boolean isNeededFor(ApiKeys api) {
         return api == ApiKeys.PRODUCE || api == ApiKeys.FETCH || api == ApiKeys.SHARE_FETCH;

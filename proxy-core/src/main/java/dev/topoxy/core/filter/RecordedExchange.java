@@ -1,6 +1,6 @@
 package dev.topoxy.core.filter;
 
-import dev.topoxy.core.wire.Batches;
+import dev.topoxy.core.wire.FetchedBatchSummary;
 import dev.topoxy.core.wire.FieldReader;
 import dev.topoxy.core.wire.FrameSink;
 import io.netty.buffer.ByteBuf;
@@ -70,7 +70,7 @@ final class RecordedExchange {
      *
      * @param omitted stands for the records between the previous piece and this one, if there are any
      */
-    void copyResponse(@Nullable Batches omitted, ByteBuf chunk, int from, int to, boolean last) {
+    void copyResponse(@Nullable FetchedBatchSummary omitted, ByteBuf chunk, int from, int to, boolean last) {
         isComplete = last;
         if (playback.isRecording()) {
             byte[] piece = copy(chunk, from, to);
@@ -104,7 +104,7 @@ final class RecordedExchange {
         }
     }
 
-    private void playResponse(@Nullable Batches omitted, byte[] piece, boolean last) {
+    private void playResponse(@Nullable FetchedBatchSummary omitted, byte[] piece, boolean last) {
         if (tap == null) {
             return;
         }

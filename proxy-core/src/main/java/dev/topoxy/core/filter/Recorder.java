@@ -32,7 +32,7 @@ public final class Recorder implements LoginObserver {
      * @param apis the APIs to copy. Of a Produce request, that is only the part up to {@code acks}.
      * @param observers returns the observers for a playback. They cannot be message observers of APIs with records.
      */
-    public record Audience(
+    public record Subscribers(
             TrafficBacklog backlog,
             Set<ApiKeys> apis,
             Function<ClientConnection, List<Observer>> observers,
@@ -48,16 +48,16 @@ public final class Recorder implements LoginObserver {
     }
 
     private final ClientConnection connection;
-    private final Audience audience;
+    private final Subscribers subscribers;
     private @Nullable HeapShare memory;
     private @Nullable Function<RequestHeaderData, AuthorizableRequestContext> contexts;
     private @Nullable Playback playback;
     private Playback.@Nullable Peers peers;
     private @Nullable RecordRemover remover;
 
-    public Recorder(ClientConnection connection, Audience audience) {
+    public Recorder(ClientConnection connection, Subscribers subscribers) {
         this.connection = connection;
-        this.audience = audience;
+        this.subscribers = subscribers;
     }
 
     /** Takes what the {@link Observers} of a playback have in common with those of the connection. */
@@ -75,7 +75,7 @@ public final class Recorder implements LoginObserver {
             return false;
         }
         ApiKeys api = ApiKeys.forId(apiKey);
-        if (!audience.apis.contains(api)) {
+        if (!subscribers.apis.contains(api)) {
             return false;
         }
         if (version < api.oldestVersion() || version > api.latestVersion()) {
@@ -87,7 +87,7 @@ public final class Recorder implements LoginObserver {
 
     private void reportUnknown(ApiKeys api, short version) {
         Playback to = playback();
-        to.append(0, () -> audience.gaps.unknownVersion(to, api, version));
+        to.append(0, () -> subscribers.gaps.unknownVersion(to, api, version));
     }
 
     RecordedExchange start(ApiKeys api, short version) {
@@ -98,7 +98,7 @@ public final class Recorder implements LoginObserver {
     }
 
     void exchanged(ApiKeys api, ApiMessage request, ApiMessage response, AuthorizableRequestContext client) {
-        if (audience.apis.contains(api)) {
+        if (subscribers.apis.contains(api)) {
             ApiMessage sent = (ApiMessage) request.duplicate();
             ApiMessage received = (ApiMessage) response.duplicate();
             Playback to = playback();
@@ -127,7 +127,7 @@ public final class Recorder implements LoginObserver {
     private Playback playback() {
         if (playback == null || playback.isOver()) {
             peers = readPeers();
-            playback = new Playback(connection, peers, audience);
+            playback = new Playback(connection, peers, subscribers);
             playback.begin(Objects.requireNonNull(memory));
         } else if (peers == null || !peers.areThoseOf(connection)) {
             peers = readPeers();

@@ -1,6 +1,6 @@
 package dev.topoxy.core.filter;
 
-import dev.topoxy.core.wire.Batches;
+import dev.topoxy.core.wire.FetchedBatchSummary;
 import dev.topoxy.core.wire.FieldReader;
 import dev.topoxy.core.wire.FrameSink;
 import io.netty.buffer.ByteBuf;
@@ -83,7 +83,7 @@ public final class Tap implements FrameSink {
     }
 
     /** Continues after the records that would be next in the response. */
-    void omitRecords(Batches batches) {
+    void omitRecords(FetchedBatchSummary batches) {
         fields.omitRecords(batches);
     }
 

@@ -131,7 +131,7 @@ final class FilteredConnection implements ClientConnection {
         }
         loggingIn = apiKey == ApiKeys.SASL_HANDSHAKE.id || apiKey == ApiKeys.SASL_AUTHENTICATE.id;
         if (!loggingIn) {
-            resumeQuestions();
+            resumeProxyRequests();
         }
         int text = index + FrameDecoder.REQUEST_HEADER_BYTES + Short.BYTES;
         if (!clientIdSettled && text <= bytes.writerIndex()) {
@@ -213,7 +213,7 @@ final class FilteredConnection implements ClientConnection {
 
     /** Drops the waiting request, if there is one. Called when the connection has ended. */
     void release() {
-        resumeQuestions();
+        resumeProxyRequests();
         if (waiting != null) {
             waiting.drop();
             waiting = null;
@@ -421,7 +421,7 @@ final class FilteredConnection implements ClientConnection {
         return nextRequest;
     }
 
-    private void resumeQuestions() {
+    private void resumeProxyRequests() {
         if (nextRequest != null) {
             nextRequest.complete(null);
             nextRequest = null;

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Reads the headers of the record batches in one partition of a Fetch response, and sums them up in {@link Batches}. It
+ * Reads the headers of the record batches in one partition of a Fetch response, and sums them up in {@link FetchedBatchSummary}. It
  * tells the records that a consumer passes to its application from transaction markers and aborted records. Like the
  * consumer, it needs only the headers and the broker's list of aborted transactions for that. The records themselves
  * are skipped.
@@ -50,7 +50,7 @@ public final class BatchHeaders {
     private int abortedEnd;
     private int filled;
     private long skip;
-    private Batches batches = new Batches();
+    private FetchedBatchSummary batches = new FetchedBatchSummary();
 
     private static Field inPartition(String path) {
         return Field.inResponse(ApiKeys.FETCH, "responses.partitions." + path);
@@ -65,19 +65,19 @@ public final class BatchHeaders {
     }
 
     /** Returns what has been read since the last reset. The object changes with the next call of another method. */
-    public Batches batches() {
+    public FetchedBatchSummary batches() {
         return batches;
     }
 
     /** Returns the {@link #batches} for the caller to keep. */
-    public Batches take() {
-        Batches taken = batches;
-        batches = new Batches();
+    public FetchedBatchSummary take() {
+        FetchedBatchSummary taken = batches;
+        batches = new FetchedBatchSummary();
         return taken;
     }
 
     /** Continues with the result of another reader, in place of reading. */
-    public void adopt(Batches taken) {
+    public void adopt(FetchedBatchSummary taken) {
         batches = taken;
     }
 

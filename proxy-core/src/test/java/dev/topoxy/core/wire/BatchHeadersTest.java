@@ -57,18 +57,18 @@ class BatchHeadersTest {
                 offset += count;
             }
             read(bytes, random);
-            Batches found = headers.batches();
+            FetchedBatchSummary found = headers.batches();
             List<Batch> delivered = expected.stream().filter(Batch::delivered).toList();
             long records =
                     delivered.stream().mapToLong(batch -> batch.to - batch.from).sum();
             assertThat(found)
                     .as("seed %d", seed)
-                    .returns(expected.get(0).from, Batches::from)
-                    .returns(offset, Batches::to)
-                    .returns(delivered.stream().mapToLong(Batch::to).max().orElse(-1), Batches::recordsTo)
-                    .returns(records, Batches::recordOffsets)
-                    .returns(offset - found.from() - records, Batches::emptyOffsets)
-                    .returns(expected.get(expected.size() - 1).delivered, Batches::expectsMarker);
+                    .returns(expected.get(0).from, FetchedBatchSummary::from)
+                    .returns(offset, FetchedBatchSummary::to)
+                    .returns(delivered.stream().mapToLong(Batch::to).max().orElse(-1), FetchedBatchSummary::recordsTo)
+                    .returns(records, FetchedBatchSummary::recordOffsets)
+                    .returns(offset - found.from() - records, FetchedBatchSummary::emptyOffsets)
+                    .returns(expected.get(expected.size() - 1).delivered, FetchedBatchSummary::expectsMarker);
         }
     }
 
@@ -85,7 +85,7 @@ class BatchHeadersTest {
 
     @Test
     void random_bytes_never_fail_or_yield_an_empty_batch() {
-        List<Batches> found = new ArrayList<>();
+        List<FetchedBatchSummary> found = new ArrayList<>();
         for (int seed = 0; seed < 2_000; seed++) {
             Random random = new Random(seed);
             byte[] bytes = new byte[17 + random.nextInt(500)];

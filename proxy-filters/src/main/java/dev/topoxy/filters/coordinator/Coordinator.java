@@ -11,9 +11,9 @@ import dev.topoxy.filters.coordinator.version.TopologyVersions;
 import dev.topoxy.filters.deploy.DeploymentFilters;
 import dev.topoxy.filters.deploy.RollingDeployments;
 import dev.topoxy.filters.deploy.TopologyChangeSettings;
-import dev.topoxy.filters.description.NoDescriptions;
+import dev.topoxy.filters.description.DisabledDescriptionFilters;
+import dev.topoxy.filters.description.PushListener;
 import dev.topoxy.filters.description.TopologyDescriptionFilters;
-import dev.topoxy.filters.description.TopologyListener;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.group.StreamsGroups;
 import dev.topoxy.filters.support.ModelClock;
@@ -35,7 +35,7 @@ public final class Coordinator {
     private final String cluster;
     private final HeapShare share;
     private final TopologySummaryCache summaries;
-    private final TopologyListener listener;
+    private final PushListener listener;
     private final ModelClock clock;
     private final StreamsGroups groups;
     private final RollingDeployments deployments;
@@ -46,11 +46,7 @@ public final class Coordinator {
 
     /** Creates a coordinator without a description store. */
     public Coordinator(
-            String cluster,
-            HeapShare share,
-            TopologySummaryCache summaries,
-            TopologyListener listener,
-            ModelClock clock) {
+            String cluster, HeapShare share, TopologySummaryCache summaries, PushListener listener, ModelClock clock) {
         this.cluster = cluster;
         this.share = share;
         this.summaries = summaries;
@@ -93,7 +89,7 @@ public final class Coordinator {
 
     /** Returns the filters of KIP-1331. They come last, because they convert requests to the versions of the broker. */
     public Feature descriptions() {
-        return descriptions.map(Feature.class::cast).orElseGet(NoDescriptions::new);
+        return descriptions.map(Feature.class::cast).orElseGet(DisabledDescriptionFilters::new);
     }
 
     /** Returns a catalog of the stored descriptions, and of the streams groups that use this proxy. */

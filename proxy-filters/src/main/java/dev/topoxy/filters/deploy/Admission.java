@@ -25,12 +25,12 @@ import org.slf4j.event.Level;
  * member, sends its join to the broker, or lets it wait until the running version has stopped. Used only on event
  * loops.
  *
- * <p>The state is in {@link Candidate} and {@link NewVersion}. These invariants hold:
+ * <p>The state is in {@link WaitingInstance} and {@link NewVersion}. These invariants hold:
  *
  * <ul>
  *   <li>A failed step does not fail the heartbeat, because an error would stop the client. The member waits, and its
  *       next heartbeat tries again.
- *   <li>A review only rejects an instance that is known to be of another version ({@link Candidate#isChanged}).
+ *   <li>A review only rejects an instance that is known to be of another version ({@link WaitingInstance#isChanged}).
  *   <li>The client only learns that its join was accepted after expired offsets have been restored.
  * </ul>
  *
@@ -71,7 +71,7 @@ final class Admission {
     }
 
     private CompletableFuture<StreamsGroupHeartbeatResponseData> advance(WaitingMember member, Call call) {
-        Candidate candidate = member.candidate();
+        WaitingInstance candidate = member.candidate();
         TopologyChanges allowed = deployments.allowed(candidate.groupId());
         if (allowed == TopologyChanges.REJECT) {
             // The setting has changed, so the broker decides.
@@ -80,12 +80,15 @@ final class Admission {
             return call.<StreamsGroupHeartbeatResponseData>proceed(join)
                     .thenCompose(response -> respond(member, join, response, call));
         }
-        if (candidate.ruling().filter(ruling -> ruling.allowed() != allowed).isPresent()) {
+        if (candidate
+                .decision()
+                .filter(decision -> decision.allowed() != allowed)
+                .isPresent()) {
             candidate.startOver(deployments.nanoTime());
         }
-        Optional<Ruling> ruling = candidate.ruling();
-        if (ruling.isPresent()) {
-            return follow(ruling.get(), member, call);
+        Optional<ReviewDecision> decision = candidate.decision();
+        if (decision.isPresent()) {
+            return follow(decision.get(), member, call);
         }
         return switch (candidate.nextStep(member.id(), deployments.nanoTime())) {
             case ASK -> CompletableFuture.completedFuture(keepWaiting(member, true));
@@ -99,18 +102,19 @@ final class Admission {
      *
      * @return a future that completes when the member's next heartbeat can use the result
      */
-    CompletableFuture<Void> described(Candidate candidate, StreamsGroupTopologyDescription description, Call call) {
+    CompletableFuture<Void> described(
+            WaitingInstance candidate, StreamsGroupTopologyDescription description, Call call) {
         String digest = DescriptionDigest.of(description);
         if (!reviewer.comparesDescriptions()) {
             candidate.expectNoDescription();
         }
         return reviewer.storedDigest(candidate.groupId(), candidate.topology(), call)
-                .thenCompose(stored -> candidate.screen(digest, stored)
-                        ? review(candidate, Optional.of(description), call).thenCompose(ruling -> {
-                            if (ruling.isEmpty()) {
+                .thenCompose(stored -> candidate.compareDigests(digest, stored)
+                        ? review(candidate, Optional.of(description), call).thenCompose(decision -> {
+                            if (decision.isEmpty()) {
                                 return askAgain(candidate, call);
                             }
-                            if (!deployments.reviewed(candidate, Optional.of(digest), ruling.get())) {
+                            if (!deployments.reviewed(candidate, Optional.of(digest), decision.get())) {
                                 throw Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.exception(TOO_MANY_VERSIONS);
                             }
                             return CompletableFuture.completedFuture(null);
@@ -122,7 +126,7 @@ final class Admission {
                                 : CompletableFuture.failedFuture(failure));
     }
 
-    private CompletableFuture<Void> withoutStore(Candidate candidate) {
+    private CompletableFuture<Void> withoutStore(WaitingInstance candidate) {
         candidate.storeUnavailable(reviewer.isStoreLoading(), deployments.now(), deployments.nanoTime());
         boolean isChanged = candidate.isChanged();
         log.warn(
@@ -139,7 +143,7 @@ final class Admission {
      * Repeats a review that had no result. If the broker's group coordinator is available, the cause is a classic group
      * that rebalances. That may take any time, so the time limit for the description starts again.
      */
-    private CompletableFuture<Void> askAgain(Candidate candidate, Call call) {
+    private CompletableFuture<Void> askAgain(WaitingInstance candidate, Call call) {
         return GroupQueries.checkReadAccess(call, candidate.groupId()).thenAccept(error -> {
             if (error == Errors.NONE) {
                 candidate.postponeReview(deployments.nanoTime());
@@ -150,32 +154,32 @@ final class Admission {
     }
 
     private CompletableFuture<StreamsGroupHeartbeatResponseData> reviewTopics(WaitingMember member, Call call) {
-        return review(member.candidate(), Optional.empty(), call).thenCompose(ruling -> {
-            if (ruling.isEmpty()) {
+        return review(member.candidate(), Optional.empty(), call).thenCompose(decision -> {
+            if (decision.isEmpty()) {
                 // The coordinator is loading or has moved.
                 return GroupQueries.checkReadAccess(call, member.candidate().groupId())
                         .thenApply(error -> error == Errors.NOT_COORDINATOR || error == Errors.COORDINATOR_NOT_AVAILABLE
                                 ? WaitingResponses.error(member.id(), error, null)
                                 : keepWaiting(member, false));
             }
-            return deployments.reviewed(member.candidate(), Optional.empty(), ruling.get())
-                    ? follow(ruling.get(), member, call)
+            return deployments.reviewed(member.candidate(), Optional.empty(), decision.get())
+                    ? follow(decision.get(), member, call)
                     : CompletableFuture.completedFuture(rejections.cannotDeploy(member, TOO_MANY_VERSIONS));
         });
     }
 
-    private CompletableFuture<Optional<Ruling>> review(
-            Candidate candidate, Optional<StreamsGroupTopologyDescription> description, Call call) {
+    private CompletableFuture<Optional<ReviewDecision>> review(
+            WaitingInstance candidate, Optional<StreamsGroupTopologyDescription> description, Call call) {
         String groupId = candidate.groupId();
         return reviewer.review(deployments.allowed(groupId), groupId, candidate.topology(), description, call);
     }
 
     private CompletableFuture<StreamsGroupHeartbeatResponseData> follow(
-            Ruling ruling, WaitingMember member, Call call) {
-        Candidate candidate = member.candidate();
+            ReviewDecision decision, WaitingMember member, Call call) {
+        WaitingInstance candidate = member.candidate();
         NewVersion version = candidate.version().orElseThrow();
-        if (!ruling.review().isAllowed() && candidate.isChanged()) {
-            return CompletableFuture.completedFuture(rejectOrReviewAgain(ruling, member));
+        if (!decision.review().isAllowed() && candidate.isChanged()) {
+            return CompletableFuture.completedFuture(rejectOrReviewAgain(decision, member));
         }
         if (!candidate.isRejectedByBroker() || version.isDeployed()) {
             return joinOrAdvance(member, call);
@@ -185,16 +189,16 @@ final class Admission {
             return CompletableFuture.completedFuture(awaitHandover(member, version));
         }
         return new HandoverSteps(deployments, reviewer, member, handover, call, () -> join(member, call))
-                .run(ruling)
+                .run(decision)
                 .thenApply(outcome -> afterTurn(outcome, member, version));
     }
 
-    private StreamsGroupHeartbeatResponseData rejectOrReviewAgain(Ruling ruling, WaitingMember member) {
+    private StreamsGroupHeartbeatResponseData rejectOrReviewAgain(ReviewDecision decision, WaitingMember member) {
         if (member.candidate().expectsRunningDescription(deployments.nanoTime())) {
             member.candidate().askAgain();
             return keepWaiting(member, false);
         }
-        return rejections.notAllowed(member, ruling);
+        return rejections.notAllowed(member, decision);
     }
 
     private StreamsGroupHeartbeatResponseData afterTurn(Outcome outcome, WaitingMember member, NewVersion version) {
@@ -215,11 +219,11 @@ final class Admission {
     private StreamsGroupHeartbeatResponseData startOver(WaitingMember member) {
         member.candidate().startOver(deployments.nanoTime());
         return keepWaiting(
-                member, member.candidate().nextStep(member.id(), deployments.nanoTime()) == Candidate.Step.ASK);
+                member, member.candidate().nextStep(member.id(), deployments.nanoTime()) == WaitingInstance.Step.ASK);
     }
 
     private StreamsGroupHeartbeatResponseData awaitHandover(WaitingMember member, NewVersion version) {
-        Candidate candidate = member.candidate();
+        WaitingInstance candidate = member.candidate();
         if (version.handover().isPrepared() && !candidate.isRunning()) {
             candidate.mayRun();
             version.waiting();
@@ -277,7 +281,7 @@ final class Admission {
                         : send(member, join, call, accepted -> respondIfAlone(sole, member, join, accepted, call)));
     }
 
-    private boolean mustJoinAlone(Candidate candidate) {
+    private boolean mustJoinAlone(WaitingInstance candidate) {
         return deployments.allowed(candidate.groupId()) == TopologyChanges.ALLOW_SAFE
                 && candidate.version().filter(NewVersion::isDeployed).isEmpty()
                 && candidate.mustJoinAlone(reviewer.isStoreShared(), deployments.nanoTime());
@@ -301,7 +305,7 @@ final class Admission {
 
     /** Has a member reviewed again, until it has been compared with the group's members or these have left. */
     private StreamsGroupHeartbeatResponseData awaitComparison(WaitingMember member) {
-        Candidate candidate = member.candidate();
+        WaitingInstance candidate = member.candidate();
         if (!candidate.lacksStore()) {
             candidate.foundOthers(deployments.nanoTime());
             log.log(
@@ -380,7 +384,7 @@ final class Admission {
     }
 
     private StreamsGroupHeartbeatResponseData joined(WaitingMember member, StreamsGroupHeartbeatResponseData response) {
-        Candidate candidate = member.candidate();
+        WaitingInstance candidate = member.candidate();
         if (candidate.instance().passReview() && candidate.lacksStore()) {
             deployments.joinedUnreviewed();
             log.warn(
@@ -396,7 +400,7 @@ final class Admission {
     }
 
     /** Records that the broker has accepted a candidate. */
-    private void deployed(Candidate candidate) {
+    private void deployed(WaitingInstance candidate) {
         boolean isFirst = candidate.version().map(NewVersion::deploy).orElse(false);
         if (!isFirst || !candidate.isRejectedByBroker()) {
             return;

@@ -138,7 +138,7 @@ final class ChangeReviewer {
      * @return a future that completes on the event loop; empty if the caller should try again later. It fails with
      *     {@link ReviewUnavailableException} while the store or plugin does not work
      */
-    CompletableFuture<Optional<Ruling>> review(
+    CompletableFuture<Optional<ReviewDecision>> review(
             TopologyChanges allowed,
             String groupId,
             StreamsGroupHeartbeatRequestData.Topology joining,
@@ -162,7 +162,7 @@ final class ChangeReviewer {
                 : CompletableFuture.completedFuture(Optional.empty());
     }
 
-    private CompletableFuture<Optional<Ruling>> review(
+    private CompletableFuture<Optional<ReviewDecision>> review(
             TopologyChanges allowed,
             String groupId,
             DescribedGroup group,
@@ -177,8 +177,9 @@ final class ChangeReviewer {
                         ? CompletableFuture.completedFuture(Optional.empty())
                         : compare(allowed, groupId, joining, running.get(), call)
                                 .thenCompose(comparison -> call.onEventLoop(review(comparison, description, call)))
-                                .thenCompose(compared -> rule(compared, allowed, running.get(), storedDigest, call)
-                                        .thenApply(Optional::of)));
+                                .thenCompose(
+                                        compared -> toDecision(compared, allowed, running.get(), storedDigest, call)
+                                                .thenApply(Optional::of)));
     }
 
     /**
@@ -197,13 +198,13 @@ final class ChangeReviewer {
      * Turns a comparison into a decision, and checks whether the client may describe the topics that a refusal can
      * name.
      */
-    private static CompletableFuture<Ruling> rule(
+    private static CompletableFuture<ReviewDecision> toDecision(
             Compared compared, TopologyChanges allowed, Running running, Optional<String> storedDigest, Call call) {
         Set<String> named = compared.review().isAllowed()
                 ? Set.of()
                 : compared.runningTopics().orElse(Set.of());
         return GroupQueries.deniedTopics(call, named)
-                .thenApply(denied -> new Ruling(
+                .thenApply(denied -> new ReviewDecision(
                         compared.review(),
                         allowed,
                         storedDigest,
@@ -212,14 +213,14 @@ final class ChangeReviewer {
     }
 
     /** Returns whether a review decision was made against the version that is running now. */
-    boolean isCurrent(Ruling ruling, DescribedGroup group, String clusterId) {
+    boolean isCurrent(ReviewDecision decision, DescribedGroup group, String clusterId) {
         // A group that was just reset has no topology.
         return group.errorCode() == Errors.GROUP_ID_NOT_FOUND.code()
-                || (!ruling.review().switchesProtocol()
-                        && ruling.review()
+                || (!decision.review().switchesProtocol()
+                        && decision.review()
                                 .running()
                                 .equals(runningVersion(group, clusterId).map(TopologyVersion::id))
-                        && ruling.storedDigest().equals(newestDigest(group.groupId())));
+                        && decision.storedDigest().equals(newestDigest(group.groupId())));
     }
 
     private Optional<String> newestDigest(String groupId) {
@@ -245,7 +246,7 @@ final class ChangeReviewer {
                 Optional.of(new Running(
                         newest(group.groupId())
                                 .map(stored -> new TopologyVersion(group.groupId(), joining.epoch(), stored.baseId())),
-                        Optional.of(JoinedTopology.asDescribed(joining)),
+                        Optional.of(JoinTopologyConverter.asDescribed(joining)),
                         true));
             default -> Optional.empty();
         };

@@ -30,11 +30,11 @@ final class DeploymentFilter implements Filter<StreamsGroupHeartbeatRequestData,
 
     private final RollingDeployments deployments;
     private final Instances instances;
-    private final NativeSupport broker;
+    private final NativeSupport nativeSupport;
     private final ChangeReviewer reviewer;
     private final Admission admission;
     private final RejectedJoins rejectedJoins;
-    private final QuickStart quickStart;
+    private final HeartbeatSpeedup heartbeatSpeedup;
 
     DeploymentFilter(
             RollingDeployments deployments,
@@ -45,11 +45,11 @@ final class DeploymentFilter implements Filter<StreamsGroupHeartbeatRequestData,
             RejectedJoins rejectedJoins) {
         this.deployments = deployments;
         this.instances = instances;
-        this.broker = nativeSupport;
+        this.nativeSupport = nativeSupport;
         this.reviewer = reviewer;
         this.admission = admission;
         this.rejectedJoins = rejectedJoins;
-        this.quickStart = new QuickStart(deployments::nanoTime);
+        this.heartbeatSpeedup = new HeartbeatSpeedup(deployments::nanoTime);
     }
 
     @Override
@@ -63,7 +63,7 @@ final class DeploymentFilter implements Filter<StreamsGroupHeartbeatRequestData,
         return waitingMember(request)
                 .map(member -> heartbeat(request, member, call))
                 .orElseGet(() -> needsReview(request, call) ? holdIfComparable(request, call) : forward(request, call))
-                .thenApply(quickStart::apply);
+                .thenApply(heartbeatSpeedup::apply);
     }
 
     private CompletableFuture<StreamsGroupHeartbeatResponseData> forward(
@@ -121,7 +121,8 @@ final class DeploymentFilter implements Filter<StreamsGroupHeartbeatRequestData,
      */
     private CompletableFuture<StreamsGroupHeartbeatResponseData> holdIfComparable(
             StreamsGroupHeartbeatRequestData join, Call call) {
-        return broker.server(call, join.groupId())
+        return nativeSupport
+                .server(call, join.groupId())
                 .thenCompose(server -> server == NativeSupport.Server.BROKER
                         ? forward(join, call)
                         : reviewer.mayHaveDescription(join.groupId(), Objects.requireNonNull(join.topology()), call)
@@ -142,7 +143,7 @@ final class DeploymentFilter implements Filter<StreamsGroupHeartbeatRequestData,
     /** Handles a join that the broker has rejected because of the running version. */
     private CompletableFuture<StreamsGroupHeartbeatResponseData> rejected(
             StreamsGroupHeartbeatRequestData join, StreamsGroupHeartbeatResponseData rejection, Call call) {
-        return broker.server(call, join.groupId()).thenCompose(server -> {
+        return nativeSupport.server(call, join.groupId()).thenCompose(server -> {
             Optional<WaitingMember> member = add(join, call);
             if (member.isEmpty()) {
                 return CompletableFuture.completedFuture(rejection);
@@ -199,7 +200,7 @@ final class DeploymentFilter implements Filter<StreamsGroupHeartbeatRequestData,
             boolean hasJoined = response.errorCode() == Errors.NONE.code()
                     && response.memberEpoch() != WaitingResponses.WAITING_EPOCH;
             if (hasJoined && member.candidate().hasWaitedForHandover()) {
-                quickStart.begin();
+                heartbeatSpeedup.begin();
             }
             return response;
         });

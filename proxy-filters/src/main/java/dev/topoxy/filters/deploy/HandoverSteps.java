@@ -93,11 +93,11 @@ final class HandoverSteps {
     }
 
     /** Takes the turn. The future fails if a request fails for now. */
-    CompletableFuture<Outcome> run(Ruling ruling) {
+    CompletableFuture<Outcome> run(ReviewDecision decision) {
         return brokersSurviveReset()
                 .thenCompose(survive -> survive
-                        ? copyOffsets().thenCompose(offsets -> look(ruling, offsets))
-                        : end(new Refuse((ruling.review().switchesProtocol()
+                        ? copyOffsets().thenCompose(offsets -> describeGroup(decision, offsets))
+                        : end(new Refuse((decision.review().switchesProtocol()
                                         ? "It converts the group"
                                         : "It needs a reset of the group")
                                 + UNSAFE_RELEASE)))
@@ -122,7 +122,7 @@ final class HandoverSteps {
                 : CompletableFuture.completedFuture(Optional.empty());
     }
 
-    private CompletableFuture<Outcome> look(Ruling ruling, Optional<OffsetSnapshot> offsets) {
+    private CompletableFuture<Outcome> describeGroup(ReviewDecision decision, Optional<OffsetSnapshot> offsets) {
         if (offsets.filter(copy -> !deployments.canKeep(copy)).isPresent()) {
             return end(new Refuse("The proxy has too little memory to protect the committed offsets. Raise its -Xmx."));
         }
@@ -131,17 +131,18 @@ final class HandoverSteps {
                 .thenCompose(clusterId -> GroupQueries.describe(call, groupId)
                         .thenCompose(group -> switch (Errors.forCode(group.errorCode())) {
                             case NONE, GROUP_ID_NOT_FOUND ->
-                                reviewer.isCurrent(ruling, group, clusterId)
-                                        ? follow(ruling, group, offsets)
+                                reviewer.isCurrent(decision, group, clusterId)
+                                        ? follow(decision, group, offsets)
                                         : end(new Outdated());
                             case TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED -> tryBlindly(offsets);
                             default -> throw Errors.forCode(group.errorCode()).exception();
                         }));
     }
 
-    private CompletableFuture<Outcome> follow(Ruling ruling, DescribedGroup group, Optional<OffsetSnapshot> offsets) {
+    private CompletableFuture<Outcome> follow(
+            ReviewDecision decision, DescribedGroup group, Optional<OffsetSnapshot> offsets) {
         return ChangeReviewer.classicInstead(group, groupId, call).thenCompose(classic -> {
-            if (classic.isPresent() != ruling.review().switchesProtocol()) {
+            if (classic.isPresent() != decision.review().switchesProtocol()) {
                 return end(new Outdated());
             }
             return classic.isPresent() ? followClassic(classic.get(), offsets) : followStreams(group, offsets);

@@ -45,7 +45,7 @@ final class NewVersion {
      *
      * @param since the start of the first attempt that has not expired
      */
-    private record Attempt(Instant since, Candidate.Arrival arrival, Duration timeout, Handover handover) {}
+    private record Attempt(Instant since, WaitingInstance.Arrival arrival, Duration timeout, Handover handover) {}
 
     private final String groupId;
     private final Key key;
@@ -54,7 +54,7 @@ final class NewVersion {
     private Optional<Review> review = Optional.empty();
     private Attempt attempt;
 
-    NewVersion(String groupId, Key key, Candidate.Arrival first, Duration timeout) {
+    NewVersion(String groupId, Key key, WaitingInstance.Arrival first, Duration timeout) {
         this.groupId = groupId;
         this.key = key;
         this.attempt = new Attempt(first.time(), first, timeout, new Handover());
@@ -65,7 +65,7 @@ final class NewVersion {
     }
 
     /** Starts the time limit again, because a member has arrived while no other one was waiting. */
-    synchronized void startAttempt(Candidate.Arrival arrival, Duration limit) {
+    synchronized void startAttempt(WaitingInstance.Arrival arrival, Duration limit) {
         // After an expired attempt, it only takes a moment to find out whether the running version has stopped by now.
         attempt = hasFailed(State.EXPIRED)
                 ? new Attempt(attempt.since, arrival, RETRY.compareTo(limit) < 0 ? RETRY : limit, new Handover())

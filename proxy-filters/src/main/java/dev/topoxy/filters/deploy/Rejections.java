@@ -34,9 +34,9 @@ final class Rejections {
     }
 
     /** Rejects a member whose change is not allowed. */
-    StreamsGroupHeartbeatResponseData notAllowed(WaitingMember member, Ruling ruling) {
-        String reason = ruling.review().refusal().orElseThrow();
-        return reject(member, State.REFUSED, ". " + reason, ". " + (ruling.mayDescribe() ? reason : UNDISCLOSED));
+    StreamsGroupHeartbeatResponseData notAllowed(WaitingMember member, ReviewDecision decision) {
+        String reason = decision.review().refusal().orElseThrow();
+        return reject(member, State.REFUSED, ". " + reason, ". " + (decision.mayDescribe() ? reason : UNDISCLOSED));
     }
 
     /** Rejects a member for a reason that any member of the group may know. */
@@ -55,8 +55,10 @@ final class Rejections {
         String reason = ", and instances of the previous version are still running after " + time
                 + ". Stop them, or raise " + TopologyChangeSettings.TIMEOUT_NAME + ".";
         String clients = handover.oldClients().isEmpty() ? "" : " Still running: " + handover.oldClients();
-        boolean mayDescribe =
-                member.candidate().ruling().filter(Ruling::mayDescribe).isPresent();
+        boolean mayDescribe = member.candidate()
+                .decision()
+                .filter(ReviewDecision::mayDescribe)
+                .isPresent();
         return reject(member, State.EXPIRED, reason + clients, mayDescribe ? reason + clients : reason);
     }
 

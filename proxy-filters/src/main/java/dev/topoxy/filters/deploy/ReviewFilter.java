@@ -46,7 +46,7 @@ final class ReviewFilter
     /** Completes when the versions have been compared. A push that was not asked for is ignored. */
     private CompletableFuture<Void> review(
             WaitingMember member, CompletableFuture<StreamsGroupTopologyDescription> description, Call call) {
-        Candidate candidate = member.candidate();
+        WaitingInstance candidate = member.candidate();
         if (!candidate.startReview()) {
             return description.thenAccept(ignored -> {});
         }

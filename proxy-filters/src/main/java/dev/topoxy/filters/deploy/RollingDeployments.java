@@ -152,12 +152,12 @@ public final class RollingDeployments {
         var details =
                 new Deployment.NewMember(join.memberId(), call.context().clientId(), processId, name, clock.instant());
         return change(groupId, room -> {
-            Candidate candidate = room.candidate(instance, topology, now)
-                    .orElseGet(() -> new Candidate(
+            WaitingInstance candidate = room.candidate(instance, topology, now)
+                    .orElseGet(() -> new WaitingInstance(
                             groupId,
                             instance,
                             room.share(topology),
-                            new Candidate.Arrival(details.since(), now),
+                            new WaitingInstance.Arrival(details.since(), now),
                             call.version() >= 1));
             candidate.joins(join.memberId());
             return Optional.of(new WaitingMember(candidate, details, rest, decodedBytes, now))
@@ -171,12 +171,12 @@ public final class RollingDeployments {
      * @param digest the digest of its description; empty if it has sent none
      * @return false if too many other versions are in progress
      */
-    boolean reviewed(Candidate candidate, Optional<String> digest, Ruling ruling) {
+    boolean reviewed(WaitingInstance candidate, Optional<String> digest, ReviewDecision decision) {
         return change(candidate.groupId(), room -> {
             Optional<NewVersion> version = room.version(candidate, digest, settings.timeout(), nanoTime());
             version.ifPresent(each -> {
-                each.reviewed(ruling.review());
-                candidate.reviewed(each, ruling.withoutDetails());
+                each.reviewed(decision.review());
+                candidate.reviewed(each, decision.withoutDetails());
             });
             return version.isPresent();
         });

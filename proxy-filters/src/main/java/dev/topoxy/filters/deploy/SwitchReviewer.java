@@ -9,14 +9,14 @@ import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.group.ClassicLayout;
 import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.GroupQueries;
-import dev.topoxy.filters.group.classic.ClassicDescription;
+import dev.topoxy.filters.group.classic.ClassicGroupDescription;
 import dev.topoxy.filters.topology.PartialTopologies;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.filters.topology.TopologyMatch;
+import dev.topoxy.filters.topology.diff.ChangeRule;
 import dev.topoxy.filters.topology.diff.Consequence;
 import dev.topoxy.filters.topology.diff.LeftoverTopics;
 import dev.topoxy.filters.topology.diff.RequiredTopics;
-import dev.topoxy.filters.topology.diff.Rule;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -34,7 +34,7 @@ import org.slf4j.event.Level;
 
 /**
  * Reviews whether an application may switch from the classic group protocol to the streams protocol. It collects the
- * running version's topology for a {@link SwitchComparison}. The running members may never have used this proxy, so
+ * running version's topology for a {@link ProtocolSwitchComparison}. The running members may never have used this proxy, so
  * their assignments come from the broker. The description store adds changelog topics and a published description, if
  * these match the assignments.
  */
@@ -59,17 +59,17 @@ final class SwitchReviewer {
      *
      * @return a future that completes on the event loop; empty while the group rebalances, which hides its assignments
      */
-    CompletableFuture<Optional<Ruling>> review(
+    CompletableFuture<Optional<ReviewDecision>> review(
             TopologyChanges allowed,
             DescribedGroup group,
             Topology joining,
             Optional<StreamsGroupTopologyDescription> description,
             Call call) {
         String groupId = group.groupId();
-        Optional<ClassicDescription> stable = ClassicDescription.of(group);
+        Optional<ClassicGroupDescription> stable = ClassicGroupDescription.of(group);
         if (stable.filter(members -> members.kind() != GroupKind.STREAMS).isPresent()) {
-            Review review = Review.ofSwitch(allowed, groupId, List.of(Rule.OTHER_CONSUMERS.of()));
-            return rule(review, allowed, Set.of(), call);
+            Review review = Review.ofSwitch(allowed, groupId, List.of(ChangeRule.OTHER_CONSUMERS.of()));
+            return toDecision(review, allowed, Set.of(), call);
         }
         Optional<PartialTopology> assigned = stable.map(members -> members.layout(Optional.empty(), Instant.now()))
                 .filter(ClassicLayout::complete)
@@ -95,11 +95,11 @@ final class SwitchReviewer {
                                 .map(pushed -> review.with(DescriptionVersion.pushed(
                                         call.context(), Uuid.ZERO_UUID, pushed, Instant.now())))
                                 .orElse(review))
-                        .thenCompose(review -> rule(review, allowed, running.topicNames(), call)));
+                        .thenCompose(review -> toDecision(review, allowed, running.topicNames(), call)));
     }
 
     /** Returns what is known about the running version. Blocks while the store reads the group's history. */
-    private SwitchComparison.Running running(
+    private ProtocolSwitchComparison.Running running(
             String groupId, Optional<PartialTopology> assigned, boolean withDescription) {
         try {
             Optional<DescriptionVersion> stored = service.history()
@@ -112,7 +112,7 @@ final class SwitchReviewer {
             if (seen.isPresent()) {
                 PartialTopology topics = assigned.map(now -> PartialTopologies.merge(now, seen.get()))
                         .orElse(seen.get());
-                return new SwitchComparison.Running(
+                return new ProtocolSwitchComparison.Running(
                         Optional.of(topics),
                         stored.filter(version ->
                                         withDescription && version.origin() == DescriptionVersion.Origin.PUBLISHED)
@@ -126,17 +126,17 @@ final class SwitchReviewer {
                     e);
             throw new ReviewUnavailableException();
         }
-        return new SwitchComparison.Running(assigned, Optional.empty());
+        return new ProtocolSwitchComparison.Running(assigned, Optional.empty());
     }
 
     private static CompletableFuture<List<Consequence>> compare(
             String groupId,
-            SwitchComparison.Running running,
+            ProtocolSwitchComparison.Running running,
             Topology joining,
             Optional<StreamsGroupTopologyDescription> after,
             Call call) {
         return GroupQueries.partitions(call, RequiredTopics.names(joining)).thenCompose(partitions -> {
-            SwitchComparison comparison = new SwitchComparison(groupId, running, joining, partitions);
+            ProtocolSwitchComparison comparison = new ProtocolSwitchComparison(groupId, running, joining, partitions);
             Map<String, Integer> leftover = LeftoverTopics.of(joining, partitions, comparison.settings());
             return GroupQueries.areEmpty(call, leftover)
                     .thenApplyAsync(
@@ -145,10 +145,10 @@ final class SwitchReviewer {
     }
 
     /** Completes a review with whether the client may learn about the topics that it can name. */
-    private static CompletableFuture<Optional<Ruling>> rule(
+    private static CompletableFuture<Optional<ReviewDecision>> toDecision(
             Review review, TopologyChanges allowed, Set<String> topics, Call call) {
         return GroupQueries.deniedTopics(call, review.isAllowed() ? Set.of() : topics)
-                .thenApply(
-                        denied -> Optional.of(new Ruling(review, allowed, Optional.empty(), false, denied.isEmpty())));
+                .thenApply(denied ->
+                        Optional.of(new ReviewDecision(review, allowed, Optional.empty(), false, denied.isEmpty())));
     }
 }

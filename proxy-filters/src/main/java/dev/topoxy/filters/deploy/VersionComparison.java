@@ -3,12 +3,12 @@ package dev.topoxy.filters.deploy;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.filters.topology.TopologyVersion;
+import dev.topoxy.filters.topology.diff.ChangeRule;
 import dev.topoxy.filters.topology.diff.ChangeVerdict;
 import dev.topoxy.filters.topology.diff.Consequence;
 import dev.topoxy.filters.topology.diff.Consequence.Severity;
 import dev.topoxy.filters.topology.diff.GeneratedName;
 import dev.topoxy.filters.topology.diff.InternalTopicSettings;
-import dev.topoxy.filters.topology.diff.Rule;
 import dev.topoxy.filters.topology.diff.TopologyDiff;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,8 +40,8 @@ record VersionComparison(
     /** Limits the time and the heap for a comparison of topics, which runs on an event loop. */
     private static final int MAX_ELEMENTS = 1_000;
 
-    private static final Set<Rule> ABOUT_STORE_INPUTS =
-            Set.of(Rule.STORE_FED_DIFFERENTLY, Rule.STORE_REKEYED, Rule.STORE_MOVED);
+    private static final Set<ChangeRule> ABOUT_STORE_INPUTS =
+            Set.of(ChangeRule.STORE_FED_DIFFERENTLY, ChangeRule.STORE_REKEYED, ChangeRule.STORE_MOVED);
 
     /**
      * The running version.
@@ -68,7 +68,7 @@ record VersionComparison(
     private List<Consequence> withoutComparison() {
         List<Consequence> consequences = new ArrayList<>(blockers);
         if (running.topology().isEmpty()) {
-            consequences.add((running.authorized() ? Rule.NOT_INITIALIZED : Rule.SETTINGS_UNKNOWN).of());
+            consequences.add((running.authorized() ? ChangeRule.NOT_INITIALIZED : ChangeRule.SETTINGS_UNKNOWN).of());
         }
         return consequences;
     }
@@ -97,13 +97,13 @@ record VersionComparison(
         PartialTopology before = PartialTopology.of(running.topology().get());
         PartialTopology after = PartialTopology.of(joining);
         if (Math.max(before.elements(), after.elements()) > MAX_ELEMENTS) {
-            consequences.add(Rule.TOO_LARGE.of(String.valueOf(MAX_ELEMENTS)));
+            consequences.add(ChangeRule.TOO_LARGE.of(String.valueOf(MAX_ELEMENTS)));
             return decide(consequences);
         }
         // Brokers never describe the patterns of the running version.
         if (after.subtopologies().stream()
                 .anyMatch(each -> !each.sourcePatterns().isEmpty())) {
-            consequences.add(Rule.PATTERN_UNKNOWN.of());
+            consequences.add(ChangeRule.PATTERN_UNKNOWN.of());
         }
         InternalTopicSettings settings = running.settings(joining);
         TopologyDiff.between(
@@ -122,7 +122,7 @@ record VersionComparison(
                 .sorted()
                 .toList();
         if (!uncertain.isEmpty()) {
-            consequences.add(Rule.GENERATED_NAMES_UNCHECKED
+            consequences.add(ChangeRule.GENERATED_NAMES_UNCHECKED
                     .of(LogText.quoted(uncertain.get(0)))
                     .withTopics(uncertain.subList(0, 1)));
         }
@@ -132,7 +132,7 @@ record VersionComparison(
     /** Topics do not show which inputs of a subtopology feed a store. */
     private static Consequence withoutDescriptions(Consequence consequence) {
         return consequence.rule().filter(ABOUT_STORE_INPUTS::contains).isPresent()
-                ? Rule.STORE_INPUTS_UNCHECKED.ofStore(consequence.stores().get(0))
+                ? ChangeRule.STORE_INPUTS_UNCHECKED.ofStore(consequence.stores().get(0))
                 : consequence;
     }
 

@@ -24,7 +24,7 @@ final class WaitingMember {
     /** The time after which a silent member counts as gone, as in a broker by default. */
     private static final long SESSION_NANOS = Duration.ofSeconds(45).toNanos();
 
-    private final Candidate candidate;
+    private final WaitingInstance candidate;
     private final Deployment.NewMember details;
     private final ByteBuffer join;
     private final long decodedBytes;
@@ -36,7 +36,8 @@ final class WaitingMember {
      *
      * @param join the join request without its topology, which its candidate has
      */
-    WaitingMember(Candidate candidate, Deployment.NewMember details, ByteBuffer join, long decodedBytes, long now) {
+    WaitingMember(
+            WaitingInstance candidate, Deployment.NewMember details, ByteBuffer join, long decodedBytes, long now) {
         this.candidate = candidate;
         this.details = details;
         this.join = join;
@@ -63,7 +64,7 @@ final class WaitingMember {
         return call.tryReserve(decodedBytes);
     }
 
-    Candidate candidate() {
+    WaitingInstance candidate() {
         return candidate;
     }
 

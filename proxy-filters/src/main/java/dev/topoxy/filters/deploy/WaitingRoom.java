@@ -28,7 +28,7 @@ final class WaitingRoom {
     }
 
     /** Returns the candidate of an instance if some of its members are waiting with this topology. */
-    synchronized Optional<Candidate> candidate(Instance instance, ByteBuffer topology, long now) {
+    synchronized Optional<WaitingInstance> candidate(Instance instance, ByteBuffer topology, long now) {
         members.values().removeIf(member -> member.isGone(now));
         return candidates()
                 .filter(each -> each.instance().equals(instance)
@@ -63,7 +63,7 @@ final class WaitingRoom {
      * too many others are in progress.
      */
     synchronized Optional<NewVersion> version(
-            Candidate candidate, Optional<String> digest, Duration timeout, long now) {
+            WaitingInstance candidate, Optional<String> digest, Duration timeout, long now) {
         NewVersion.Key key = new NewVersion.Key(candidate.serializedTopology(), digest);
         versions.removeIf(
                 each -> !each.key().equals(key) && membersOf(each, now).isEmpty());
@@ -91,13 +91,13 @@ final class WaitingRoom {
                 .reduce((earlier, later) -> later);
     }
 
-    private Stream<Candidate> candidates() {
+    private Stream<WaitingInstance> candidates() {
         return members.values().stream().map(WaitingMember::candidate).distinct();
     }
 
     private Stream<ByteBuffer> topologies() {
         return Stream.concat(
-                candidates().map(Candidate::serializedTopology),
+                candidates().map(WaitingInstance::serializedTopology),
                 versions.stream().map(version -> version.key().topology()));
     }
 }

@@ -9,7 +9,7 @@
  *       because of its topology.
  *   <li>It responds that the client is a member without tasks. The group's {@code WaitingRoom} keeps the join request,
  *       because the client does not send it again.
- *   <li>{@code Admission} asks the instance, a {@code Candidate}, for its description. {@code ChangeReviewer} collects
+ *   <li>{@code Admission} asks the instance, a {@code WaitingInstance}, for its description. {@code ChangeReviewer} collects
  *       what is known about both versions, and {@code VersionComparison} decides.
  *   <li>If the broker rejects the join of an allowed version, {@code HandoverSteps} copies the committed offsets, waits
  *       until the group has no members, and resets it.

@@ -15,10 +15,10 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class DeleteGroupsFilter implements Filter<DeleteGroupsRequestData, DeleteGroupsResponseData> {
 
-    private final TopologyDescriptionFilters cluster;
+    private final TopologyDescriptionFilters descriptions;
 
     DeleteGroupsFilter(TopologyDescriptionFilters descriptions) {
-        this.cluster = descriptions;
+        this.descriptions = descriptions;
     }
 
     @Override
@@ -31,10 +31,10 @@ final class DeleteGroupsFilter implements Filter<DeleteGroupsRequestData, Delete
         return call.<DeleteGroupsResponseData>proceed(request).thenApply(response -> {
             for (DeletableGroupResult result : response.results()) {
                 Errors error = Errors.forCode(result.errorCode());
-                if (error == Errors.NONE && cluster.remembers(result.groupId())) {
-                    cluster.deleted(result.groupId(), call);
-                } else if (error == Errors.GROUP_ID_NOT_FOUND && cluster.remembers(result.groupId())) {
-                    cluster.notFound(result.groupId(), call);
+                if (error == Errors.NONE && descriptions.remembers(result.groupId())) {
+                    descriptions.deleted(result.groupId(), call);
+                } else if (error == Errors.GROUP_ID_NOT_FOUND && descriptions.remembers(result.groupId())) {
+                    descriptions.notFound(result.groupId(), call);
                 }
             }
             return response;

@@ -6,7 +6,7 @@ import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.wire.ApiVersionRange;
-import dev.topoxy.filters.group.BrokerVersions;
+import dev.topoxy.filters.group.ApiVersionSelector;
 import dev.topoxy.filters.group.GroupQueries;
 import dev.topoxy.filters.topology.SerializedDescription;
 import dev.topoxy.filters.topology.TopologyDescriptionIds;
@@ -39,15 +39,15 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
      */
     private static final Duration MAX_LOADING = Duration.ofSeconds(15);
 
-    private final TopologyDescriptionFilters cluster;
-    private final NativeSupport broker;
+    private final TopologyDescriptionFilters descriptions;
+    private final NativeSupport nativeSupport;
     private final DescriptionUpdateFilter updates;
     private final boolean authorizesTopics;
 
     DescribeFilter(
             TopologyDescriptionFilters descriptions, NativeSupport nativeSupport, DescriptionUpdateFilter updates) {
-        this.cluster = descriptions;
-        this.broker = nativeSupport;
+        this.descriptions = descriptions;
+        this.nativeSupport = nativeSupport;
         this.updates = updates;
         this.authorizesTopics = descriptions.settings().describeTopics() == DescribeTopics.AUTHORIZED;
     }
@@ -59,7 +59,7 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
 
     @Override
     public Optional<ApiVersionRange> offer(BrokerApis broker) {
-        return BrokerVersions.offer(broker, apiKey(), 1);
+        return ApiVersionSelector.offer(broker, apiKey(), 1);
     }
 
     @Override
@@ -68,10 +68,10 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
         boolean requested =
                 request.includeTopologyDescription() && !request.groupIds().isEmpty();
         return call.connection().brokerApis().thenCompose(apis -> {
-            if (!requested || broker.isExcluded(apis)) {
+            if (!requested || nativeSupport.isExcluded(apis)) {
                 return forward(request, call, apis);
             }
-            return broker.server(call, request.groupIds().get(0)).thenCompose(server -> {
+            return nativeSupport.server(call, request.groupIds().get(0)).thenCompose(server -> {
                 // A broker's plugin starts empty, and members push after their next heartbeat. Until then, the proxy's
                 // stored description is the right one. For clients that may not push, the server is unknown.
                 request.setIncludeTopologyDescription(server != NativeSupport.Server.PROXY);
@@ -82,7 +82,7 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
 
     private CompletableFuture<StreamsGroupDescribeResponseData> forward(
             StreamsGroupDescribeRequestData request, Call call, BrokerApis apis) {
-        if (BrokerVersions.newest(apis, apiKey(), call.version()) < 1) {
+        if (ApiVersionSelector.newest(apis, apiKey(), call.version()) < 1) {
             request.setIncludeTopologyDescription(false);
         }
         return call.<StreamsGroupDescribeResponseData>proceed(request).exceptionallyCompose(failure -> {
@@ -135,7 +135,7 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
                     .toList();
             Loading loading = new Loading(clusterId, call);
             // Each future loads its groups one after another. More loads would only wait for a thread, and hold heap.
-            int parallel = cluster.settings().pluginThreads();
+            int parallel = descriptions.settings().pluginThreads();
             CompletableFuture<?>[] attached = new CompletableFuture<?>[parallel];
             Arrays.fill(attached, CompletableFuture.completedFuture(null));
             for (int i = 0; i < groups.size(); i++) {
@@ -154,7 +154,7 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
     private final class Loading {
         private final String clusterId;
         private final Call call;
-        private final long deadline = cluster.nanoTime() + MAX_LOADING.toNanos();
+        private final long deadline = descriptions.nanoTime() + MAX_LOADING.toNanos();
         private volatile boolean isFull;
 
         Loading(String clusterId, Call call) {
@@ -168,7 +168,7 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
             if (topology.isEmpty()) {
                 return CompletableFuture.completedFuture(null);
             }
-            cluster.groups().learnIfKnown(topology.get());
+            descriptions.groups().learnIfKnown(topology.get());
             return CompletableFuture.completedFuture(topology.get())
                     .thenCompose(this::load)
                     .thenCompose(description -> ifAuthorized(description, group, call))
@@ -185,11 +185,12 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
             if (isFull) {
                 throw noMemory();
             }
-            if (cluster.nanoTime() - deadline > 0) {
+            if (descriptions.nanoTime() - deadline > 0) {
                 throw new TimeoutException("The plugin is too slow for so many groups. Raise plugin.threads.");
             }
             short version = call.version();
-            return call.onEventLoop(cluster.service()
+            return call.onEventLoop(descriptions
+                    .service()
                     .getTopology(call.context(), topology)
                     .thenApply(stored -> stored.map(found -> keep(found, version))));
         }

@@ -28,18 +28,18 @@ final class DescriptionUpdateFilter
         implements Filter<
                 StreamsGroupTopologyDescriptionUpdateRequestData, StreamsGroupTopologyDescriptionUpdateResponseData> {
 
-    private final TopologyDescriptionFilters cluster;
+    private final TopologyDescriptionFilters descriptions;
     private final ClientConnection connection;
-    private final NativeSupport broker;
+    private final NativeSupport nativeSupport;
     private final PushChecks checks;
     private final PushOutcomes outcomes;
     private CompletableFuture<?> pendingPushes = CompletableFuture.completedFuture(null);
 
     DescriptionUpdateFilter(
             TopologyDescriptionFilters descriptions, ClientConnection connection, NativeSupport nativeSupport) {
-        this.cluster = descriptions;
+        this.descriptions = descriptions;
         this.connection = connection;
-        this.broker = nativeSupport;
+        this.nativeSupport = nativeSupport;
         this.checks = new PushChecks(descriptions);
         this.outcomes = new PushOutcomes(descriptions);
     }
@@ -71,7 +71,8 @@ final class DescriptionUpdateFilter
     public CompletableFuture<StreamsGroupTopologyDescriptionUpdateResponseData> handle(
             StreamsGroupTopologyDescriptionUpdateRequestData request, Call call) {
         String groupId = request.groupId();
-        CompletableFuture<StreamsGroupTopologyDescriptionUpdateResponseData> response = broker.server(call, groupId)
+        CompletableFuture<StreamsGroupTopologyDescriptionUpdateResponseData> response = nativeSupport
+                .server(call, groupId)
                 .thenCompose(
                         server -> server == NativeSupport.Server.PROXY ? serve(request, call) : forward(request, call));
         pendingPushes = CompletableFuture.allOf(pendingPushes, response).handle((done, failure) -> null);
@@ -80,10 +81,10 @@ final class DescriptionUpdateFilter
 
     private CompletableFuture<StreamsGroupTopologyDescriptionUpdateResponseData> serve(
             StreamsGroupTopologyDescriptionUpdateRequestData request, Call call) {
-        cluster.listener().pushReceived();
+        descriptions.listener().pushReceived();
         PushHeader push = PushHeader.of(request);
         CompletableFuture<TopologyVersion> checked = checks.check(push, call);
-        return checked.thenCompose(topology -> cluster.store(push, topology, detachDescription(request), call))
+        return checked.thenCompose(topology -> descriptions.store(push, topology, detachDescription(request), call))
                 .handle((stored, failure) -> {
                     if (failure == null) {
                         return outcomes.stored(push);
@@ -113,15 +114,15 @@ final class DescriptionUpdateFilter
 
         boolean proxyServes = connection
                 .knownBrokerApis()
-                .map(apis -> broker.knownServer(apis) == NativeSupport.Server.PROXY)
+                .map(apis -> nativeSupport.knownServer(apis) == NativeSupport.Server.PROXY)
                 .orElse(true);
-        return proxyServes ? PushSizeCheck.maxRequestBytes(cluster.settings()) : Integer.MAX_VALUE;
+        return proxyServes ? PushSizeCheck.maxRequestBytes(descriptions.settings()) : Integer.MAX_VALUE;
     }
 
     @Override
     public CompletableFuture<StreamsGroupTopologyDescriptionUpdateResponseData> handleOversized(
             OversizedRequest request, Call call) {
-        cluster.listener().pushReceived();
+        descriptions.listener().pushReceived();
         PushHeader push;
         try {
             push = PushHeader.of(request);

@@ -4,7 +4,7 @@ import dev.topoxy.core.filter.BrokerApis;
 import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.wire.ApiVersionRange;
-import dev.topoxy.filters.group.BrokerVersions;
+import dev.topoxy.filters.group.ApiVersionSelector;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -35,14 +35,14 @@ final class HeartbeatFilter implements Filter<StreamsGroupHeartbeatRequestData, 
 
     @Override
     public Optional<ApiVersionRange> offer(BrokerApis broker) {
-        return BrokerVersions.offer(broker, apiKey(), 1);
+        return ApiVersionSelector.offer(broker, apiKey(), 1);
     }
 
     @Override
     public CompletableFuture<StreamsGroupHeartbeatResponseData> handle(
             StreamsGroupHeartbeatRequestData request, Call call) {
         return call.connection().brokerApis().thenCompose(apis -> {
-            if (BrokerVersions.newest(apis, apiKey(), call.version()) == call.version()) {
+            if (ApiVersionSelector.newest(apis, apiKey(), call.version()) == call.version()) {
                 return call.proceed(request);
             }
             toOlder(request);

@@ -26,7 +26,7 @@ final class PushErrorMapping {
     }
 
     static StreamsGroupTopologyDescriptionUpdateResponseData respond(
-            PushHeader push, Throwable failure, Call call, TopologyListener listener) {
+            PushHeader push, Throwable failure, Call call, PushListener listener) {
         ApiError error = of(failure);
         LOG.warn(
                 call,

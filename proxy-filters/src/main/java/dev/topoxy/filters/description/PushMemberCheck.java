@@ -20,10 +20,10 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class PushMemberCheck {
 
-    private final TopologyDescriptionFilters cluster;
+    private final TopologyDescriptionFilters descriptions;
 
     PushMemberCheck(TopologyDescriptionFilters descriptions) {
-        this.cluster = descriptions;
+        this.descriptions = descriptions;
     }
 
     /** Returns the topology that the push describes, or fails with the error for the client. */
@@ -50,8 +50,8 @@ final class PushMemberCheck {
             requireEpoch(push, group.topology().epoch());
         }
         Optional<TopologyVersion> topology = TopologyDescriptionIds.of(clusterId, group);
-        topology.ifPresent(cluster.groups()::learn);
-        return topology.or(() -> cluster.groups().current(push.groupId()))
+        topology.ifPresent(descriptions.groups()::learn);
+        return topology.or(() -> descriptions.groups().current(push.groupId()))
                 .orElseThrow(PushMemberCheck::unknownTopology);
     }
 
@@ -60,8 +60,10 @@ final class PushMemberCheck {
      * the broker does not let it describe the group.
      */
     private TopologyVersion fromHeartbeats(PushHeader push, Call call) {
-        AcceptedMembers.Standing member = cluster.member(push, call).orElseThrow(() -> unknownMember(push));
-        TopologyVersion topology = cluster.groups()
+        AcceptedMembers.MemberOnConnection member =
+                descriptions.member(push, call).orElseThrow(() -> unknownMember(push));
+        TopologyVersion topology = descriptions
+                .groups()
                 .current(push.groupId())
                 .or(() -> member.joinedWith(push.groupId()))
                 .orElseThrow(PushMemberCheck::unknownTopology);

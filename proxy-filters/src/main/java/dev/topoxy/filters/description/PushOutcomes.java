@@ -13,23 +13,23 @@ import org.apache.kafka.common.requests.ApiError;
  */
 final class PushOutcomes {
 
-    private final TopologyDescriptionFilters cluster;
+    private final TopologyDescriptionFilters descriptions;
 
     PushOutcomes(TopologyDescriptionFilters descriptions) {
-        this.cluster = descriptions;
+        this.descriptions = descriptions;
     }
 
     StreamsGroupTopologyDescriptionUpdateResponseData stored(PushHeader push) {
-        cluster.groups().pushed(push.groupId(), Optional.empty());
-        cluster.listener().pushStored();
+        descriptions.groups().pushed(push.groupId(), Optional.empty());
+        descriptions.listener().pushStored();
         return new StreamsGroupTopologyDescriptionUpdateResponseData();
     }
 
     /** Records that a member's description is invalid, or that the store or plugin has not taken it. */
     StreamsGroupTopologyDescriptionUpdateResponseData notStored(PushHeader push, Throwable failure, Call call) {
         showRejection(push, PushErrorMapping.of(failure));
-        cluster.listener().pushFailed(PushFailedException.Reason.of(failure));
-        return PushErrorMapping.respond(push, failure, call, cluster.listener());
+        descriptions.listener().pushFailed(PushFailedException.Reason.of(failure));
+        return PushErrorMapping.respond(push, failure, call, descriptions.listener());
     }
 
     /** Records a failed check. Most say nothing about the group, unless it waits for the push of this member. */
@@ -38,12 +38,12 @@ final class PushOutcomes {
         if (Errors.maybeUnwrapException(failure) instanceof PushFailedException) {
             return notStored(push, failure, call);
         }
-        boolean isAwaited =
-                cluster.member(push, call).isPresent() && cluster.groups().isPushOutstanding(push.groupId());
+        boolean isAwaited = descriptions.member(push, call).isPresent()
+                && descriptions.groups().isPushOutstanding(push.groupId());
         if (isAwaited || error.is(Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED)) {
             showRejection(push, error);
         }
-        return PushErrorMapping.respond(push, failure, call, cluster.listener());
+        return PushErrorMapping.respond(push, failure, call, descriptions.listener());
     }
 
     /** Records the response of a broker that has a plugin of its own. */
@@ -51,17 +51,17 @@ final class PushOutcomes {
             PushHeader push, StreamsGroupTopologyDescriptionUpdateResponseData response, Call call) {
         ApiError error = new ApiError(response.errorCode(), response.errorMessage());
         if (error.isSuccess()) {
-            cluster.groups().storedByBroker(push.groupId());
+            descriptions.groups().storedByBroker(push.groupId());
             return response;
         }
-        cluster.listener().pushRejected(error.error());
-        if (cluster.member(push, call).isPresent()) {
+        descriptions.listener().pushRejected(error.error());
+        if (descriptions.member(push, call).isPresent()) {
             showRejection(push, error);
         }
         return response;
     }
 
     private void showRejection(PushHeader push, ApiError error) {
-        cluster.groups().pushed(push.groupId(), Optional.of(error.messageWithFallback()));
+        descriptions.groups().pushed(push.groupId(), Optional.of(error.messageWithFallback()));
     }
 }

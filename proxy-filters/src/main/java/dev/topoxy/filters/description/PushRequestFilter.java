@@ -4,7 +4,7 @@ import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.filters.description.push.PushRequests;
-import dev.topoxy.filters.group.AcceptedMembers.Standing;
+import dev.topoxy.filters.group.AcceptedMembers.MemberOnConnection;
 import dev.topoxy.filters.group.GroupQueries;
 import dev.topoxy.filters.group.Instance;
 import dev.topoxy.filters.group.StreamsGroups;
@@ -30,12 +30,12 @@ final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData
     private static final Logger log = LoggerFactory.getLogger(PushRequestFilter.class);
     private static final ClientWarnings WARNINGS = new ClientWarnings(PushRequestFilter.class);
 
-    private final TopologyDescriptionFilters cluster;
-    private final NativeSupport broker;
+    private final TopologyDescriptionFilters descriptions;
+    private final NativeSupport nativeSupport;
 
     PushRequestFilter(TopologyDescriptionFilters descriptions, NativeSupport nativeSupport) {
-        this.cluster = descriptions;
-        this.broker = nativeSupport;
+        this.descriptions = descriptions;
+        this.nativeSupport = nativeSupport;
     }
 
     @Override
@@ -65,15 +65,15 @@ final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData
     private CompletableFuture<Void> afterHeartbeat(
             StreamsGroupHeartbeatRequestData request, StreamsGroupHeartbeatResponseData response, Call call) {
         String groupId = request.groupId();
-        Optional<Standing> accepted =
-                cluster.groups().accepted().find(call.connection().id(), groupId, request.memberId());
+        Optional<MemberOnConnection> accepted =
+                descriptions.groups().accepted().find(call.connection().id(), groupId, request.memberId());
         if (accepted.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        cluster.service().groupSeen(groupId);
+        descriptions.service().groupSeen(groupId);
         return learnTopology(accepted.get(), request, call).thenCompose(member -> {
             if (canPush(call)) {
-                cluster.groups().markCanPush(groupId);
+                descriptions.groups().markCanPush(groupId);
             }
             return concernsService(groupId, call)
                     .thenCompose(concerns -> concerns
@@ -91,28 +91,28 @@ final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData
      */
     private CompletableFuture<Boolean> concernsService(String groupId, Call call) {
         return canPush(call)
-                ? broker.server(call, groupId).thenApply(server -> server == NativeSupport.Server.PROXY)
+                ? nativeSupport.server(call, groupId).thenApply(server -> server == NativeSupport.Server.PROXY)
                 : call.connection()
                         .brokerApis()
-                        .thenApply(apis -> cluster.service().decidesPushes()
-                                && broker.knownServer(apis) != NativeSupport.Server.BROKER);
+                        .thenApply(apis -> descriptions.service().decidesPushes()
+                                && nativeSupport.knownServer(apis) != NativeSupport.Server.BROKER);
     }
 
     /** Learns the group's topology if the member has just joined with it. Returns the member's updated state. */
-    private CompletableFuture<Standing> learnTopology(
-            Standing member, StreamsGroupHeartbeatRequestData request, Call call) {
+    private CompletableFuture<MemberOnConnection> learnTopology(
+            MemberOnConnection member, StreamsGroupHeartbeatRequestData request, Call call) {
         StreamsGroupHeartbeatRequestData.Topology joined = request.topology();
         if (joined == null || member.outdated()) {
             return CompletableFuture.completedFuture(member);
         }
-        StreamsGroups groups = cluster.groups();
+        StreamsGroups groups = descriptions.groups();
         Instance instance = groups.instances().of(request, call.context().clientId());
         boolean isNew = instance.markJoined();
         return call.connection().clusterId().thenApply(clusterId -> {
             TopologyVersion topology = TopologyDescriptionIds.of(clusterId, request.groupId(), joined);
             groups.learn(topology);
             if (canPush(call)) {
-                cluster.pushRequests().joined(topology, instance, isNew, request.memberId());
+                descriptions.pushRequests().joined(topology, instance, isNew, request.memberId());
             } else {
                 groups.learnPartialTopology(request.groupId(), joined);
             }
@@ -125,10 +125,10 @@ final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData
     }
 
     private boolean requestPush(TopologyVersion topology, String memberId, Call call) {
-        if (!cluster.pushRequests().mustAsk(call.context(), topology, memberId, canPush(call))) {
+        if (!descriptions.pushRequests().mustAsk(call.context(), topology, memberId, canPush(call))) {
             return false;
         }
-        cluster.listener().pushRequested();
+        descriptions.listener().pushRequested();
         log.debug(
                 "Connection {}: requested the topology description of group {} from client {}",
                 call.connection().id(),
@@ -141,16 +141,17 @@ final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData
      * Returns the group's topology if the member has it. Asks the broker if it is unknown, unless another connection is
      * already asking.
      */
-    private CompletableFuture<Optional<TopologyVersion>> topologyOf(Standing member, String groupId, Call call) {
+    private CompletableFuture<Optional<TopologyVersion>> topologyOf(
+            MemberOnConnection member, String groupId, Call call) {
         if (member.outdated()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        Optional<TopologyVersion> current = cluster.groups().current(groupId);
+        Optional<TopologyVersion> current = descriptions.groups().current(groupId);
         if (current.isEmpty()) {
             current = member.joinedWith(groupId);
-            current.ifPresent(cluster.groups()::learn);
+            current.ifPresent(descriptions.groups()::learn);
         }
-        return current.isPresent() || !cluster.groups().startDescribing(groupId)
+        return current.isPresent() || !descriptions.groups().startDescribing(groupId)
                 ? CompletableFuture.completedFuture(current)
                 : describeTopology(groupId, call);
     }
@@ -160,10 +161,10 @@ final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData
                 .thenCombine(call.connection().clusterId(), PushRequestFilter::described)
                 .whenComplete((topology, failure) -> {
                     if (failure == null && topology.isPresent()) {
-                        cluster.groups().learn(topology.get());
+                        descriptions.groups().learn(topology.get());
                     } else {
                         // Without this, the broker would never be asked again.
-                        cluster.groups().describeFailed(groupId);
+                        descriptions.groups().describeFailed(groupId);
                     }
                 });
     }

@@ -6,25 +6,26 @@ import dev.topoxy.filters.description.plugin.PushFailedException;
 /** Rejects a pushed topology description that is larger than {@link TopologyDescriptionSettings#maxBytes}. */
 final class PushSizeCheck {
 
-    private final TopologyDescriptionFilters cluster;
+    private final TopologyDescriptionFilters descriptions;
 
     PushSizeCheck(TopologyDescriptionFilters descriptions) {
-        this.cluster = descriptions;
+        this.descriptions = descriptions;
     }
 
     /** Throws the error for the client if the description is too large. The group is then not asked for it again. */
     void check(PushHeader push, Call call) {
-        int maxBytes = cluster.settings().maxBytes();
+        int maxBytes = descriptions.settings().maxBytes();
         int bytes = push.descriptionBytes().getAsInt();
         if (maxBytes <= 0 || bytes <= maxBytes) {
             return;
         }
         // Other clients must not prevent the members from being asked.
-        if (cluster.member(push, call).isPresent()) {
-            cluster.groups()
+        if (descriptions.member(push, call).isPresent()) {
+            descriptions
+                    .groups()
                     .current(push.groupId())
                     .filter(current -> current.epoch() == push.epoch())
-                    .ifPresent(current -> cluster.pushRequests().tooLarge(current, push.memberId()));
+                    .ifPresent(current -> descriptions.pushRequests().tooLarge(current, push.memberId()));
         }
         throw new PushFailedException(
                 PushFailedException.Reason.TOO_LARGE,

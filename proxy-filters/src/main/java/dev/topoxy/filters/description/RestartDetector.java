@@ -23,10 +23,10 @@ final class RestartDetector implements Filter<StreamsGroupHeartbeatRequestData, 
 
     private static final Logger log = LoggerFactory.getLogger(RestartDetector.class);
 
-    private final TopologyDescriptionFilters cluster;
+    private final TopologyDescriptionFilters descriptions;
 
     RestartDetector(TopologyDescriptionFilters descriptions) {
-        this.cluster = descriptions;
+        this.descriptions = descriptions;
     }
 
     @Override
@@ -42,21 +42,22 @@ final class RestartDetector implements Filter<StreamsGroupHeartbeatRequestData, 
         }
         return call.connection()
                 .brokerApis()
-                .thenCompose(apis -> cluster.nativeSupport().isExcluded(apis) || !cluster.remembers(request.groupId())
-                        ? call.proceed(request)
-                        : examine(request.groupId(), call).thenCompose(examined -> call.proceed(request)));
+                .thenCompose(apis ->
+                        descriptions.nativeSupport().isExcluded(apis) || !descriptions.remembers(request.groupId())
+                                ? call.proceed(request)
+                                : examine(request.groupId(), call).thenCompose(examined -> call.proceed(request)));
     }
 
     /** Never fails. */
     private CompletableFuture<Void> examine(String groupId, Call call) {
-        long now = cluster.nanoTime();
+        long now = descriptions.nanoTime();
         return GroupQueries.describe(call, groupId)
                 .thenCompose(group -> group.errorCode() == Errors.GROUP_ID_NOT_FOUND.code()
                         ? forgetIfDeleted(groupId, now, call)
                         : call.connection()
                                 .clusterId()
                                 .thenAccept(clusterId -> TopologyDescriptionIds.of(clusterId, group)
-                                        .ifPresent(cluster.pushRequests()::described)))
+                                        .ifPresent(descriptions.pushRequests()::described)))
                 .exceptionally(failure -> {
                     log.debug("Cannot determine whether group {} was deleted", LogText.quoted(groupId), failure);
                     return null;
@@ -67,8 +68,8 @@ final class RestartDetector implements Filter<StreamsGroupHeartbeatRequestData, 
         return GroupQueries.isAbsent(call, groupId).thenAccept(isAbsent -> {
             // When several members join at once, the first of them may have created the group after the broker was
             // asked.
-            if (isAbsent && !cluster.groups().isNewSince(groupId, askedAt)) {
-                cluster.disappeared(groupId, call);
+            if (isAbsent && !descriptions.groups().isNewSince(groupId, askedAt)) {
+                descriptions.disappeared(groupId, call);
             }
         });
     }

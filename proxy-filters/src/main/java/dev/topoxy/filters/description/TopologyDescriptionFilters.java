@@ -31,7 +31,7 @@ public final class TopologyDescriptionFilters implements Feature {
     private final TopologyDescriptionService service;
     private final TopologyDescriptionSettings settings;
     private final StreamsGroups groups;
-    private final TopologyListener listener;
+    private final PushListener listener;
     private final LongSupplier nanoTime;
     private final PushRequests pushRequests;
     private final Optional<PluginHistory> ofPlugin;
@@ -47,7 +47,7 @@ public final class TopologyDescriptionFilters implements Feature {
             TopologyDescriptionService service,
             TopologyDescriptionSettings settings,
             StreamsGroups groups,
-            TopologyListener listener,
+            PushListener listener,
             HeapShare share,
             LongSupplier nanoTime) {
         this.service = service;
@@ -132,7 +132,7 @@ public final class TopologyDescriptionFilters implements Feature {
     }
 
     /** Returns the member that a push names, if the broker has accepted it on the same connection. */
-    Optional<AcceptedMembers.Standing> member(PushHeader push, Call call) {
+    Optional<AcceptedMembers.MemberOnConnection> member(PushHeader push, Call call) {
         return groups.accepted().find(call.connection().id(), push.groupId(), push.memberId());
     }
 
@@ -174,7 +174,7 @@ public final class TopologyDescriptionFilters implements Feature {
         return settings;
     }
 
-    TopologyListener listener() {
+    PushListener listener() {
         return listener;
     }
 

@@ -27,8 +27,8 @@ public final class AcceptedMembers {
      * @param outdated whether the member's topology is older than the group's
      * @param joined the topology with which it has joined, if it did so on this connection
      */
-    public record Standing(boolean outdated, Optional<Joined> joined) {
-        private static final Standing NEW = new Standing(false, Optional.empty());
+    public record MemberOnConnection(boolean outdated, Optional<Joined> joined) {
+        private static final MemberOnConnection NEW = new MemberOnConnection(false, Optional.empty());
 
         /** Returns the group's topology if the member joined with it on this connection. */
         public Optional<TopologyVersion> joinedWith(String groupId) {
@@ -50,7 +50,7 @@ public final class AcceptedMembers {
         }
     }
 
-    private final BoundedMap<Key, Standing> members;
+    private final BoundedMap<Key, MemberOnConnection> members;
 
     public AcceptedMembers(HeapShare share, LongSupplier nanoTime) {
         members = new BoundedMap<>(share, EXPIRY, nanoTime);
@@ -70,11 +70,11 @@ public final class AcceptedMembers {
 
     private void add(MemberEvent.Accepted event) {
         Key key = Key.of(event.origin());
-        Standing known = members.use(key);
-        Standing before = known == null ? Standing.NEW : known;
+        MemberOnConnection known = members.use(key);
+        MemberOnConnection before = known == null ? MemberOnConnection.NEW : known;
         boolean outdated = event.outdated().orElse(before.outdated);
         if (known == null || outdated != known.outdated) {
-            members.put(key, new Standing(outdated, before.joined));
+            members.put(key, new MemberOnConnection(outdated, before.joined));
         }
     }
 
@@ -87,14 +87,15 @@ public final class AcceptedMembers {
     }
 
     /** Records that a member has joined with the group's topology, and returns its new state on this connection. */
-    public Standing joined(ConnectionId connection, String memberId, TopologyVersion topology) {
-        Standing standing = new Standing(false, Optional.of(new Joined(topology.epoch(), topology.id())));
-        members.put(Key.of(connection, topology.groupId(), memberId), standing);
-        return standing;
+    public MemberOnConnection joined(ConnectionId connection, String memberId, TopologyVersion topology) {
+        MemberOnConnection onConnection =
+                new MemberOnConnection(false, Optional.of(new Joined(topology.epoch(), topology.id())));
+        members.put(Key.of(connection, topology.groupId(), memberId), onConnection);
+        return onConnection;
     }
 
     /** Returns the member if the broker accepted its last heartbeat on this connection. */
-    public Optional<Standing> find(ConnectionId connection, String groupId, String memberId) {
+    public Optional<MemberOnConnection> find(ConnectionId connection, String groupId, String memberId) {
         return Optional.ofNullable(members.get(Key.of(connection, groupId, memberId)));
     }
 }

@@ -253,7 +253,7 @@ public final class GroupQueries {
     /** Sends a request in the newest version that the broker supports, up to a limit. */
     public static <R extends ApiMessage> CompletableFuture<R> send(Call call, ApiMessage request, int newestVersion) {
         return call.connection().brokerApis().thenCompose(apis -> {
-            short version = BrokerVersions.newest(apis, ApiKeys.forId(request.apiKey()), newestVersion);
+            short version = ApiVersionSelector.newest(apis, ApiKeys.forId(request.apiKey()), newestVersion);
             return call.sendToBroker(request, version);
         });
     }

@@ -61,13 +61,13 @@ public sealed interface MemberEvent {
      * A member of a classic group has asked to join again, on the connection on which it was accepted. It sends no
      * heartbeats until all others have done the same.
      */
-    record Rejoining(Origin origin, Trigger trigger) implements MemberEvent {}
+    record Rejoining(Origin origin, RebalanceTrigger trigger) implements MemberEvent {}
 
     /**
      * The member has left its group. With the trigger {@code REMOVED}, the request came from an admin client and not
      * from the member.
      */
-    record Left(Origin origin, Trigger trigger) implements MemberEvent {}
+    record Left(Origin origin, RebalanceTrigger trigger) implements MemberEvent {}
 
     /** The broker has rejected a request. Any client can cause this in the name of any member. */
     record Rejected(Origin origin, Errors error) implements MemberEvent {
@@ -90,7 +90,7 @@ public sealed interface MemberEvent {
      */
     record Join(
             GroupKind kind,
-            Trigger trigger,
+            RebalanceTrigger trigger,
             Profile profile,
             Optional<Set<String>> subtopologies,
             Optional<Duration> sessionTimeout,

@@ -23,7 +23,7 @@ public record Rebalance(
         List<String> members,
         List<String> instances,
         List<Interruption> interruptions,
-        Trigger trigger) {
+        RebalanceTrigger trigger) {
 
     public Rebalance {
         members = List.copyOf(members);
@@ -39,7 +39,7 @@ public record Rebalance(
             List<String> members,
             List<String> instances,
             List<Interruption> interruptions) {
-        this(number, time, cause, members, instances, interruptions, Trigger.UNKNOWN);
+        this(number, time, cause, members, instances, interruptions, RebalanceTrigger.UNKNOWN);
     }
 
     /** What started the rebalance. */
@@ -96,7 +96,7 @@ public record Rebalance(
                 union(members, other.members),
                 union(instances, other.instances),
                 union(interruptions, other.interruptions),
-                trigger == Trigger.UNKNOWN ? other.trigger : trigger);
+                trigger == RebalanceTrigger.UNKNOWN ? other.trigger : trigger);
     }
 
     private static <T> List<T> union(List<T> one, List<T> other) {

@@ -179,13 +179,13 @@ public final class StreamsGroups implements Feature {
      * Returns views of all streams groups, in no particular order. The stream creates them one by one, because there may be
      * many groups.
      */
-    public Stream<GroupView> view() {
+    public Stream<StreamsGroupView> view() {
         long now = nanoTime.getAsLong();
         return groups.entries().stream().map(entry -> entry.getValue().view(entry.getKey(), now));
     }
 
     /** Returns a view of one group, if it is known. */
-    public Optional<GroupView> view(String groupId) {
+    public Optional<StreamsGroupView> view(String groupId) {
         return find(groupId).map(group -> group.view(groupId, nanoTime.getAsLong()));
     }
 

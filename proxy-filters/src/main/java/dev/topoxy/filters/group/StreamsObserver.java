@@ -49,7 +49,7 @@ public final class StreamsObserver
         if (response.errorCode() != Errors.NONE.code()) {
             listener.accept(new MemberEvent.Rejected(origin, Errors.forCode(response.errorCode())));
         } else if (request.memberEpoch() < 0) {
-            listener.accept(new MemberEvent.Left(origin, Trigger.UNKNOWN));
+            listener.accept(new MemberEvent.Left(origin, RebalanceTrigger.UNKNOWN));
         } else {
             listener.accept(new MemberEvent.Accepted(
                     origin,
@@ -65,7 +65,7 @@ public final class StreamsObserver
     private static MemberEvent.Join join(StreamsGroupHeartbeatRequestData request) {
         return new MemberEvent.Join(
                 GroupKind.STREAMS,
-                Trigger.STARTED,
+                RebalanceTrigger.STARTED,
                 profile(request),
                 Optional.ofNullable(request.topology())
                         .map(topology -> topology.subtopologies().stream()

@@ -161,9 +161,9 @@ final class TrackedGroup {
         partialTopology = Optional.of(joined);
     }
 
-    GroupView view(String groupId, long now) {
+    StreamsGroupView view(String groupId, long now) {
         OptionalLong requestedAt = this.requestedAt;
-        return new GroupView(
+        return new StreamsGroupView(
                 groupId,
                 topology,
                 Duration.ofNanos(now - firstSeen),

@@ -3,8 +3,8 @@ package dev.topoxy.filters.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.description.PushListener;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
-import dev.topoxy.filters.description.TopologyListener;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.testkit.ScriptedConnection;
 import dev.topoxy.filters.testkit.TestFilters;
@@ -47,7 +47,7 @@ abstract class DeploymentFixture {
                 store,
                 TopologyDescriptionSettings.memory(),
                 settings(changes, Optional.empty()),
-                TopologyListener.NONE,
+                PushListener.NONE,
                 heap,
                 () -> now,
                 () -> Instant.EPOCH.plusNanos(now));

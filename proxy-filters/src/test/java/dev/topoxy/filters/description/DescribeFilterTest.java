@@ -169,7 +169,7 @@ class DescribeFilterTest {
 
     @Test
     void without_a_plugin_a_push_is_unsupported_and_nothing_is_stored() {
-        var disabled = new ScriptedConnection(broker, new NoDescriptions());
+        var disabled = new ScriptedConnection(broker, new DisabledDescriptionFilters());
 
         StreamsGroupTopologyDescriptionUpdateResponseData pushed =
                 disabled.<StreamsGroupTopologyDescriptionUpdateResponseData>send(group.push("m1"), 0)

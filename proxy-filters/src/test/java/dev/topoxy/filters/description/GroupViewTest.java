@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.deploy.TopologyChangeSettings;
-import dev.topoxy.filters.group.GroupView;
+import dev.topoxy.filters.group.StreamsGroupView;
 import dev.topoxy.filters.group.StreamsGroups;
 import dev.topoxy.filters.testkit.ScriptedConnection;
 import dev.topoxy.filters.testkit.ScriptedService;
@@ -30,7 +30,7 @@ class GroupViewTest {
     private static final int MAX_BYTES = 1_000;
 
     private final List<String> events = new ArrayList<>();
-    private final TopologyListener listener = new TopologyListener() {
+    private final PushListener listener = new PushListener() {
         @Override
         public void pushRequested() {
             events.add("requested");
@@ -75,7 +75,7 @@ class GroupViewTest {
         connection.<ApiMessage>send(request, version).join();
     }
 
-    private GroupView view() {
+    private StreamsGroupView view() {
         return groups.view("g1").orElseThrow();
     }
 

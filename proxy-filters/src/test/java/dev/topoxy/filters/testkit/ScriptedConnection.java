@@ -14,7 +14,7 @@ import dev.topoxy.core.filter.RequestContext;
 import dev.topoxy.core.filter.Tap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.wire.FrameSink;
-import dev.topoxy.filters.group.BrokerVersions;
+import dev.topoxy.filters.group.ApiVersionSelector;
 import io.netty.buffer.ByteBuf;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -145,7 +145,7 @@ public final class ScriptedConnection extends TestConnection {
     public <R extends ApiMessage> CompletableFuture<R> ask(ApiMessage request, int newestVersion) {
         return brokerApis()
                 .thenCompose(apis -> broker.send(
-                        request, BrokerVersions.newest(apis, ApiKeys.forId(request.apiKey()), newestVersion)));
+                        request, ApiVersionSelector.newest(apis, ApiKeys.forId(request.apiKey()), newestVersion)));
     }
 
     @Override

@@ -10,9 +10,9 @@ import dev.topoxy.filters.deploy.RollingDeployments;
 import dev.topoxy.filters.deploy.TopologyChangeSettings;
 import dev.topoxy.filters.description.DescribeTopics;
 import dev.topoxy.filters.description.NativeMode;
+import dev.topoxy.filters.description.PushListener;
 import dev.topoxy.filters.description.TopologyDescriptionFilters;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
-import dev.topoxy.filters.description.TopologyListener;
 import dev.topoxy.filters.description.lineage.OpenLineageSettings;
 import dev.topoxy.filters.description.plugin.PluginLoadException;
 import dev.topoxy.filters.description.plugin.ServiceSetup;
@@ -42,7 +42,7 @@ public final class TestFilters implements Feature, AutoCloseable {
                 service,
                 settings,
                 TopologyChangeSettings.OFF,
-                TopologyListener.NONE,
+                PushListener.NONE,
                 HeapShare.unlimited(),
                 nanoTime,
                 InstantSource.system());
@@ -52,7 +52,7 @@ public final class TestFilters implements Feature, AutoCloseable {
             TopologyDescriptionService service,
             TopologyDescriptionSettings settings,
             TopologyChangeSettings changes,
-            TopologyListener listener,
+            PushListener listener,
             HeapShare share,
             LongSupplier nanoTime,
             InstantSource clock) {

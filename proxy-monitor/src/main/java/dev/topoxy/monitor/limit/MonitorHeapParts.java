@@ -26,7 +26,7 @@ public final class MonitorHeapParts {
 
     public static final HeapPart PROGRESS =
             new HeapPart("progress", "groups", 17, Loss.OWN_GROUPS, "Blocked partitions may go unnoticed");
-    public static final HeapPart LEDGERS = new HeapPart(
+    public static final HeapPart POSITION_HISTORIES = new HeapPart(
             "ledgers",
             "groups",
             5,

@@ -4,7 +4,7 @@ import dev.topoxy.filters.testkit.VirtualTime.VirtualProcess;
 import dev.topoxy.monitor.recording.Recording;
 import dev.topoxy.monitor.share.transport.FleetTopic;
 import dev.topoxy.monitor.share.transport.FleetTransport;
-import dev.topoxy.monitor.share.transport.Interest;
+import dev.topoxy.monitor.share.transport.GroupSubscription;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -64,7 +64,7 @@ public final class MemoryFleet {
     public FleetTransport.Connector connectorOf(VirtualProcess process) {
         return (forSidecars, interval, receiver) -> {
             // Only a reader that starts with an interest in all groups gets each message at once.
-            Duration fetchWait = receiver.interest().isAll() ? Duration.ZERO : FleetTopic.fetchWait(interval);
+            Duration fetchWait = receiver.subscription().isAll() ? Duration.ZERO : FleetTopic.fetchWait(interval);
             Member member = new Member(process, receiver, fetchWait);
             members.add(member);
             process.schedule(POLL.plusMillis(random.nextInt(1_000)), member::poll);
@@ -80,7 +80,7 @@ public final class MemoryFleet {
         private final Queue<Message> unread = new ArrayDeque<>();
 
         /** Null until the reader has started. */
-        private @Nullable Interest interest;
+        private @Nullable GroupSubscription subscription;
 
         private int polls;
         private int pollsWithoutWrites;
@@ -96,10 +96,10 @@ public final class MemoryFleet {
             if (pollsWithoutWrites > POLLS_TO_NOTICE_OUTAGE) {
                 receiver.cutOff("This proxy is cut off from the others. Check the brokers.");
             } else if (runningBrokers.getAsInt() > 0) {
-                Interest next = receiver.interest();
+                GroupSubscription next = receiver.subscription();
                 polls++;
-                if (!next.equals(interest) || polls % POLLS_PER_CONFIRMATION == 0) {
-                    interest = next;
+                if (!next.equals(subscription) || polls % POLLS_PER_CONFIRMATION == 0) {
+                    subscription = next;
                     receiver.receiving(next);
                 }
             }
@@ -109,14 +109,14 @@ public final class MemoryFleet {
         @Override
         public boolean send(String groupId, byte[] message) {
             // The producer accepts a message before it knows that the brokers reject it.
-            if (interest != null && runningBrokers.getAsInt() >= brokersForWriting) {
+            if (subscription != null && runningBrokers.getAsInt() >= brokersForWriting) {
                 members.forEach(member -> member.offer(new Message(groupId, message, this)));
             }
-            return interest != null;
+            return subscription != null;
         }
 
         private void offer(Message message) {
-            if (interest != null && interest.includes(message.groupId)) {
+            if (subscription != null && subscription.includes(message.groupId)) {
                 unread.add(message);
                 process.schedule(Duration.ofMillis(random.nextLong(5, Math.max(50, fetchWait.toMillis()))), this::read);
             }

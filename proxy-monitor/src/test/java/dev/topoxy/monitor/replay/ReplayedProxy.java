@@ -5,8 +5,8 @@ import dev.topoxy.filters.testkit.TestConnection;
 import dev.topoxy.filters.testkit.VirtualTime.VirtualProcess;
 import dev.topoxy.monitor.Applications;
 import dev.topoxy.monitor.ClusterModel;
-import dev.topoxy.monitor.model.expectation.Norm;
-import dev.topoxy.monitor.model.expectation.Norms;
+import dev.topoxy.monitor.model.expectation.DeclaredLimits;
+import dev.topoxy.monitor.model.expectation.DeclaredLimitsByPattern;
 import dev.topoxy.monitor.recording.Mark;
 import dev.topoxy.monitor.recording.Recording;
 import dev.topoxy.monitor.recording.WireEvent;
@@ -93,10 +93,11 @@ final class ReplayedProxy {
         model.clusterIdReported(TestConnection.CLUSTER_ID);
     }
 
-    private static Norms norms(Recording recording) {
-        return new Norms(recording.marks(Mark.Job.class).stream()
-                .map(job -> new Norm(Optional.empty(), Optional.of(Duration.ofMillis(job.maxStopped())), Set.of()))
-                .map(norm -> new Norms.Entry(recording.name(), norm))
+    private static DeclaredLimitsByPattern norms(Recording recording) {
+        return new DeclaredLimitsByPattern(recording.marks(Mark.Job.class).stream()
+                .map(job -> new DeclaredLimits(
+                        Optional.empty(), Optional.of(Duration.ofMillis(job.maxStopped())), Set.of()))
+                .map(declaredLimits -> new DeclaredLimitsByPattern.Entry(recording.name(), declaredLimits))
                 .toList());
     }
 

@@ -6,7 +6,7 @@ import dev.topoxy.monitor.model.restore.ChangelogReader.Owner;
 import dev.topoxy.monitor.model.restore.ChangelogReader.Read;
 import dev.topoxy.monitor.model.restore.GroupReaders;
 import dev.topoxy.monitor.observe.activity.GroupWaits;
-import dev.topoxy.monitor.observe.broker.Obstacles;
+import dev.topoxy.monitor.observe.broker.BrokerObstacles;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -37,8 +37,8 @@ public final class GlobalTables implements WaitSource {
     }
 
     @Override
-    public Obstacles obstacles(String groupId) {
-        return Obstacles.NONE;
+    public BrokerObstacles obstacles(String groupId) {
+        return BrokerObstacles.NONE;
     }
 
     @Override

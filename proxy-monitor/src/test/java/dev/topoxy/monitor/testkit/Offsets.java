@@ -9,9 +9,9 @@ import dev.topoxy.monitor.model.progress.ClusterOffsets;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
 import dev.topoxy.monitor.observe.offset.AdminConnection;
 import dev.topoxy.monitor.observe.offset.AdminQueries;
+import dev.topoxy.monitor.observe.offset.ObservedPartition;
 import dev.topoxy.monitor.observe.offset.OffsetFeature;
-import dev.topoxy.monitor.observe.offset.PartitionFacts;
-import dev.topoxy.monitor.observe.traffic.Traffic;
+import dev.topoxy.monitor.observe.traffic.TrafficTracker;
 import dev.topoxy.monitor.share.fleet.Mode;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,8 +62,8 @@ public final class Offsets {
                 .readAt(since)
                 .fetchedAt(Optional.of(now))
                 .commit(Optional.of(new PartitionOffsets.Commit(committed, since, true, Optional.empty())))
-                .log(Optional.of(
-                        new PartitionFacts.Log(OptionalLong.of(0), OptionalLong.of(end), end, now, Optional.empty())))
+                .log(Optional.of(new ObservedPartition.Log(
+                        OptionalLong.of(0), OptionalLong.of(end), end, now, Optional.empty())))
                 .backlog(Optional.of(new PartitionOffsets.Backlog(committed, records, overdue, waited, waited, false)))
                 .build();
     }
@@ -74,7 +74,7 @@ public final class Offsets {
         ModelClock clock = Clocks.wall(InstantSource.system());
         OffsetFeature feature = new OffsetFeature(
                 "main",
-                new Traffic(share, clock::nanoTime, clock),
+                new TrafficTracker(share, clock::nanoTime, clock),
                 new AdminQueries(new AdminConnection("main", clock::nanoTime)),
                 share,
                 Clocks.inline(clock));

@@ -6,7 +6,7 @@ import dev.topoxy.monitor.model.offset.PartitionOffsets.Commit;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Timeliness;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Trend;
 import dev.topoxy.monitor.model.offset.PartitionState;
-import dev.topoxy.monitor.observe.offset.PartitionFacts.Log;
+import dev.topoxy.monitor.observe.offset.ObservedPartition.Log;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalDouble;

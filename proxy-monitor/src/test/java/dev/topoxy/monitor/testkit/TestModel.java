@@ -6,15 +6,15 @@ import dev.topoxy.filters.coordinator.Coordinator;
 import dev.topoxy.filters.coordinator.CoordinatorSettings;
 import dev.topoxy.filters.coordinator.version.TopologySummaryCache;
 import dev.topoxy.filters.deploy.TopologyChangeSettings;
+import dev.topoxy.filters.description.PushListener;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
-import dev.topoxy.filters.description.TopologyListener;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.monitor.ClusterModel;
 import dev.topoxy.monitor.MonitorSettings;
 import dev.topoxy.monitor.MonitorSetup;
 import dev.topoxy.monitor.model.discovery.Brokers;
-import dev.topoxy.monitor.model.expectation.Norms;
+import dev.topoxy.monitor.model.expectation.DeclaredLimitsByPattern;
 import dev.topoxy.monitor.observe.offset.AdminConnection;
 import dev.topoxy.monitor.observe.offset.AdminQueries;
 import dev.topoxy.monitor.observe.offset.BrokerQueries;
@@ -40,7 +40,7 @@ public final class TestModel {
     private Optional<FleetTransport.Connector> fleet = Optional.empty();
     private Optional<Brokers.Connector> discovery = Optional.empty();
 
-    private Norms norms = Norms.NONE;
+    private DeclaredLimitsByPattern declaredLimits = DeclaredLimitsByPattern.NONE;
 
     private TestModel(TaskRunner runner) {
         this.runner = runner;
@@ -103,8 +103,8 @@ public final class TestModel {
         return this;
     }
 
-    public TestModel norms(Norms value) {
-        norms = value;
+    public TestModel norms(DeclaredLimitsByPattern value) {
+        declaredLimits = value;
         return this;
     }
 
@@ -124,7 +124,7 @@ public final class TestModel {
                 "main",
                 HeapShare.unlimited(),
                 new TopologySummaryCache(HeapShare.unlimited(), new Throttle()),
-                TopologyListener.NONE,
+                PushListener.NONE,
                 runner.clock());
         ClusterModel model = new ClusterModel(coordinator, setup, queries, runner);
         reload(model);
@@ -135,7 +135,7 @@ public final class TestModel {
         model.configure(
                 descriptions,
                 monitors
-                        ? Optional.of(new MonitorSettings(telemetry, fleet, discovery, false, norms))
+                        ? Optional.of(new MonitorSettings(telemetry, fleet, discovery, false, declaredLimits))
                         : Optional.empty());
     }
 }

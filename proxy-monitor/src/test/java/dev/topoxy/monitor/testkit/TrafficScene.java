@@ -8,12 +8,12 @@ import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.MemberEvent.Status;
 import dev.topoxy.filters.group.Protocol;
-import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.filters.testkit.RelayedConnection;
 import dev.topoxy.monitor.observe.group.Membership;
 import dev.topoxy.monitor.observe.traffic.GroupErrors;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
-import dev.topoxy.monitor.observe.traffic.Traffic;
+import dev.topoxy.monitor.observe.traffic.TrafficTracker;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,7 +36,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 public final class TrafficScene implements InstantSource {
     public static final String HOST = "10.0.0.1";
 
-    public final Traffic traffic;
+    public final TrafficTracker traffic;
     private Feature observers;
     private long millis = Instant.parse("2026-03-01T12:00:00Z").toEpochMilli();
 
@@ -45,7 +45,7 @@ public final class TrafficScene implements InstantSource {
     }
 
     public TrafficScene(HeapShare share) {
-        traffic = new Traffic(share, () -> millis * 1_000_000, this);
+        traffic = new TrafficTracker(share, () -> millis * 1_000_000, this);
         observers = traffic;
     }
 
@@ -105,12 +105,12 @@ public final class TrafficScene implements InstantSource {
     }
 
     /** Like {@link #join(String, RelayedConnection, String...)}, for the traffic of any proxy. */
-    public static void join(Traffic traffic, String group, RelayedConnection member, String... topics) {
+    public static void join(TrafficTracker traffic, String group, RelayedConnection member, String... topics) {
         MemberEvent.Profile profile =
                 new MemberEvent.Profile(Optional.empty(), Optional.empty(), Optional.empty(), List.of(topics));
         MemberEvent.Join join = new MemberEvent.Join(
                 GroupKind.STREAMS,
-                Trigger.STARTED,
+                RebalanceTrigger.STARTED,
                 profile,
                 Optional.empty(),
                 Optional.empty(),

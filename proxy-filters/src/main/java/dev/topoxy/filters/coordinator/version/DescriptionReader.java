@@ -55,11 +55,11 @@ public final class DescriptionReader {
      * Returns the description of a version. May block while it is decompressed.
      *
      * @param copies memory that the caller's work needs, as a multiple of the description's size
-     * @throws NotAvailableException if it cannot be decompressed, is too large for the heap, or is throttled
+     * @throws DescriptionUnavailableException if it cannot be decompressed, is too large for the heap, or is throttled
      */
     public StreamsGroupTopologyDescription description(DescriptionVersion version, int copies) {
         if (!cache.mayRead(version, copies)) {
-            throw new NotAvailableException(
+            throw new DescriptionUnavailableException(
                     "Requests for large topologies are throttled. Try again in a moment, or raise"
                             + " limits.gc.pause.ms.per.minute.",
                     true);
@@ -71,7 +71,7 @@ public final class DescriptionReader {
             throw failed(e);
         }
         if (copies * HeapSize.of(description) > cache.maxDescriptionBytes()) {
-            throw new NotAvailableException(
+            throw new DescriptionUnavailableException(
                     "The description needs more memory than this request may use. Raise -Xmx.", false);
         }
         return description;
@@ -86,18 +86,19 @@ public final class DescriptionReader {
     }
 
     /** Converts a failure of the store to one that can be shown to users. */
-    NotAvailableException failed(RuntimeException failure) {
+    DescriptionUnavailableException failed(RuntimeException failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         if (cause instanceof StoreFullException
                 || cause instanceof TopologyDescriptionTooLargeException
                 || cause instanceof DescriptionStoreException) {
-            return new NotAvailableException(String.valueOf(cause.getMessage()), cause instanceof StoreFullException);
+            return new DescriptionUnavailableException(
+                    String.valueOf(cause.getMessage()), cause instanceof StoreFullException);
         }
         if (cause instanceof TimeoutException || cause instanceof RetriableException) {
-            return new NotAvailableException("The store is not responding. Try again in a moment.", true);
+            return new DescriptionUnavailableException("The store is not responding. Try again in a moment.", true);
         }
         warnings.warn(cluster, "A stored description of cluster {} cannot be read", cluster, cause);
-        return new NotAvailableException("The stored description cannot be read. See the proxy log.", false);
+        return new DescriptionUnavailableException("The stored description cannot be read. See the proxy log.", false);
     }
 }

@@ -65,7 +65,7 @@ public final class DescriptionSizes {
             Optional<TopologySummary> newest = groups.topology(group.groupId());
             newest.ifPresent(topology -> byDigest.put(topology.digest(), topology.bytes()));
             return Optional.of(newest.map(TopologySummary::bytes).orElse(0));
-        } catch (NotAvailableException e) {
+        } catch (DescriptionUnavailableException e) {
             if (e.isTemporary()) {
                 return Optional.empty();
             }

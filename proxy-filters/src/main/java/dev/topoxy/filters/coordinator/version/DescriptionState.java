@@ -1,7 +1,7 @@
 package dev.topoxy.filters.coordinator.version;
 
 import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
-import dev.topoxy.filters.group.GroupView;
+import dev.topoxy.filters.group.StreamsGroupView;
 import dev.topoxy.filters.topology.PartialTopology;
 import java.util.Optional;
 
@@ -30,14 +30,15 @@ public enum DescriptionState {
      * @param origin the origin of its current version
      * @param view empty unless this proxy has seen heartbeats of the streams protocol
      */
-    String reason(Optional<Origin> origin, TopologyState seen, Optional<GroupView> view) {
+    String reason(Optional<Origin> origin, ObservedTopologyState seen, Optional<StreamsGroupView> view) {
         if (this == STORED && origin.equals(Optional.of(Origin.PUBLISHED))) {
             return "its description was published";
         }
-        if (this == NOT_REQUESTED && view.filter(GroupView::storedByBroker).isPresent()) {
+        if (this == NOT_REQUESTED
+                && view.filter(StreamsGroupView::storedByBroker).isPresent()) {
             return "the broker's own plugin has stored its description, so Topoxy has not requested it";
         }
-        if (this == NOT_REQUESTED && view.filter(GroupView::pluginFails).isPresent()) {
+        if (this == NOT_REQUESTED && view.filter(StreamsGroupView::pluginFails).isPresent()) {
             return "the plugin fails in requiresTopologyPush, so no member is asked: see the proxy log";
         }
         if (this == NOT_REQUESTED && view.isEmpty()) {

@@ -8,7 +8,7 @@ import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.description.store.TopologyHistory;
-import dev.topoxy.filters.group.GroupView;
+import dev.topoxy.filters.group.StreamsGroupView;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
 import java.time.InstantSource;
@@ -35,7 +35,7 @@ public final class GroupCatalog {
     private final Function<String, TopologyChanges> allowedChanges;
     private final DescriptionReader reader;
     private final TopologyVersions versions;
-    private final GroupStates states;
+    private final DescriptionStates states;
 
     /** Selects the groups that this catalog shows. Empty if it shows all. */
     private final Optional<Predicate<String>> visible;
@@ -54,7 +54,7 @@ public final class GroupCatalog {
         this.deployments = deployments;
         this.allowedChanges = allowedChanges;
         this.reader = new DescriptionReader(cluster, cache);
-        this.states = new GroupStates(this, clock);
+        this.states = new DescriptionStates(this, clock);
         this.visible = Optional.empty();
     }
 
@@ -85,7 +85,7 @@ public final class GroupCatalog {
         return visible.isEmpty() || visible.get().test(id);
     }
 
-    Optional<GroupView> view(String id) {
+    Optional<StreamsGroupView> view(String id) {
         return shows(id) ? versions.running().streamsGroup(id) : Optional.empty();
     }
 
@@ -158,7 +158,7 @@ public final class GroupCatalog {
      * Like {@link #group}, but first looks for a description of which the store or plugin has no summary. If that fails,
      * the failure is the group's reason. May block.
      *
-     * @throws NotAvailableException if it fails for a group that is not known
+     * @throws DescriptionUnavailableException if it fails for a group that is not known
      */
     public Optional<Group> lookUp(String id) {
         try {
@@ -167,7 +167,7 @@ public final class GroupCatalog {
             }
             var unused = partialTopology(id);
             return group(id);
-        } catch (NotAvailableException e) {
+        } catch (DescriptionUnavailableException e) {
             return Optional.of(group(id).orElseThrow(() -> e).withReason(String.valueOf(e.getMessage())));
         }
     }
@@ -179,7 +179,7 @@ public final class GroupCatalog {
     /**
      * Returns what was seen of the topology of a group whose clients push no description. May block while it is read.
      *
-     * @throws NotAvailableException if it cannot be read
+     * @throws DescriptionUnavailableException if it cannot be read
      */
     public Optional<PartialTopology> partialTopology(String id) {
         if (!shows(id) || !isLoaded()) {
@@ -194,8 +194,8 @@ public final class GroupCatalog {
     }
 
     /** Returns what is in memory about the topology of a group whose clients push no description. Does not block. */
-    public TopologyState topologyState(String id) {
-        return shows(id) ? versions.state(id) : TopologyState.NONE;
+    public ObservedTopologyState topologyState(String id) {
+        return shows(id) ? versions.state(id) : ObservedTopologyState.NONE;
     }
 
     /** Returns the versions of the groups whose clients push no description. */
@@ -214,7 +214,7 @@ public final class GroupCatalog {
      * @param isRunning whether the publisher knows that this version is running
      * @throws IllegalArgumentException if this catalog hides the group
      * @throws TopologyDescriptionTooLargeException if a push of the description would be too large
-     * @throws NotAvailableException if the store fails
+     * @throws DescriptionUnavailableException if the store fails
      */
     public Publication publish(
             String id, StreamsGroupTopologyDescription description, String publisher, boolean isRunning) {
@@ -242,30 +242,32 @@ public final class GroupCatalog {
     /**
      * Returns the topics and stores of a group, if any are known. May block while they are read.
      *
-     * @throws NotAvailableException if they cannot be read
+     * @throws DescriptionUnavailableException if they cannot be read
      */
-    public Optional<UsedNames> names(String id) {
+    public Optional<TopicAndStoreNames> names(String id) {
         return topology(id)
-                .map(summary -> UsedNames.of(id, summary))
-                .or(() -> partialTopology(id).map(topology -> UsedNames.of(id, topology)))
+                .map(summary -> TopicAndStoreNames.of(id, summary))
+                .or(() -> partialTopology(id).map(topology -> TopicAndStoreNames.of(id, topology)))
                 .or(() -> seenNames(id));
     }
 
     /** Like {@link #names}, but only uses a description that has been read before. Does not block. */
-    public Optional<UsedNames> cachedNames(String id) {
+    public Optional<TopicAndStoreNames> cachedNames(String id) {
         return summary(id)
                 .flatMap(known -> described(known).flatMap(current -> reader.cached(known, current)))
-                .map(summary -> UsedNames.of(id, summary))
+                .map(summary -> TopicAndStoreNames.of(id, summary))
                 .or(() -> seenNames(id));
     }
 
     /** Like {@link #names}, but only returns what was seen on the wire. Does not block. */
-    public Optional<UsedNames> seenNames(String id) {
+    public Optional<TopicAndStoreNames> seenNames(String id) {
         return topologyState(id)
                 .topology()
-                .map(topology -> UsedNames.of(id, topology))
-                .or(() ->
-                        versions.running().topics(id).filter(any -> shows(id)).map(topics -> UsedNames.of(id, topics)));
+                .map(topology -> TopicAndStoreNames.of(id, topology))
+                .or(() -> versions.running()
+                        .topics(id)
+                        .filter(any -> shows(id))
+                        .map(topics -> TopicAndStoreNames.of(id, topics)));
     }
 
     /** Returns why the latest description of a group was rejected, if it was. Does not block. */
@@ -273,7 +275,7 @@ public final class GroupCatalog {
         if (!shows(id)) {
             return Optional.empty();
         }
-        return view(id).flatMap(GroupView::rejection)
+        return view(id).flatMap(StreamsGroupView::rejection)
                 .or(() -> versions.running().rejectionElsewhere(id, versions.pushedAt(id)));
     }
 
@@ -301,7 +303,7 @@ public final class GroupCatalog {
      * Returns the summary of the group's current description. May block while the description is read. Returns empty if no
      * description is current, or if the store is still being read.
      *
-     * @throws NotAvailableException if the description cannot be read
+     * @throws DescriptionUnavailableException if the description cannot be read
      */
     public Optional<TopologySummary> topology(String id) {
         if (isOmitted(id)) {
@@ -328,7 +330,7 @@ public final class GroupCatalog {
 
     private void requireLoaded() {
         if (!isLoaded()) {
-            throw new NotAvailableException(
+            throw new DescriptionUnavailableException(
                     hasOutage()
                             ? DescriptionStoreException.UNAVAILABLE
                             : "The store is still being read. Try again in a moment.",
@@ -339,7 +341,7 @@ public final class GroupCatalog {
     /**
      * Returns the stored descriptions of a group, or empty if there are none. May block while they are read.
      *
-     * @throws NotAvailableException if they cannot be read
+     * @throws DescriptionUnavailableException if they cannot be read
      */
     public Optional<GroupDocument> document(String id) {
         requireLoaded();

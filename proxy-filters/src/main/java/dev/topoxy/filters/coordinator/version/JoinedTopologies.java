@@ -1,7 +1,7 @@
 package dev.topoxy.filters.coordinator.version;
 
 import dev.topoxy.filters.coordinator.version.SeenTopology.Topics;
-import dev.topoxy.filters.group.GroupView;
+import dev.topoxy.filters.group.StreamsGroupView;
 import dev.topoxy.filters.group.StreamsGroups;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -18,11 +18,11 @@ public record JoinedTopologies(StreamsGroups groups, InstantSource clock) implem
 
     @Override
     public Set<String> groupIds() {
-        return groups.view().map(GroupView::groupId).collect(Collectors.toSet());
+        return groups.view().map(StreamsGroupView::groupId).collect(Collectors.toSet());
     }
 
     @Override
-    public Optional<GroupView> streamsGroup(String groupId) {
+    public Optional<StreamsGroupView> streamsGroup(String groupId) {
         return groups.view(groupId);
     }
 
@@ -40,8 +40,8 @@ public record JoinedTopologies(StreamsGroups groups, InstantSource clock) implem
     }
 
     @Override
-    public ReportedSteps steps(String groupId, Set<String> members) {
-        return ReportedSteps.NONE;
+    public TopologyFromMetrics topologyFromMetrics(String groupId, Set<String> members) {
+        return TopologyFromMetrics.NONE;
     }
 
     @Override
@@ -56,7 +56,7 @@ public record JoinedTopologies(StreamsGroups groups, InstantSource clock) implem
 
     @Override
     public int countMembersHere(String groupId) {
-        return groups.view(groupId).map(GroupView::members).orElse(0);
+        return groups.view(groupId).map(StreamsGroupView::members).orElse(0);
     }
 
     @Override

@@ -21,7 +21,7 @@ public record Publication(String digest, boolean running, String text) {
     }
 
     /** Returns the result for a description that waits for its deployment. */
-    static Publication waiting(String digest, Optional<VersionChoice> running) {
+    static Publication waiting(String digest, Optional<RunningVersionChoice> running) {
         if (running.isEmpty()) {
             return new Publication(digest, false, "It is shown when the application connects through Topoxy.");
         }

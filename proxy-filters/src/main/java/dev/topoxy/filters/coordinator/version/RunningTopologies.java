@@ -1,7 +1,7 @@
 package dev.topoxy.filters.coordinator.version;
 
 import dev.topoxy.filters.coordinator.version.SeenTopology.Topics;
-import dev.topoxy.filters.group.GroupView;
+import dev.topoxy.filters.group.StreamsGroupView;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
@@ -18,7 +18,7 @@ public interface RunningTopologies {
     Set<String> groupIds();
 
     /** Returns a group with the streams protocol, unless it is known to have returned to the classic one. */
-    Optional<GroupView> streamsGroup(String groupId);
+    Optional<StreamsGroupView> streamsGroup(String groupId);
 
     /** Returns what was seen of a group whose clients push no description. */
     Optional<SeenTopology> find(String groupId);
@@ -30,7 +30,7 @@ public interface RunningTopologies {
     Optional<Topics> topics(String groupId);
 
     /** Returns what the given members of a group report about their topology. */
-    ReportedSteps steps(String groupId, Set<String> members);
+    TopologyFromMetrics topologyFromMetrics(String groupId, Set<String> members);
 
     /** Returns the ids of a group's members at all proxies, or none if they are unknown. */
     Set<String> members(String groupId);
@@ -47,7 +47,7 @@ public interface RunningTopologies {
     /** Returns whether a group has the streams protocol and the topology with this id. */
     default boolean runsTopology(String groupId, Uuid id) {
         return streamsGroup(groupId)
-                .flatMap(GroupView::topology)
+                .flatMap(StreamsGroupView::topology)
                 .filter(topology -> topology.id().equals(id))
                 .isPresent();
     }

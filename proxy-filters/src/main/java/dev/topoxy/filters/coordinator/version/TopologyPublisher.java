@@ -1,6 +1,6 @@
 package dev.topoxy.filters.coordinator.version;
 
-import dev.topoxy.filters.coordinator.version.VersionChoice.Evidence;
+import dev.topoxy.filters.coordinator.version.RunningVersionChoice.Evidence;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.ObservedHistory;
@@ -17,7 +17,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 
 /**
  * Stores a topology description that a build pipeline or a user has published through the admin API, for applications
- * whose clients cannot push their own. The description is added to the group's history, and {@link VersionChoice}
+ * whose clients cannot push their own. The description is added to the group's history, and {@link RunningVersionChoice}
  * decides whether it is shown as the running topology.
  *
  * @param maxBytes the size of the largest description, as for a push; 0 for no limit
@@ -40,14 +40,15 @@ record TopologyPublisher(TopologyVersions versions, TopologyHistory store, int m
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             Instant now = clock.instant();
             Set<String> members = versions.running().members(groupId);
-            var version = DescriptionVersion.published(description, publisher, VersionChoice.anyOf(members), now);
+            var version =
+                    DescriptionVersion.published(description, publisher, RunningVersionChoice.anyOf(members), now);
             ObservedHistory before = versions.read(groupId);
             ObservedHistory waiting = before.withPublished(version);
             boolean isPushed = isPushed(groupId, before);
-            Optional<VersionChoice> choice = versions.evidence(groupId)
+            Optional<RunningVersionChoice> choice = versions.evidence(groupId)
                     .or(() -> unseen(groupId, before, isRunning ? Optional.of(description) : Optional.empty()))
                     .filter(any -> !isPushed)
-                    .map(evidence -> new VersionChoice(groupId, evidence, waiting));
+                    .map(evidence -> new RunningVersionChoice(groupId, evidence, waiting));
             ObservedHistory after = choice.map(
                             each -> each.history(Optional.of(version.digest()).filter(any -> isRunning), now))
                     .orElse(waiting);
@@ -63,7 +64,8 @@ record TopologyPublisher(TopologyVersions versions, TopologyHistory store, int m
                         : Publication.waiting(version.digest(), choice);
             }
         }
-        throw new NotAvailableException("Other proxies are changing the history of this group. Try again.", true);
+        throw new DescriptionUnavailableException(
+                "Other proxies are changing the history of this group. Try again.", true);
     }
 
     private void requireFitting(StreamsGroupTopologyDescription description) {
@@ -99,6 +101,6 @@ record TopologyPublisher(TopologyVersions versions, TopologyHistory store, int m
                 .or(() -> claimed.map(PartialTopologies::of))
                 .map(topology -> new SeenTopology(
                         Optional.of(topology), clock.instant(), "", List.of(), SeenTopology.Topics.NONE))
-                .map(seen -> new Evidence(seen, ReportedSteps.NONE, Set.of(), versions.pushedAt(groupId)));
+                .map(seen -> new Evidence(seen, TopologyFromMetrics.NONE, Set.of(), versions.pushedAt(groupId)));
     }
 }

@@ -4,7 +4,7 @@ import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
-import dev.topoxy.filters.coordinator.version.VersionChoice.Evidence;
+import dev.topoxy.filters.coordinator.version.RunningVersionChoice.Evidence;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupSummary;
@@ -25,7 +25,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Keeps the topology history of applications whose clients cannot push a topology description. It compares the topology
- * that proxies observe with the group's stored history, lets {@link VersionChoice} decide whether a new version runs,
+ * that proxies observe with the group's stored history, lets {@link RunningVersionChoice} decide whether a new version runs,
  * and writes the result to the description store. Thread-safe.
  *
  * <p>Several proxies may share the store, so two rules apply. {@link #update} only writes on the proxy for which
@@ -44,7 +44,7 @@ public final class TopologyVersions {
      * @param revision the state of the store that it was derived from
      * @param isStored whether its topology is that of the newest stored version
      */
-    private record Known(int inputs, Revision revision, TopologyState state, boolean isStored) {}
+    private record Known(int inputs, Revision revision, ObservedTopologyState state, boolean isStored) {}
 
     private record Revision(Instant observedAt, Instant pushedAt) {}
 
@@ -152,12 +152,13 @@ public final class TopologyVersions {
                 .filter(seen -> seen.assigned().isPresent() && !runsPushedVersion(groupId))
                 .map(seen -> {
                     Set<String> members = running.members(groupId);
-                    return new Evidence(seen, running.steps(groupId, members), members, pushedAt(groupId));
+                    return new Evidence(
+                            seen, running.topologyFromMetrics(groupId, members), members, pushedAt(groupId));
                 });
     }
 
     /**
-     * Returns a hash of all inputs of {@link VersionChoice}, to skip groups in which nothing has changed. The time of
+     * Returns a hash of all inputs of {@link RunningVersionChoice}, to skip groups in which nothing has changed. The time of
      * the assignment changes whenever the group confirms it, so the hash only includes whether it is after the stored
      * versions.
      */
@@ -172,7 +173,7 @@ public final class TopologyVersions {
                         each.seen().leader(),
                         each.seen().subscriptions(),
                         each.seen().topics(),
-                        each.steps(),
+                        each.fromMetrics(),
                         each.members()))
                 .orElse(0);
     }
@@ -185,24 +186,24 @@ public final class TopologyVersions {
     }
 
     /** Brings the state of a group up to date. If the store is changed, the next call reads it again. */
-    TopologyState refresh(String groupId, boolean mayWrite) {
+    ObservedTopologyState refresh(String groupId, boolean mayWrite) {
         Optional<Evidence> evidence = evidence(groupId);
         int inputs = inputs(groupId, evidence);
         Instant pushedAt = pushedAt(groupId);
         ObservedHistory history = read(groupId);
-        Optional<VersionChoice> choice = evidence.map(each -> new VersionChoice(groupId, each, history));
+        Optional<RunningVersionChoice> choice = evidence.map(each -> new RunningVersionChoice(groupId, each, history));
         ObservedHistory chosen = choice.map(each -> each.history(Optional.empty(), clock.instant()))
                 .orElse(history);
         boolean mustWrite = !chosen.equals(history) && mayWrite && store.isPresent();
-        Optional<PartialTopology> topology = choice.map(VersionChoice::topology)
+        Optional<PartialTopology> topology = choice.map(RunningVersionChoice::topology)
                 .or(() -> history.newest()
                         .filter(version -> version.storedAt().isAfter(pushedAt))
                         .flatMap(DescriptionVersion::partialTopology));
-        var state = new TopologyState(
+        var state = new ObservedTopologyState(
                 topology,
                 chosen.newest().map(DescriptionVersion::storedAt).orElse(Instant.EPOCH),
                 replaced(chosen, pushedAt),
-                choice.flatMap(VersionChoice::mismatch),
+                choice.flatMap(RunningVersionChoice::mismatch),
                 List.of());
         boolean isStored = chosen.newest()
                 .map(DescriptionVersion::storedAt)
@@ -261,9 +262,9 @@ public final class TopologyVersions {
     }
 
     /** Returns the state of a group, as far as it is in memory. Does not block. */
-    TopologyState state(String groupId) {
+    ObservedTopologyState state(String groupId) {
         Known last = known.get(groupId);
-        return withPresent(groupId, last == null ? TopologyState.NONE : last.state);
+        return withPresent(groupId, last == null ? ObservedTopologyState.NONE : last.state);
     }
 
     /**
@@ -271,7 +272,7 @@ public final class TopologyVersions {
      *
      * @throws java.util.concurrent.CompletionException if that cannot be read
      */
-    TopologyState load(String groupId) {
+    ObservedTopologyState load(String groupId) {
         Known last = known.use(groupId);
         boolean isCurrent = last == null ? observed(groupId).isEmpty() : last.revision.equals(revision(groupId));
         return isCurrent && !isContradicted(groupId) ? state(groupId) : withPresent(groupId, refresh(groupId, false));
@@ -291,18 +292,18 @@ public final class TopologyVersions {
     }
 
     /** Adds what has been seen since the last update, and what is not certain enough to be stored. */
-    private TopologyState withPresent(String groupId, TopologyState last) {
+    private ObservedTopologyState withPresent(String groupId, ObservedTopologyState last) {
         if (running.canPush(groupId)) {
-            return TopologyState.NONE;
+            return ObservedTopologyState.NONE;
         }
         return running.find(groupId)
-                .map(seen -> new TopologyState(
+                .map(seen -> new ObservedTopologyState(
                         last.topology().or(seen::assigned).map(seen::addTo).map(each -> withChangelogs(each, seen)),
                         last.since(),
                         last.replaced(),
                         last.mismatch(),
                         seen.subscriptions()))
-                .orElseGet(() -> observed(groupId).isPresent() ? last : TopologyState.NONE);
+                .orElseGet(() -> observed(groupId).isPresent() ? last : ObservedTopologyState.NONE);
     }
 
     private static PartialTopology withChangelogs(PartialTopology topology, SeenTopology seen) {

@@ -62,7 +62,7 @@ final class JobEventWriter {
      *
      * @throws DamagedDocumentException if the description cannot be unpacked
      */
-    String write(StoredDescription stored) throws DamagedDocumentException {
+    String write(QueuedDescription stored) throws DamagedDocumentException {
         StreamsGroupTopologyDescription description = stored.description().description();
         StringWriter event = new StringWriter();
         try (JsonGenerator json = JSON.createGenerator(event)) {
@@ -73,7 +73,7 @@ final class JobEventWriter {
         return event.toString();
     }
 
-    private void writeEvent(JsonGenerator json, StoredDescription stored, StreamsGroupTopologyDescription description)
+    private void writeEvent(JsonGenerator json, QueuedDescription stored, StreamsGroupTopologyDescription description)
             throws IOException {
         InternalTopics internal = InternalTopics.of(description);
         json.writeStartObject();

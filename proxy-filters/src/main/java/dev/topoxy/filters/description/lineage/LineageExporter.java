@@ -40,7 +40,7 @@ public final class LineageExporter implements AutoCloseable {
     private final String clusterName;
     private final OpenLineageSettings settings;
     private final JobEventWriter events;
-    private final HttpWorker<StoredDescription> worker;
+    private final HttpWorker<QueuedDescription> worker;
     private final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofMinutes(1));
     private final AtomicLong dropped = new AtomicLong();
 
@@ -65,7 +65,7 @@ public final class LineageExporter implements AutoCloseable {
 
     /** Queues the event for a description that has been stored. Does not block. */
     public void stored(TopologyVersion topology, StreamsGroupTopologyDescription description) {
-        enqueue(new StoredDescription(topology, PackedJson.of(description), Instant.now(), 0));
+        enqueue(new QueuedDescription(topology, PackedJson.of(description), Instant.now(), 0));
     }
 
     /** Queues the event for a version that was seen running without a push. May block to unpack its description. */
@@ -73,14 +73,14 @@ public final class LineageExporter implements AutoCloseable {
         var topology = new TopologyVersion(groupId, version.topologyEpoch(), version.id());
         version.partialTopology().ifPresent(running -> {
             if (version.origin() == DescriptionVersion.Origin.OBSERVED) {
-                enqueue(new StoredDescription(topology, version.packed(), Optional.of(running), Instant.now(), 0));
+                enqueue(new QueuedDescription(topology, version.packed(), Optional.of(running), Instant.now(), 0));
             } else {
                 stored(topology, TopologyMatch.withMatchedTopics(version.description(), running));
             }
         });
     }
 
-    private synchronized void enqueue(StoredDescription description) {
+    private synchronized void enqueue(QueuedDescription description) {
         if (!worker.offer(description.groupId(), description)
                 || (worker.size() > settings.queue() && worker.poll().isPresent())) {
             warnAboutDrop();
@@ -88,7 +88,7 @@ public final class LineageExporter implements AutoCloseable {
     }
 
     /** Queues a description again, unless a newer one has taken its place. */
-    private synchronized void retry(StoredDescription description) {
+    private synchronized void retry(QueuedDescription description) {
         if (!worker.contains(description.groupId())
                 && (worker.size() >= settings.queue() || !worker.offer(description.groupId(), description))) {
             warnAboutDrop();
@@ -110,7 +110,7 @@ public final class LineageExporter implements AutoCloseable {
         return dropped.get();
     }
 
-    private void send(StoredDescription description) throws InterruptedException {
+    private void send(QueuedDescription description) throws InterruptedException {
         HttpReply reply;
         try {
             reply = worker.post(events.write(description).getBytes(StandardCharsets.UTF_8));

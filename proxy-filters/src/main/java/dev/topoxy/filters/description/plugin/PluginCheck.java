@@ -54,7 +54,7 @@ public final class PluginCheck {
      */
     public static List<String> checkLinks(TopologyDescriptionSettings settings) throws PluginLoadException {
         return inspect(settings, (plugin, type) -> {
-            PluginLinks.Missing missing = PluginLinks.findMissing(type);
+            PluginLinkageCheck.Missing missing = PluginLinkageCheck.findMissing(type);
             if (!missing.inOwnCode().isEmpty()) {
                 throw plugin.failure(
                         NOT_LINKED,

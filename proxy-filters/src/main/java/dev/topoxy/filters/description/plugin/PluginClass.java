@@ -82,7 +82,7 @@ final class PluginClass implements Closeable {
             throw failure(
                     NOT_LINKED, "is abstract or not public: make it public and not abstract, or specify another class");
         }
-        List<String> missing = PluginLinks.unimplementedMethods(type);
+        List<String> missing = PluginLinkageCheck.unimplementedMethods(type);
         if (!missing.isEmpty()) {
             // The KIP's draft and Kafka 4.4 have different interfaces of the same name. The proxy shares that of
             // Kafka 4.4 with the plugin, which hides a copy of the draft's interface in the plugin's jar.

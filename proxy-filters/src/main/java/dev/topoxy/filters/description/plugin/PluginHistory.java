@@ -10,7 +10,7 @@ import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.description.store.PackedJson;
 import dev.topoxy.filters.description.store.RejectedVersion;
 import dev.topoxy.filters.description.store.TopologyHistory;
-import dev.topoxy.filters.group.GroupView;
+import dev.topoxy.filters.group.StreamsGroupView;
 import dev.topoxy.filters.group.StreamsGroups;
 import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.filters.topology.TopologyVersion;
@@ -100,7 +100,7 @@ public final class PluginHistory implements TopologyHistory {
     }
 
     private Optional<TopologyVersion> topology(String groupId) {
-        return groups.view(groupId).flatMap(GroupView::topology);
+        return groups.view(groupId).flatMap(StreamsGroupView::topology);
     }
 
     @Override

@@ -50,7 +50,7 @@ public final class ReloadableService extends ForwardingService {
     private volatile @Nullable AbstractDescriptionService current;
 
     /** Runs the store that has a copy of a plugin's descriptions. */
-    private volatile Optional<DescriptionCopy> copy = Optional.empty();
+    private volatile Optional<CopyingDescriptionService> copy = Optional.empty();
 
     /**
      * Creates a service that must not be called before {@link #start}.
@@ -73,13 +73,13 @@ public final class ReloadableService extends ForwardingService {
      */
     public void release(Optional<ServiceSetup> next) {
         closeIf(running -> !running.canServe(next) && !running.setup.isMemory());
-        if (!copy.map(DescriptionCopy::setup).equals(next.flatMap(ServiceSetup::copy))) {
+        if (!copy.map(CopyingDescriptionService::setup).equals(next.flatMap(ServiceSetup::copy))) {
             closeCopy();
         }
     }
 
     private void closeCopy() {
-        copy.ifPresent(DescriptionCopy::close);
+        copy.ifPresent(CopyingDescriptionService::close);
         copy = Optional.empty();
     }
 
@@ -93,8 +93,8 @@ public final class ReloadableService extends ForwardingService {
         if (copy.isEmpty() && next.copy().isPresent()) {
             var store = new ReloadableService(clusterName, PluginListener.NONE, storeShare, groupShare);
             store.start(next.copy().get(), policy);
-            copy = Optional.of(
-                    new DescriptionCopy(next.copy().get(), store, this::running, groupShare, System::nanoTime));
+            copy = Optional.of(new CopyingDescriptionService(
+                    next.copy().get(), store, this::running, groupShare, System::nanoTime));
         }
     }
 
@@ -207,7 +207,7 @@ public final class ReloadableService extends ForwardingService {
 
     @Override
     TopologyDescriptionService current() {
-        Optional<DescriptionCopy> withCopy = copy;
+        Optional<CopyingDescriptionService> withCopy = copy;
         return withCopy.isPresent() ? withCopy.get() : running();
     }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which members of one cluster's groups are asked to push their topology description, and passes the pushed
- * descriptions to the description store or plugin. It keeps a {@link GroupPush} state machine for each group, and makes
+ * descriptions to the description store or plugin. It keeps a {@link GroupPushState} state machine for each group, and makes
  * the calls to the store or plugin that this state requires. Thread-safe; no method blocks.
  */
 public final class PushRequests {
@@ -32,7 +32,7 @@ public final class PushRequests {
     private final StreamsGroups groups;
     private final RefreshMode refresh;
     private final LongSupplier nanoTime;
-    private final BoundedMap<String, GroupPush> states;
+    private final BoundedMap<String, GroupPushState> states;
 
     /** Creates an object without state. It reports each request to {@code groups}, but only for display to users. */
     public PushRequests(
@@ -55,7 +55,7 @@ public final class PushRequests {
      */
     public void joined(TopologyVersion topology, Instance instance, boolean isNew, String memberId) {
         states.compute(topology.groupId(), known -> {
-            GroupPush group = orNew(known, topology);
+            GroupPushState group = orNew(known, topology);
             group.joined(instance, isNew, memberId);
             return group;
         });
@@ -68,9 +68,9 @@ public final class PushRequests {
             return false;
         }
         PushNeed need = service.pushNeed(client, topology);
-        GroupPush.Rules rules = rules();
+        GroupPushState.Rules rules = rules();
         groups.pluginDecided(topology.groupId(), rules.pluginDecides() && need == PushNeed.UNKNOWN);
-        GroupPush group = stateOf(topology);
+        GroupPushState group = stateOf(topology);
         if (group.heartbeat(memberId, need, rules, now())) {
             // If this fails, it is repeated after the backoff.
             CompletableFuture<Void> unused = service.lookUp(client, topology).thenAccept(group::lookedUp);
@@ -91,8 +91,8 @@ public final class PushRequests {
             TopologyVersion topology,
             String memberId,
             StreamsGroupTopologyDescription description) {
-        GroupPush group = stateOf(topology);
-        GroupPush.Push push = group.started(memberId, rules(), now());
+        GroupPushState group = stateOf(topology);
+        GroupPushState.Push push = group.started(memberId, rules(), now());
         CompletableFuture<Void> storing = push.isRefresh()
                 ? service.refreshTopology(context, topology, description)
                 : service.setTopology(context, topology, description);
@@ -114,24 +114,24 @@ public final class PushRequests {
         states.remove(groupId);
     }
 
-    private GroupPush stateOf(TopologyVersion topology) {
-        GroupPush known = states.use(topology.groupId());
+    private GroupPushState stateOf(TopologyVersion topology) {
+        GroupPushState known = states.use(topology.groupId());
         return known != null && known.topologyId().equals(topology.id())
                 ? known
                 : Objects.requireNonNull(states.compute(topology.groupId(), current -> orNew(current, topology)));
     }
 
-    private static GroupPush orNew(@Nullable GroupPush known, TopologyVersion topology) {
+    private static GroupPushState orNew(@Nullable GroupPushState known, TopologyVersion topology) {
         if (known == null) {
-            return new GroupPush(topology.id(), Phase.UNKNOWN);
+            return new GroupPushState(topology.id(), Phase.UNKNOWN);
         }
         // No lookup after a change: a plugin for Kafka 4.4 would return the description of the previous topics.
-        return known.topologyId().equals(topology.id()) ? known : new GroupPush(topology.id(), Phase.WANTED);
+        return known.topologyId().equals(topology.id()) ? known : new GroupPushState(topology.id(), Phase.WANTED);
     }
 
-    private GroupPush.Rules rules() {
+    private GroupPushState.Rules rules() {
         boolean pluginDecides = service.decidesPushes();
-        return new GroupPush.Rules(
+        return new GroupPushState.Rules(
                 pluginDecides,
                 service.refreshes(refresh),
                 pluginDecides && refresh != RefreshMode.NEVER,

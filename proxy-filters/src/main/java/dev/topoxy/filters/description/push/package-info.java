@@ -1,4 +1,4 @@
-/** Decides which member is asked for its description, and when. Start at {@code GroupPush}. */
+/** Decides which member is asked for its description, and when. Start at {@code GroupPushState}. */
 @NullMarked
 package dev.topoxy.filters.description.push;
 

@@ -81,7 +81,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
     private final HeapShare share;
     private final InstantSource clock;
     private final SummaryIndex index;
-    private final Backlog backlog;
+    private final OperationBacklog backlog;
     private final SerialExecutor turns = new SerialExecutor();
     private final AtomicInteger configurations = new AtomicInteger();
     private final Executor sweeps = onDemand("topology-store");
@@ -103,7 +103,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
         this.share = share;
         this.clock = clock;
         this.index = new SummaryIndex(share);
-        this.backlog = new Backlog(share.capacity() / 2);
+        this.backlog = new OperationBacklog(share.capacity() / 2);
         this.rejections = new RejectionWriter(this, clock, onDemand("rejected-versions"));
     }
 
@@ -459,7 +459,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
 
     @Override
     public final boolean replaceObserved(String groupId, ObservedHistory expected, ObservedHistory changed) {
-        return new ObservedWriter(this, limits, clock)
+        return new ObservedHistoryWriter(this, limits, clock)
                 .replace(groupId, expected, changed)
                 .copy()
                 .orTimeout(DOCUMENT_TIMEOUT_SECONDS, TimeUnit.SECONDS)

@@ -51,8 +51,8 @@ public record MemberAssignment(List<TopicPartition> partitions, Optional<Streams
             // Some libraries send nothing to a member without partitions.
             return Optional.of(new MemberAssignment(List.of(), Optional.empty()));
         }
-        return UserData.decode(bytes, in -> {
-            UserData.check(in.int16() >= 0);
+        return UserDataReader.decode(bytes, in -> {
+            UserDataReader.check(in.int16() >= 0);
             List<TopicPartition> partitions = partitions(in);
             if (kind != GroupKind.STREAMS) {
                 return new MemberAssignment(partitions, Optional.empty());
@@ -60,11 +60,11 @@ public record MemberAssignment(List<TopicPartition> partitions, Optional<Streams
             int length = in.int32();
             ByteBuffer userData = in.next(Math.max(0, Math.min(length, in.remaining())));
             return new MemberAssignment(
-                    partitions, UserData.decode(userData, data -> streams(data, partitions.size())));
+                    partitions, UserDataReader.decode(userData, data -> streams(data, partitions.size())));
         });
     }
 
-    private static List<TopicPartition> partitions(UserData in) {
+    private static List<TopicPartition> partitions(UserDataReader in) {
         List<TopicPartition> partitions = new ArrayList<>();
         for (int topics = in.count(); topics > 0; topics--) {
             String topic = in.topic();
@@ -77,9 +77,9 @@ public record MemberAssignment(List<TopicPartition> partitions, Optional<Streams
     }
 
     /** Decodes an {@code AssignmentInfo}. */
-    private static StreamsData streams(UserData in, int partitions) {
+    private static StreamsData streams(UserDataReader in, int partitions) {
         int version = in.streamsVersion();
-        UserData.check(in.int32() == partitions);
+        UserDataReader.check(in.int32() == partitions);
         List<String> active = new ArrayList<>();
         while (active.size() < partitions) {
             active.add(task(in, version));
@@ -97,9 +97,9 @@ public record MemberAssignment(List<TopicPartition> partitions, Optional<Streams
     }
 
     /** Reads the id of a task, in the form of {@code TaskId#toString}. */
-    private static String task(UserData in, int version) {
+    private static String task(UserDataReader in, int version) {
         String id = in.upTo(Integer.MAX_VALUE) + "_" + in.upTo(Integer.MAX_VALUE);
-        int chars = version >= UserData.NAMED_TOPOLOGIES ? in.upTo(MAX_TOPOLOGY_NAME_CHARS) : 0;
+        int chars = version >= UserDataReader.NAMED_TOPOLOGIES ? in.upTo(MAX_TOPOLOGY_NAME_CHARS) : 0;
         return chars == 0 ? id : in.next(Character.BYTES * chars).asCharBuffer() + "__" + id;
     }
 

@@ -43,9 +43,9 @@ public record MemberSubscription(List<String> topics, boolean ownsPartitions, Op
 
     /** Decodes a {@code ConsumerProtocolSubscription}. Later versions only append fields. */
     public static Optional<MemberSubscription> decode(ByteBuffer bytes, GroupKind kind) {
-        return UserData.decode(bytes, in -> {
+        return UserDataReader.decode(bytes, in -> {
             int version = in.int16();
-            UserData.check(version >= 0);
+            UserDataReader.check(version >= 0);
             Set<String> topics = new TreeSet<>();
             for (int left = in.upTo(MAX_TOPICS); left > 0; left--) {
                 topics.add(in.topic());
@@ -55,12 +55,12 @@ public record MemberSubscription(List<String> topics, boolean ownsPartitions, Op
                     List.copyOf(topics),
                     version >= 1 && ownsPartitions(in),
                     kind == GroupKind.STREAMS
-                            ? UserData.decode(userData, MemberSubscription::streams)
+                            ? UserDataReader.decode(userData, MemberSubscription::streams)
                             : Optional.empty());
         });
     }
 
-    private static boolean ownsPartitions(UserData in) {
+    private static boolean ownsPartitions(UserDataReader in) {
         for (int left = in.int32(); left > 0; left--) {
             in.skip(in.int16());
             if (in.int32() > 0) {
@@ -71,7 +71,7 @@ public record MemberSubscription(List<String> topics, boolean ownsPartitions, Op
     }
 
     /** Decodes a {@code SubscriptionInfo}. */
-    private static StreamsData streams(UserData in) {
+    private static StreamsData streams(UserDataReader in) {
         int version = in.streamsVersion();
         UUID process = new UUID(in.int64(), in.int64());
         String endpoint = in.text(in.upTo(MAX_ENDPOINT_BYTES));
@@ -85,11 +85,11 @@ public record MemberSubscription(List<String> topics, boolean ownsPartitions, Op
                 process.toString(), Optional.of(endpoint).filter(text -> !text.isEmpty()), requestsShutdown);
     }
 
-    private static void skipOffsetSums(UserData in, int version) {
+    private static void skipOffsetSums(UserDataReader in, int version) {
         int partitionAndSum = Integer.BYTES + Long.BYTES;
         for (int left = in.count(); left > 0; left--) {
             in.skip(Integer.BYTES);
-            if (version >= UserData.NAMED_TOPOLOGIES) {
+            if (version >= UserDataReader.NAMED_TOPOLOGIES) {
                 in.skip(partitionAndSum);
                 in.skip(Math.max(0, in.int16()));
             } else {

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
- * The decision whether a new version of a topology can safely replace the running one, by the table in {@link Rule}.
+ * The decision whether a new version of a topology can safely replace the running one, by the table in {@link ChangeRule}.
  * The proxy's review of deployments and the command {@code check-topology} both use this class, so they cannot
  * disagree.
  *
@@ -47,7 +47,7 @@ public record ChangeVerdict(TopologyDiff diff, boolean isRollback) {
                     isAboutOneOf(each, returning) ? continues(each.stores().get(0)) : inRollback(each, needed));
         }
         if (Stream.of(running, next).flatMap(TopologyNames::allNodes).anyMatch(TopologyNames::isPatternSource)) {
-            consequences.add(Rule.PATTERN_UNKNOWN.of());
+            consequences.add(ChangeRule.PATTERN_UNKNOWN.of());
         }
         consequences.sort(Comparator.comparing(Consequence::severity));
         return new ChangeVerdict(
@@ -74,8 +74,9 @@ public record ChangeVerdict(TopologyDiff diff, boolean isRollback) {
 
     /** Accepts a consequence if its rule allows that, unless it skips records in one of the needed topics. */
     private static Consequence inRollback(Consequence consequence, Set<String> needed) {
-        boolean accepted = consequence.rule().filter(Rule::isAcceptedInRollback).isPresent()
-                && consequence.topics().stream().noneMatch(needed::contains);
+        boolean accepted =
+                consequence.rule().filter(ChangeRule::isAcceptedInRollback).isPresent()
+                        && consequence.topics().stream().noneMatch(needed::contains);
         return accepted ? consequence.acceptedInRollback() : consequence;
     }
 

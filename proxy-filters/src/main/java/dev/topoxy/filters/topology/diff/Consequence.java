@@ -21,7 +21,7 @@ public record Consequence(
         Severity severity,
         String title,
         String text,
-        Optional<Rule> rule,
+        Optional<ChangeRule> rule,
         List<String> stores,
         List<String> topics,
         Optional<String> renumberedBy) {
@@ -75,7 +75,7 @@ public record Consequence(
 
     /** Returns the stores whose contents are lost or wrong afterwards, also if a rollback accepts that. */
     public List<String> storesLosingState() {
-        return rule.filter(broken -> broken != Rule.STORE_LOSES_INPUT).isPresent() ? stores : List.of();
+        return rule.filter(broken -> broken != ChangeRule.STORE_LOSES_INPUT).isPresent() ? stores : List.of();
     }
 
     Consequence withStores(Collection<String> names) {
@@ -93,8 +93,8 @@ public record Consequence(
 
     /** Returns this consequence as information. A rollback needs no fix, and its stores do not start empty. */
     Consequence acceptedInRollback() {
-        Rule broken = rule.orElseThrow();
-        boolean continues = broken == Rule.STORE_RENAMED || broken == Rule.CHANGELOG_ADDED;
+        ChangeRule broken = rule.orElseThrow();
+        boolean continues = broken == ChangeRule.STORE_RENAMED || broken == ChangeRule.CHANGELOG_ADDED;
         String accepted = continues ? name(stores.get(0)) + " will continue with its earlier contents" : title;
         return new Consequence(
                 Severity.INFO,
@@ -108,7 +108,7 @@ public record Consequence(
 
     /** Returns the end of the text, which says what to do. Without a rule, that is the whole text. */
     String fix() {
-        return rule.map(Rule::fix).filter(text::endsWith).orElse(text);
+        return rule.map(ChangeRule::fix).filter(text::endsWith).orElse(text);
     }
 
     /** Returns the text before the fix, with its trailing space. */

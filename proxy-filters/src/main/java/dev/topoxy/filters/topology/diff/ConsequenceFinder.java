@@ -92,9 +92,10 @@ final class ConsequenceFinder {
                 .forEach(changed::add);
         for (String topic : changed) {
             if (after.internalTopics.contains(topic)) {
-                consequences.add(Rule.REPARTITION_NAME_REUSED.ofTopic(topic).withRenumbering(renumbering));
+                consequences.add(
+                        ChangeRule.REPARTITION_NAME_REUSED.ofTopic(topic).withRenumbering(renumbering));
             } else {
-                Consequence skipped = Rule.REPARTITION_ABANDONED.ofTopic(topic);
+                Consequence skipped = ChangeRule.REPARTITION_ABANDONED.ofTopic(topic);
                 boolean renumbered = repartitionTopics.renamed().stream()
                         .anyMatch(each -> each.renumbered() && each.before().equals(topic));
                 consequences.add(renumbered ? skipped.withRenumbering(renumbering) : skipped);
@@ -112,7 +113,7 @@ final class ConsequenceFinder {
         Set<String> inputs = after.names(isInput, source -> source.topics);
         removed.removeAll(inputs);
         for (String topic : removed) {
-            consequences.add((isPattern(topic) ? Rule.PATTERN_CHANGED : Rule.INPUT_REMOVED).ofTopic(topic));
+            consequences.add((isPattern(topic) ? ChangeRule.PATTERN_CHANGED : ChangeRule.INPUT_REMOVED).ofTopic(topic));
         }
         for (String topic : resources.sourceTopics().added()) {
             String start = " It starts at the offset that `auto.offset.reset` selects.";

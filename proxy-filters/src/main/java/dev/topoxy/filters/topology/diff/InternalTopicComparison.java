@@ -63,7 +63,7 @@ final class InternalTopicComparison {
             }
             String requested = before.isEmpty() ? "the default" : LogText.escapeName(before);
             if (setting.equals(TopicConfig.CLEANUP_POLICY_CONFIG)) {
-                consequences.add(Rule.STORE_TYPE_CHANGED
+                consequences.add(ChangeRule.STORE_TYPE_CHANGED
                         .ofTopic(topic, LogText.escapeName(after), requested)
                         .withStores(stores));
                 // Other settings follow from the type.
@@ -72,11 +72,11 @@ final class InternalTopicComparison {
                     && !stores.isEmpty()
                     && hasWindows(existing)
                     && hasWindows(needed)) {
-                consequences.add(Rule.WINDOWS_CHANGED
+                consequences.add(ChangeRule.WINDOWS_CHANGED
                         .ofStore(store, LogText.escapeName(after), requested)
                         .withTopics(List.of(topic)));
             } else if (MINIMUMS.contains(setting) && limit(setting, before) < limit(setting, after)) {
-                consequences.add(Rule.RETENTION_TOO_SHORT
+                consequences.add(ChangeRule.RETENTION_TOO_SHORT
                         .ofTopic(topic, setting, LogText.escapeName(after), requested)
                         .withStores(stores));
             } else {

@@ -50,6 +50,6 @@ public final class LeftoverTopics {
                 .collect(Collectors.joining(", "));
         return filled.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Rule.LEFTOVER_RECORDS.of(names).withTopics(filled));
+                : Optional.of(ChangeRule.LEFTOVER_RECORDS.of(names).withTopics(filled));
     }
 }

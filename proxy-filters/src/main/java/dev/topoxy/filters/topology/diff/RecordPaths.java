@@ -60,8 +60,8 @@ final class RecordPaths {
             Optional<Vertex> match = matchOf.apply(vertex);
             if (vertex.kind == NodeKind.SOURCE && vertex.topics.stream().anyMatch(graph.internalTopics::contains)) {
                 steps.put(vertex, Step.REPARTITION);
-            } else if (Operators.changesKeys(vertex)
-                    || match.filter(Operators::changesKeys).isPresent()) {
+            } else if (DslOperators.changesKeys(vertex)
+                    || match.filter(DslOperators::changesKeys).isPresent()) {
                 steps.put(vertex, Step.KEY_CHANGE);
             } else if (graph.isWriter(vertex) || match.filter(other::isWriter).isPresent()) {
                 steps.put(vertex, Step.STORE);

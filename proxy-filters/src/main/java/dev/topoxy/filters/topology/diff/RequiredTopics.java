@@ -60,7 +60,7 @@ public final class RequiredTopics {
         for (Subtopology subtopology : joining.subtopologies()) {
             for (String topic : subtopology.sourceTopics()) {
                 if (partitions.getOrDefault(topic, 1) == 0) {
-                    blockers.add(Rule.INPUT_MISSING.ofTopic(topic));
+                    blockers.add(ChangeRule.INPUT_MISSING.ofTopic(topic));
                 }
             }
             for (CopartitionGroup group : subtopology.copartitionGroups()) {
@@ -92,7 +92,7 @@ public final class RequiredTopics {
         String numbers = joined.entrySet().stream()
                 .map(topic -> name(topic.getKey()) + " has " + topic.getValue())
                 .collect(Collectors.joining(", "));
-        return Optional.of(Rule.JOINED_PARTITIONS_DIFFER.of(numbers).withTopics(joined.keySet()));
+        return Optional.of(ChangeRule.JOINED_PARTITIONS_DIFFER.of(numbers).withTopics(joined.keySet()));
     }
 
     private Optional<Consequence> compare(String topic, Map<String, Integer> neededPartitions) {
@@ -102,7 +102,7 @@ public final class RequiredTopics {
             return Optional.empty();
         }
         return Optional.of(
-                Rule.INTERNAL_PARTITIONS_DIFFER.ofTopic(topic, String.valueOf(needed), String.valueOf(existing)));
+                ChangeRule.INTERNAL_PARTITIONS_DIFFER.ofTopic(topic, String.valueOf(needed), String.valueOf(existing)));
     }
 
     /** Returns the number of partitions of a topic, or 0 if it does not exist or the number is unknown. */

@@ -93,7 +93,7 @@ final class StoreConsequences {
     List<Consequence> find(NameChanges stores, NodeMatcher nodes) {
         addReusedNames();
         addChanges(stores);
-        consequences.addAll(StoreContents.compare(before, after, nodes, kept));
+        consequences.addAll(StoreInputComparison.compare(before, after, nodes, kept));
         // The settings of a changelog do not matter if it belongs to another store.
         new InternalTopicComparison(applicationId, topics)
                 .consequences().stream()
@@ -111,7 +111,7 @@ final class StoreConsequences {
         for (String store : before.localStores()) {
             if (isReused(store)) {
                 Vertex newOwner = after.writers(store).get(0);
-                consequences.add(Rule.STORE_NAME_REUSED
+                consequences.add(ChangeRule.STORE_NAME_REUSED
                         .ofStore(store, name(newOwner.name.text()))
                         .withRenumbering(renumbering));
             }
@@ -121,7 +121,7 @@ final class StoreConsequences {
     private void addChanges(NameChanges stores) {
         for (Renaming store : stores.renamed()) {
             if (!before.localStores().contains(store.after()) && !refilled.contains(store.before())) {
-                Consequence renamed = Rule.STORE_RENAMED
+                Consequence renamed = ChangeRule.STORE_RENAMED
                         .ofStore(store.after(), name(store.before()))
                         .withStores(List.of(store.after(), store.before()));
                 consequences.add(store.renumbered() ? renamed.withRenumbering(renumbering) : renamed);
@@ -129,7 +129,7 @@ final class StoreConsequences {
         }
         for (String store : stores.removed()) {
             if (!refilled.contains(store)) {
-                consequences.add(Rule.STORE_REMOVED.ofStore(store));
+                consequences.add(ChangeRule.STORE_REMOVED.ofStore(store));
             }
         }
         Set<String> tables = after.vertices.stream()
@@ -158,9 +158,9 @@ final class StoreConsequences {
             boolean loggedAfter = topics.after().containsKey(changelog);
             boolean isRefilled = refilled.contains(store);
             if (loggedBefore && !loggedAfter && !isRefilled) {
-                consequences.add(Rule.CHANGELOG_REMOVED.ofStore(store));
+                consequences.add(ChangeRule.CHANGELOG_REMOVED.ofStore(store));
             } else if (loggedAfter && !loggedBefore) {
-                consequences.add(Rule.CHANGELOG_ADDED.ofStore(store, name(changelog)));
+                consequences.add(ChangeRule.CHANGELOG_ADDED.ofStore(store, name(changelog)));
             } else if ((loggedAfter || isRefilled) && !damaged.contains(store)) {
                 restored.add(store);
             }

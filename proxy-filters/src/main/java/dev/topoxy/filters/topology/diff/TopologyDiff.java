@@ -48,7 +48,7 @@ public record TopologyDiff(
             InternalTopicSettings topics) {
         TopologyGraph newGraph = new TopologyGraph(after);
         boolean same = DescriptionDigest.of(before).equals(DescriptionDigest.of(after));
-        return new Comparison(applicationId, same ? newGraph : new TopologyGraph(before), newGraph).diff(topics);
+        return new GraphComparison(applicationId, same ? newGraph : new TopologyGraph(before), newGraph).diff(topics);
     }
 
     /** Returns the severity of the most serious consequence. */

@@ -89,7 +89,7 @@ final class TopologyGraph {
             add(GLOBAL, List.of(store.source(), store.processor()));
         }
         connectTopics();
-        writers = Operators.writers(this);
+        writers = DslOperators.writers(this);
         writers.values().forEach(allWriters::addAll);
     }
 

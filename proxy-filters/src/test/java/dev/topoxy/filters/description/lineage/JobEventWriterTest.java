@@ -68,7 +68,7 @@ class JobEventWriterTest {
     private static String event(String group, StreamsGroupTopologyDescription description) {
         try {
             return new JobEventWriter(EventType.JOB, "shops", "kafka://b1:9092")
-                    .write(new StoredDescription(
+                    .write(new QueuedDescription(
                             new TopologyVersion(group, 0, new Uuid(1, 2)), PackedJson.of(description), TIME, 0));
         } catch (DamagedDocumentException e) {
             throw new AssertionError(e);

@@ -54,18 +54,18 @@ class ChangeVerdictTest {
                 builder -> count(builder.<String, String>stream(List.of(topics)).groupByKey()));
     }
 
-    private static List<Rule> broken(ChangeVerdict verdict) {
+    private static List<ChangeRule> broken(ChangeVerdict verdict) {
         return verdict.consequences().stream()
                 .filter(each -> !each.severity().isSafe())
                 .map(each -> each.rule().orElseThrow())
                 .toList();
     }
 
-    private static List<Rule> deploying(ClientTopology running, ClientTopology next) {
+    private static List<ChangeRule> deploying(ClientTopology running, ClientTopology next) {
         return broken(Verdicts.of(running, next, false));
     }
 
-    private static List<Rule> rollingBack(ClientTopology running, ClientTopology next) {
+    private static List<ChangeRule> rollingBack(ClientTopology running, ClientTopology next) {
         return broken(Verdicts.of(running, next, true));
     }
 
@@ -78,8 +78,8 @@ class ChangeVerdictTest {
     void a_store_that_is_keyed_differently_is_not_safe() {
         ClientTopology byValue = version(builder -> count(orders(builder).groupBy((key, value) -> value)));
 
-        assertThat(deploying(COUNTS, byValue)).containsExactly(Rule.STORE_REKEYED);
-        assertThat(rollingBack(COUNTS, byValue)).containsExactly(Rule.STORE_REKEYED);
+        assertThat(deploying(COUNTS, byValue)).containsExactly(ChangeRule.STORE_REKEYED);
+        assertThat(rollingBack(COUNTS, byValue)).containsExactly(ChangeRule.STORE_REKEYED);
         assertThat(Verdicts.of(COUNTS, byValue, false).consequences())
                 .noneMatch(each -> each.severity() == Consequence.Severity.GOOD)
                 .flatExtracting(Consequence::storesLosingState)
@@ -92,7 +92,7 @@ class ChangeVerdictTest {
         ClientTopology byValue =
                 version(builder -> count(rekeyed(builder).groupBy((key, value) -> value, Grouped.as("grouped"))));
 
-        assertThat(deploying(byKey, byValue)).containsExactly(Rule.STORE_REKEYED);
+        assertThat(deploying(byKey, byValue)).containsExactly(ChangeRule.STORE_REKEYED);
     }
 
     private static KStream<String, String> rekeyed(StreamsBuilder builder) {
@@ -104,7 +104,7 @@ class ChangeVerdictTest {
         assertThat(deploying(
                         throughTopic(stream -> stream),
                         throughTopic(stream -> stream.selectKey((key, value) -> value))))
-                .containsExactly(Rule.STORE_REKEYED);
+                .containsExactly(ChangeRule.STORE_REKEYED);
     }
 
     private static ClientTopology throughTopic(UnaryOperator<KStream<String, String>> steps) {
@@ -119,7 +119,7 @@ class ChangeVerdictTest {
         assertThat(deploying(retrying(stream -> stream), retrying(stream -> stream.peek((key, value) -> {}))))
                 .isEmpty();
         assertThat(deploying(retrying(stream -> stream), retrying(stream -> stream.selectKey((key, value) -> value))))
-                .contains(Rule.STORE_REKEYED);
+                .contains(ChangeRule.STORE_REKEYED);
     }
 
     private static ClientTopology retrying(UnaryOperator<KStream<String, String>> steps) {
@@ -133,9 +133,9 @@ class ChangeVerdictTest {
     @Test
     void a_store_that_is_fed_from_another_topic_is_not_safe_although_both_topics_are_still_read() {
         assertThat(deploying(countsAndCopies("orders", "returns"), countsAndCopies("returns", "orders")))
-                .containsExactly(Rule.STORE_FED_DIFFERENTLY);
+                .containsExactly(ChangeRule.STORE_FED_DIFFERENTLY);
         assertThat(rollingBack(countsAndCopies("orders", "returns"), countsAndCopies("returns", "orders")))
-                .containsExactly(Rule.STORE_FED_DIFFERENTLY);
+                .containsExactly(ChangeRule.STORE_FED_DIFFERENTLY);
     }
 
     private static ClientTopology countsAndCopies(String counted, String copied) {
@@ -149,7 +149,7 @@ class ChangeVerdictTest {
     void a_store_may_get_a_further_input_unless_its_earlier_records_are_consumed() {
         assertThat(deploying(COUNTS, countsOf("orders", "returns"))).isEmpty();
         assertThat(deploying(countsAndCopies("orders", "returns"), countsOf("orders", "returns")))
-                .containsExactly(Rule.STORE_FED_DIFFERENTLY);
+                .containsExactly(ChangeRule.STORE_FED_DIFFERENTLY);
     }
 
     @Test
@@ -175,7 +175,7 @@ class ChangeVerdictTest {
     @Test
     void named_stores_cannot_swap_their_branches() {
         assertThat(deploying(filteredAndAll("a", "b"), filteredAndAll("b", "a")))
-                .containsExactly(Rule.STORE_MOVED, Rule.STORE_MOVED);
+                .containsExactly(ChangeRule.STORE_MOVED, ChangeRule.STORE_MOVED);
     }
 
     private static ClientTopology filteredAndAll(String filtered, String all) {
@@ -193,16 +193,16 @@ class ChangeVerdictTest {
         ClientTopology reduced =
                 version(builder -> orders(builder).groupByKey().reduce(String::concat, Materialized.as("counts")));
 
-        assertThat(deploying(COUNTS, reduced)).containsExactly(Rule.STORE_OPERATOR_CHANGED);
+        assertThat(deploying(COUNTS, reduced)).containsExactly(ChangeRule.STORE_OPERATOR_CHANGED);
     }
 
     @Test
     void other_windows_are_not_safe_although_the_description_has_run() {
-        assertThat(rollingBack(timeWindows(60), timeWindows(5))).containsExactly(Rule.WINDOWS_CHANGED);
-        assertThat(rollingBack(timeWindows(5), timeWindows(60))).containsExactly(Rule.WINDOWS_CHANGED);
-        assertThat(rollingBack(timeWindows(60), sessions(5))).containsExactly(Rule.WINDOWS_CHANGED);
-        assertThat(rollingBack(joinWindows(60), joinWindows(5))).containsOnly(Rule.WINDOWS_CHANGED);
-        assertThat(deploying(COUNTS, timeWindows(5))).containsExactly(Rule.STORE_TYPE_CHANGED);
+        assertThat(rollingBack(timeWindows(60), timeWindows(5))).containsExactly(ChangeRule.WINDOWS_CHANGED);
+        assertThat(rollingBack(timeWindows(5), timeWindows(60))).containsExactly(ChangeRule.WINDOWS_CHANGED);
+        assertThat(rollingBack(timeWindows(60), sessions(5))).containsExactly(ChangeRule.WINDOWS_CHANGED);
+        assertThat(rollingBack(joinWindows(60), joinWindows(5))).containsOnly(ChangeRule.WINDOWS_CHANGED);
+        assertThat(deploying(COUNTS, timeWindows(5))).containsExactly(ChangeRule.STORE_TYPE_CHANGED);
         assertThat(Verdicts.of(timeWindows(60), timeWindows(5), true).isRollback())
                 .isFalse();
     }
@@ -246,7 +246,7 @@ class ChangeVerdictTest {
 
         assertThatThrownBy(() -> new KafkaStreams(builder.build(), config))
                 .hasMessageContaining("Pattern subscriptions are not supported");
-        assertThat(deploying(pattern, pattern)).containsExactly(Rule.PATTERN_UNKNOWN);
+        assertThat(deploying(pattern, pattern)).containsExactly(ChangeRule.PATTERN_UNKNOWN);
     }
 
     @Test
@@ -255,7 +255,8 @@ class ChangeVerdictTest {
         ClientTopology swapped = unnamedCounts(false, "small", "large");
 
         assertThat(swapped.joined()).isEqualTo(running.joined());
-        assertThat(rollingBack(running, swapped)).containsExactly(Rule.STORE_NAME_REUSED, Rule.STORE_NAME_REUSED);
+        assertThat(rollingBack(running, swapped))
+                .containsExactly(ChangeRule.STORE_NAME_REUSED, ChangeRule.STORE_NAME_REUSED);
         assertThat(rejection(running, swapped).cause()).isEqualTo("Reordering or naming operators renumbers 2 stores");
     }
 
@@ -334,7 +335,7 @@ class ChangeVerdictTest {
         ChangeVerdict verdict = Verdicts.of(alsoCounting("refunds"), alsoCounting("returns"), true);
 
         assertThat(deploying(alsoCounting("refunds"), alsoCounting("returns")))
-                .contains(Rule.INPUT_REMOVED, Rule.REPARTITION_ABANDONED);
+                .contains(ChangeRule.INPUT_REMOVED, ChangeRule.REPARTITION_ABANDONED);
         assertThat(verdict.isRollback()).isTrue();
         assertThat(verdict.isSafe()).isTrue();
         assertThat(verdict.diff().toString())
@@ -356,7 +357,7 @@ class ChangeVerdictTest {
         ClientTopology repartitioned =
                 version(builder -> orders(builder).repartition().to("copies"));
 
-        assertThat(rollingBack(repartitioned, direct)).containsExactly(Rule.REPARTITION_ABANDONED);
+        assertThat(rollingBack(repartitioned, direct)).containsExactly(ChangeRule.REPARTITION_ABANDONED);
         assertThat(rollingBack(lookingUp("orders", "returns"), lookingUp("orders")))
                 .isEmpty();
     }

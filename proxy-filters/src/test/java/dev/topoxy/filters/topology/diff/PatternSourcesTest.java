@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class PatternSourcesTest {
 
-    private static List<Rule> broken(String runningTopics, String nextTopics) {
+    private static List<ChangeRule> broken(String runningTopics, String nextTopics) {
         StreamsGroupTopologyDescription running = counting(runningTopics);
         StreamsGroupTopologyDescription next = TopicPatterns.withMatches(counting(nextTopics), running);
         return ChangeVerdict.of("app", running, next, InternalTopicSettings.UNKNOWN, false).consequences().stream()
@@ -30,21 +30,21 @@ class PatternSourcesTest {
     void a_changed_pattern_is_a_loss() {
         assertThat(broken(asTopic("ferries-.*"), asTopic("ferries-.*"))).isEmpty();
         assertThat(broken(asTopic("ferries-.*"), asTopic("buses-.*")))
-                .containsExactly(Rule.STORE_FED_DIFFERENTLY, Rule.PATTERN_CHANGED);
-        assertThat(broken(asTopic("ferries-.*"), asTopic(".*"))).contains(Rule.PATTERN_CHANGED);
-        assertThat(broken(asTopic("ferries-.*"), "ferries-1")).contains(Rule.PATTERN_CHANGED);
+                .containsExactly(ChangeRule.STORE_FED_DIFFERENTLY, ChangeRule.PATTERN_CHANGED);
+        assertThat(broken(asTopic("ferries-.*"), asTopic(".*"))).contains(ChangeRule.PATTERN_CHANGED);
+        assertThat(broken(asTopic("ferries-.*"), "ferries-1")).contains(ChangeRule.PATTERN_CHANGED);
     }
 
     @Test
     void a_list_can_be_replaced_by_a_pattern_that_matches_all_its_topics() {
         assertThat(broken("ferries-1 ferries-2", asTopic("ferries-\\d"))).isEmpty();
-        assertThat(broken("ferries-1 ferries-22", asTopic("ferries-\\d"))).contains(Rule.INPUT_REMOVED);
+        assertThat(broken("ferries-1 ferries-22", asTopic("ferries-\\d"))).contains(ChangeRule.INPUT_REMOVED);
     }
 
     @Test
     void an_invalid_or_endless_pattern_matches_nothing() {
-        assertThat(broken("ferries", asTopic("ferries("))).contains(Rule.INPUT_REMOVED);
-        assertThat(broken("a".repeat(200), asTopic("(.*a){20}b|a*"))).contains(Rule.INPUT_REMOVED);
+        assertThat(broken("ferries", asTopic("ferries("))).contains(ChangeRule.INPUT_REMOVED);
+        assertThat(broken("a".repeat(200), asTopic("(.*a){20}b|a*"))).contains(ChangeRule.INPUT_REMOVED);
     }
 
     @Test

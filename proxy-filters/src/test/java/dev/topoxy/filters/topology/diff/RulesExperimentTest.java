@@ -45,8 +45,11 @@ class RulesExperimentTest {
     private static final int DEPLOYMENT_TIME = RECORDS_PER_TOPIC / 2 * 6 * RECORD_INTERVAL_MS;
 
     /** Rules about records in topics. The old version processes all of them here, so the experiment sees no harm. */
-    private static final Set<Rule> ABOUT_UNPROCESSED_RECORDS = Set.of(
-            Rule.REPARTITION_ABANDONED, Rule.REPARTITION_NAME_REUSED, Rule.INPUT_REMOVED, Rule.STORE_LOSES_INPUT);
+    private static final Set<ChangeRule> ABOUT_UNPROCESSED_RECORDS = Set.of(
+            ChangeRule.REPARTITION_ABANDONED,
+            ChangeRule.REPARTITION_NAME_REUSED,
+            ChangeRule.INPUT_REMOVED,
+            ChangeRule.STORE_LOSES_INPUT);
 
     private enum Outcome {
         HARMLESS_PASSED,

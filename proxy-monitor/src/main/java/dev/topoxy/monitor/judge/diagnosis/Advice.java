@@ -3,7 +3,7 @@ package dev.topoxy.monitor.judge.diagnosis;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.member.MemberState;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.observe.activity.ThreadActivity;
@@ -71,7 +71,7 @@ final class Advice {
     /** Returns whether a plain consumer still gets further without a commit. Some libraries also do while it hangs. */
     static boolean readsOn(Application application, PartitionOffsets partition, Instant since) {
         return application.membership().isPlainConsumer()
-                && application.ledger().bookmarks().stream()
+                && application.positionHistory().bookmarks().stream()
                         .anyMatch(each -> each.name().equals(partition.name())
                                 && each.fetched().at().isAfter(halfway(application, since)));
     }
@@ -108,8 +108,8 @@ final class Advice {
                 .min(Comparator.naturalOrder())
                 .orElse(application.time());
         List<String> unassigned = application.topicUse().uses().stream()
-                .filter(use ->
-                        use.kind() == TopicUse.Kind.SUBSCRIBED && !Patience.SIMULTANEOUS.hasPassed(use.last(), since))
+                .filter(use -> use.kind() == TopicUse.Kind.SUBSCRIBED
+                        && !DiagnosisTimeouts.SIMULTANEOUS.hasPassed(use.last(), since))
                 .map(TopicUse.Use::topic)
                 .filter(topic -> application.membership().members().stream()
                         .allMatch(member -> member.partitions()

@@ -4,10 +4,10 @@ import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.group.Rebalance.Cause;
 import dev.topoxy.filters.group.Rebalance.Interruption;
-import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.discovery.DiscoveredGroup;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.member.MemberHistory.Run;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
 import dev.topoxy.monitor.observe.activity.Activity;
@@ -121,7 +121,7 @@ final class ApplicationAssessment {
 
     /** Returns whether it has fetched records after its last commit. A clean close ends with a commit. */
     boolean hasUncommittedRecords() {
-        return application.ledger().bookmarks().stream()
+        return application.positionHistory().bookmarks().stream()
                 .anyMatch(each -> each.fetched().offset() > each.reached().offset());
     }
 
@@ -147,15 +147,15 @@ final class ApplicationAssessment {
      * Returns whether a process has outlived its members. Some clients leave when they hang, and others fall silent.
      */
     private boolean hangs() {
-        boolean isConnected = Advice.isConnected(application, member -> true) && !hasLeftWith(Trigger.CLOSED);
+        boolean isConnected = Advice.isConnected(application, member -> true) && !hasLeftWith(RebalanceTrigger.CLOSED);
         if (!hasLeft()) {
             // A host that is down closes no connection either.
             return isConnected
                     && wasBlockedAt(goneSince())
-                    && Patience.HEARTBEAT.hasPassed(goneSince(), application.time());
+                    && DiagnosisTimeouts.HEARTBEAT.hasPassed(goneSince(), application.time());
         }
         // A job may keep its consumer between two runs.
-        boolean stillRuns = hasLeftWith(Trigger.POLL_TIMEOUT)
+        boolean stillRuns = hasLeftWith(RebalanceTrigger.POLL_TIMEOUT)
                 || stillReports()
                 || (isConnected && Stall.of(application).isPresent() && !isInPause());
         return stillRuns && (isRestartOver() || wasBlockedAt(application.time()));
@@ -166,13 +166,13 @@ final class ApplicationAssessment {
         return application.metrics().processes().stream()
                 .anyMatch(process -> process.state() != State.STOPPING
                         && process.state() != State.FAILED
-                        && Patience.HEARTBEAT.hasPassed(goneSince(), process.reportedAt())
+                        && DiagnosisTimeouts.HEARTBEAT.hasPassed(goneSince(), process.reportedAt())
                         && !isRestartOver(process.reportedAt()));
     }
 
     /** A client that hangs does not connect again when a broker closes its idle connections, or a proxy restarts. */
     private boolean mayHang() {
-        if (lastInstance().isEmpty() || hasLeftWith(Trigger.CLOSED) || hasDisconnected()) {
+        if (lastInstance().isEmpty() || hasLeftWith(RebalanceTrigger.CLOSED) || hasDisconnected()) {
             return false;
         }
         return wasBlockedAt(goneSince())
@@ -200,7 +200,7 @@ final class ApplicationAssessment {
         if (wasKilled() || (lastSignOfLife().isEmpty() && offsets.lag().isEmpty())) {
             return false;
         }
-        Optional<Duration> declared = application.norm().maxStopped();
+        Optional<Duration> declared = application.declaredLimits().maxStopped();
         if (declared.isPresent()) {
             // Older records were left behind by a run that has failed.
             return goneSince().plus(declared.get()).isAfter(application.time())
@@ -221,10 +221,10 @@ final class ApplicationAssessment {
                 .distinct()
                 .count();
         return instances <= 1
-                && application.norm().maxStopped().isEmpty()
+                && application.declaredLimits().maxStopped().isEmpty()
                 && application
                         .siblingSeenAt()
-                        .filter(seen -> Patience.HEARTBEAT.hasPassed(goneSince(), seen))
+                        .filter(seen -> DiagnosisTimeouts.HEARTBEAT.hasPassed(goneSince(), seen))
                         .isPresent();
     }
 
@@ -259,7 +259,7 @@ final class ApplicationAssessment {
         return application
                 .activity()
                 .connected()
-                .filter(connected -> Patience.HEARTBEAT.hasPassed(goneSince(), connected.until()))
+                .filter(connected -> DiagnosisTimeouts.HEARTBEAT.hasPassed(goneSince(), connected.until()))
                 .isPresent();
     }
 
@@ -268,7 +268,7 @@ final class ApplicationAssessment {
                 && departure.filter(last -> last.cause() == Cause.LEFT).isPresent();
     }
 
-    boolean hasLeftWith(Trigger trigger) {
+    boolean hasLeftWith(RebalanceTrigger trigger) {
         return hasLeft() && lastRun.flatMap(Run::left).equals(Optional.of(trigger));
     }
 
@@ -291,7 +291,7 @@ final class ApplicationAssessment {
                 .discovered()
                 .map(group -> Duration.between(group.emptySince().orElse(group.time()), group.time()))
                 .orElseGet(() -> application.observed().since(signOfLife).minus(unseen));
-        return Patience.RESTART.isOverAfter(away);
+        return DiagnosisTimeouts.RESTART.isOverAfter(away);
     }
 
     Optional<String> lastInstance() {

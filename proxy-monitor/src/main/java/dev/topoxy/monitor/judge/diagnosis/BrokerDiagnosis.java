@@ -3,12 +3,12 @@ package dev.topoxy.monitor.judge.diagnosis;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.observe.activity.Activity;
 import dev.topoxy.monitor.observe.activity.BrokerTime;
 import dev.topoxy.monitor.observe.activity.ThreadActivity;
 import dev.topoxy.monitor.observe.broker.Outage;
-import dev.topoxy.monitor.observe.broker.Stalls;
+import dev.topoxy.monitor.observe.broker.ProxyStalls;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -107,17 +107,17 @@ final class BrokerDiagnosis {
     /** The cluster needs some seconds to notice a crash, and a restart takes longer. */
     private boolean hasLasted(Outage outage) {
         if (suffers) {
-            return Patience.TRANSIENT.hasPassed(outage.since(), outage.last());
+            return DiagnosisTimeouts.TRANSIENT.hasPassed(outage.since(), outage.last());
         }
         // The attempts that fail may be those of another client.
         boolean responds = application.activity().brokers().stream()
                 .anyMatch(each -> each.broker() == outage.broker() && each.responses() > 0);
-        return !responds && Patience.OUTAGE.hasPassed(outage.since(), outage.last());
+        return !responds && DiagnosisTimeouts.OUTAGE.hasPassed(outage.since(), outage.last());
     }
 
     private Optional<Problem> stalls() {
-        Stalls stalls = application.obstacles().stalls();
-        if (!Patience.TRANSIENT.isOverAfter(stalls.repeated())) {
+        ProxyStalls stalls = application.obstacles().stalls();
+        if (!DiagnosisTimeouts.TRANSIENT.isOverAfter(stalls.repeated())) {
             return Optional.empty();
         }
         return Optional.of(Problem.of(
@@ -152,9 +152,9 @@ final class BrokerDiagnosis {
     }
 
     private boolean isSlow(BrokerTime broker) {
-        return Patience.TRANSIENT.isOverAfter(longestWaitFor(broker))
-                && (Patience.RESPONSE.isOverAfter(broker.usual())
-                        || (suffers && Patience.RESPONSE.isOverAfter(broker.oldestOpen())));
+        return DiagnosisTimeouts.TRANSIENT.isOverAfter(longestWaitFor(broker))
+                && (DiagnosisTimeouts.RESPONSE.isOverAfter(broker.usual())
+                        || (suffers && DiagnosisTimeouts.RESPONSE.isOverAfter(broker.oldestOpen())));
     }
 
     /** Returns the most time that one thread has spent waiting for a broker in the last minute. */
@@ -177,7 +177,7 @@ final class BrokerDiagnosis {
 
     private String evidence(BrokerTime broker) {
         return "Broker " + broker.broker()
-                + (Patience.RESPONSE.isOverAfter(broker.usual())
+                + (DiagnosisTimeouts.RESPONSE.isOverAfter(broker.usual())
                         ? " usually takes " + HumanReadable.duration(broker.usual()) + " to respond to this application"
                         : " has owed this application a response for " + HumanReadable.duration(broker.oldestOpen()))
                 + ", and a thread has waited " + HumanReadable.duration(longestWaitFor(broker))

@@ -1,7 +1,7 @@
 package dev.topoxy.monitor.judge.diagnosis;
 
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.observe.activity.Activity;
 import dev.topoxy.monitor.observe.activity.GroupActivity;
 import dev.topoxy.monitor.observe.activity.ThreadActivity.Span;
@@ -38,11 +38,12 @@ record BrokerWait(String broker, boolean isOver) {
     private static Optional<BrokerWait> last(Application application, Stream<Span> spans, Instant silentSince) {
         return spans.filter(span -> span.activity() == Activity.WAITING_FOR_BROKER)
                 .max(Comparator.comparing(Span::to))
-                .filter(span -> Patience.HEARTBEAT.hasPassed(silentSince, span.to())
-                        && !Patience.OUTAGE.isOverAfter(application.observed().since(span.to())))
+                .filter(span -> DiagnosisTimeouts.HEARTBEAT.hasPassed(silentSince, span.to())
+                        && !DiagnosisTimeouts.OUTAGE.isOverAfter(
+                                application.observed().since(span.to())))
                 .map(span -> new BrokerWait(
                         span.broker().isPresent() ? "broker " + span.broker().getAsInt() : "a broker",
-                        span.to().isBefore(application.time().minus(Patience.TRANSIENT.duration()))));
+                        span.to().isBefore(application.time().minus(DiagnosisTimeouts.TRANSIENT.duration()))));
     }
 
     /** Returns what the silence means, as sentences for the user. */

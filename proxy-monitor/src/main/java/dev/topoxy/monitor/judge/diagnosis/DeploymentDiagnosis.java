@@ -2,7 +2,7 @@ package dev.topoxy.monitor.judge.diagnosis;
 
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.support.HumanReadable;
-import dev.topoxy.filters.topology.diff.Rule;
+import dev.topoxy.filters.topology.diff.ChangeRule;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
@@ -29,7 +29,7 @@ final class DeploymentDiagnosis {
 
     private static boolean dropsAllInputs(Application application, Deployment deployment) {
         List<String> dropped = deployment.consequences().stream()
-                .filter(each -> each.rule().equals(Optional.of(Rule.INPUT_REMOVED)))
+                .filter(each -> each.rule().equals(Optional.of(ChangeRule.INPUT_REMOVED)))
                 .flatMap(each -> each.topics().stream())
                 .toList();
         List<String> inputs = application.offsets().partitions().stream()

@@ -13,7 +13,7 @@ import static dev.topoxy.monitor.judge.diagnosis.Problem.Kind.THROTTLED;
 import static dev.topoxy.monitor.judge.diagnosis.Problem.Kind.TOPIC_MISSING;
 import static dev.topoxy.monitor.judge.diagnosis.Problem.Kind.TRANSACTION_LOOP;
 
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -37,9 +37,9 @@ public final class ErrorCatalog {
     /**
      * The meaning of one error.
      *
-     * @param patience how long the operation may fail without a success; not used for a repeated error
+     * @param timeout how long the operation may fail without a success; not used for a repeated error
      */
-    public record Entry(Pattern pattern, Patience patience, Problem.Kind kind, String title, String advice) {}
+    public record Entry(Pattern pattern, DiagnosisTimeouts timeout, Problem.Kind kind, String title, String advice) {}
 
     private static final Map<String, Entry> ENTRIES = new HashMap<>();
 
@@ -118,7 +118,7 @@ public final class ErrorCatalog {
                         + " `message.timestamp.before.max.ms`.");
         lasting(
                 "CORRUPT_MESSAGE",
-                Patience.TRANSIENT,
+                DiagnosisTimeouts.TRANSIENT,
                 RECORD_REJECTED,
                 "A record in {partition} is corrupt",
                 "Look for the reason in the log of the partition's leader.");
@@ -142,7 +142,7 @@ public final class ErrorCatalog {
     private static void topics() {
         lasting(
                 "UNKNOWN_TOPIC_OR_PARTITION UNKNOWN_TOPIC_ID",
-                Patience.TRANSIENT,
+                DiagnosisTimeouts.TRANSIENT,
                 TOPIC_MISSING,
                 "{Topic} does not exist",
                 "Create it or correct its name, and restart the application if it has stopped.");
@@ -168,7 +168,7 @@ public final class ErrorCatalog {
                 "Change `replication.factor` or the `topic.*` settings of the application to what the cluster allows.");
         lasting(
                 "THROTTLING_QUOTA_EXCEEDED",
-                Patience.OUTAGE,
+                DiagnosisTimeouts.OUTAGE,
                 THROTTLED,
                 "A quota delays the creation of {topic}",
                 "Raise the quota `controller_mutation_rate` of {user}.");
@@ -261,13 +261,13 @@ public final class ErrorCatalog {
                 "Look for the first exception in the application's log, and for {id} in the brokers' logs.");
         lasting(
                 "UNSTABLE_OFFSET_COMMIT",
-                Patience.OUTAGE,
+                DiagnosisTimeouts.OUTAGE,
                 OPEN_TRANSACTION,
                 "An open transaction holds the offset of {partition}",
                 "It ends after its producer's `transaction.timeout.ms`. If it outlasts that, it hangs. The command lists those that have hung for 15 minutes.");
         lasting(
                 "OUT_OF_ORDER_SEQUENCE_NUMBER UNKNOWN_PRODUCER_ID",
-                Patience.OUTAGE,
+                DiagnosisTimeouts.OUTAGE,
                 RECORD_REJECTED,
                 "The leader of {partition} has lost track of the producer",
                 "An unclean leader election or the retention may have removed its writes. Check the leader's log.");
@@ -277,33 +277,33 @@ public final class ErrorCatalog {
         lasting(
                 "LEADER_NOT_AVAILABLE NOT_LEADER_OR_FOLLOWER BROKER_NOT_AVAILABLE LISTENER_NOT_FOUND"
                         + " FENCED_LEADER_EPOCH UNKNOWN_LEADER_EPOCH OFFSET_NOT_AVAILABLE INCONSISTENT_TOPIC_ID",
-                Patience.OUTAGE,
+                DiagnosisTimeouts.OUTAGE,
                 BROKER_UNAVAILABLE,
                 "No broker serves {partition}",
                 "Check the brokers that hold its replicas.");
         lasting(
                 "NOT_ENOUGH_REPLICAS NOT_ENOUGH_REPLICAS_AFTER_APPEND",
-                Patience.TRANSIENT,
+                DiagnosisTimeouts.TRANSIENT,
                 BROKER_UNAVAILABLE,
                 "Too few replicas of {partition} are in sync",
                 "Look for brokers that are down or slow. The topic's replication factor must be at least its"
                         + " `min.insync.replicas`.");
         lasting(
                 "KAFKA_STORAGE_ERROR",
-                Patience.OUTAGE,
+                DiagnosisTimeouts.OUTAGE,
                 BROKER_UNAVAILABLE,
                 "The disk that holds {partition} has failed",
                 "Enlarge or repair the disk of its leader. A new disk loses the records that no other replica has.");
         lasting(
                 "COORDINATOR_NOT_AVAILABLE COORDINATOR_LOAD_IN_PROGRESS NOT_COORDINATOR CONCURRENT_TRANSACTIONS"
                         + " TRANSACTION_COORDINATOR_FENCED",
-                Patience.OUTAGE,
+                DiagnosisTimeouts.OUTAGE,
                 BROKER_UNAVAILABLE,
                 "No coordinator serves {id}",
                 "Check that __consumer_offsets and __transaction_state exist, and have leaders and enough replicas.");
         lasting(
                 "REQUEST_TIMED_OUT NETWORK_EXCEPTION NOT_CONTROLLER",
-                Patience.OUTAGE,
+                DiagnosisTimeouts.OUTAGE,
                 BROKER_UNAVAILABLE,
                 "The brokers cannot complete requests in time",
                 "Look for overloaded brokers, slow replicas and a missing controller.");
@@ -325,15 +325,16 @@ public final class ErrorCatalog {
     }
 
     private static void fatal(String errors, Problem.Kind kind, String title, String advice) {
-        add(errors, new Entry(Pattern.FATAL, Patience.ATTEMPT, kind, title, advice));
+        add(errors, new Entry(Pattern.FATAL, DiagnosisTimeouts.ATTEMPT, kind, title, advice));
     }
 
-    private static void lasting(String errors, Patience patience, Problem.Kind kind, String title, String advice) {
-        add(errors, new Entry(Pattern.LASTING, patience, kind, title, advice));
+    private static void lasting(
+            String errors, DiagnosisTimeouts timeout, Problem.Kind kind, String title, String advice) {
+        add(errors, new Entry(Pattern.LASTING, timeout, kind, title, advice));
     }
 
     private static void repeated(String errors, Problem.Kind kind, String title, String advice) {
-        add(errors, new Entry(Pattern.REPEATED, Patience.ATTEMPT, kind, title, advice));
+        add(errors, new Entry(Pattern.REPEATED, DiagnosisTimeouts.ATTEMPT, kind, title, advice));
     }
 
     private static void add(String errors, Entry entry) {

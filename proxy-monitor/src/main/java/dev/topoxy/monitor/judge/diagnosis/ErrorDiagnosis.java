@@ -5,7 +5,7 @@ import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.observe.traffic.Failure;
 import dev.topoxy.monitor.observe.traffic.GroupErrors;
 import dev.topoxy.monitor.observe.traffic.Operation;
@@ -89,11 +89,11 @@ final class ErrorDiagnosis {
                 && (earlier.succeededSince()
                         || (!earlier.withholdsTopic()
                                 && errors.hasJoinedAfter(earlier.last())
-                                && Patience.ATTEMPT.hasPassed(earlier.last(), later.last())));
+                                && DiagnosisTimeouts.ATTEMPT.hasPassed(earlier.last(), later.last())));
     }
 
     private static boolean isDenial(Failure failure) {
-        return StatusDiagnosis.deniesCreation(failure)
+        return AssignmentStatusDiagnosis.deniesCreation(failure)
                 || ErrorCatalog.find(failure.error())
                         .filter(entry -> entry.kind() == Problem.Kind.ACCESS_DENIED)
                         .isPresent();
@@ -105,7 +105,7 @@ final class ErrorDiagnosis {
 
     private Optional<Problem> problemOf(Failure failure) {
         if (failure.operation() == Operation.ASSIGNMENT) {
-            return StatusDiagnosis.of(application, failure);
+            return AssignmentStatusDiagnosis.of(application, failure);
         }
         String instance = application.instances().nameOf(failure.source().instance());
         Optional<Problem> problem = ErrorCatalog.find(failure.error())
@@ -157,9 +157,9 @@ final class ErrorDiagnosis {
 
     private Stream<Problem> throttling() {
         return errors.throttling().stream()
-                .filter(period -> Patience.TRANSIENT.hasPassed(period.since(), application.time())
-                        && Patience.TRANSIENT.hasPassed(period.since(), period.until())
-                        && !Patience.TRANSIENT.isOverAfter(
+                .filter(period -> DiagnosisTimeouts.TRANSIENT.hasPassed(period.since(), application.time())
+                        && DiagnosisTimeouts.TRANSIENT.hasPassed(period.since(), period.until())
+                        && !DiagnosisTimeouts.TRANSIENT.isOverAfter(
                                 application.observed().since(period.until()))
                         && percentDelayed(period) * THROTTLED_PART >= 100)
                 .map(this::throttled);

@@ -2,8 +2,8 @@ package dev.topoxy.monitor.judge.diagnosis;
 
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Patience;
-import dev.topoxy.monitor.observe.broker.Obstacles;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
+import dev.topoxy.monitor.observe.broker.BrokerObstacles;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics;
 import dev.topoxy.monitor.observe.traffic.ClientRole;
 import dev.topoxy.monitor.observe.traffic.Failure;
@@ -35,7 +35,7 @@ public enum ErrorState {
             return OVER;
         }
         if (failure.operation() == Operation.ASSIGNMENT) {
-            return StatusDiagnosis.of(application, failure).isPresent() ? HARMFUL : HARMLESS;
+            return AssignmentStatusDiagnosis.of(application, failure).isPresent() ? HARMFUL : HARMLESS;
         }
         return ErrorCatalog.find(failure.error())
                 .filter(entry -> !isExpected(application, failure, entry))
@@ -68,23 +68,24 @@ public enum ErrorState {
 
     private static boolean isUnresolved(Application application, Failure failure, ErrorCatalog.Entry entry) {
         return !failure.succeededSince()
-                && entry.patience().isOverAfter(application.observed().since(failure.since()));
+                && entry.timeout().isOverAfter(application.observed().since(failure.since()));
     }
 
     /** An instance that was running before may first have to take over the task that fails. */
     private static boolean hasRunSince(Application application, Instant time) {
         return application.errors().instances().stream()
                 .flatMap(instance -> instance.steady().stream())
-                .anyMatch(run -> run.from().isAfter(time) || Patience.TAKEOVER.hasPassed(time, run.to()));
+                .anyMatch(run -> run.from().isAfter(time) || DiagnosisTimeouts.TAKEOVER.hasPassed(time, run.to()));
     }
 
     /** A client that has given up during an outage, or hangs, never shows that its request would succeed now. */
     private static boolean hasEndedWithOutage(Application application, Failure failure) {
-        Obstacles obstacles = application.obstacles();
+        BrokerObstacles obstacles = application.obstacles();
         return obstacles.lastReturn().filter(failure.first()::isBefore).isPresent()
                 && obstacles.outages().stream()
-                        .allMatch(later -> Patience.OUTAGE.hasPassed(failure.last(), later.since()))
-                && Patience.TRANSIENT.isOverAfter(application.observed().since(failure.last()))
+                        .allMatch(later -> DiagnosisTimeouts.OUTAGE.hasPassed(failure.last(), later.since()))
+                && DiagnosisTimeouts.TRANSIENT.isOverAfter(
+                        application.observed().since(failure.last()))
                 && ErrorCatalog.find(failure.error())
                         .filter(entry -> entry.kind() == Problem.Kind.BROKER_UNAVAILABLE)
                         .isPresent();
@@ -93,10 +94,10 @@ public enum ErrorState {
     private static ErrorState ofRetries(Failure failure, ErrorCatalog.Entry entry) {
         if (failure.succeededSince()
                 || failure.count() < REPETITIONS
-                || !Patience.TRANSIENT.hasPassed(failure.since(), failure.last())) {
+                || !DiagnosisTimeouts.TRANSIENT.hasPassed(failure.since(), failure.last())) {
             return HARMLESS;
         }
-        return entry.patience().hasPassed(failure.since(), failure.last()) ? HARMFUL : RETRIED;
+        return entry.timeout().hasPassed(failure.since(), failure.last()) ? HARMFUL : RETRIED;
     }
 
     private static boolean isFatal(Application application, Failure failure, ErrorCatalog.Entry entry) {
@@ -149,7 +150,7 @@ public enum ErrorState {
                         .errors()
                         .transactions()
                         .lastCommit()
-                        .filter(commit -> !Patience.TRANSIENT.hasPassed(commit, failure.last()))
+                        .filter(commit -> !DiagnosisTimeouts.TRANSIENT.hasPassed(commit, failure.last()))
                         .isPresent();
         // Without the purge, a repartition topic only grows.
         return looking || deploying || groupIsGone || committing || failure.operation() == Operation.PURGE;

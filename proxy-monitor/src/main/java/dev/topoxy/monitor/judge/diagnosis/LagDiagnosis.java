@@ -4,7 +4,7 @@ import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Backlog;
@@ -108,8 +108,8 @@ final class LagDiagnosis {
     /** Nobody takes over the partitions of a silent member until its session ends, which may take many minutes. */
     private void findSilentMembers() {
         Map<String, Member> missed = application.membership().members().stream()
-                .filter(member ->
-                        Patience.RESTART.isOverAfter(application.observed().since(member.lastSeen())))
+                .filter(member -> DiagnosisTimeouts.RESTART.isOverAfter(
+                        application.observed().since(member.lastSeen())))
                 .collect(Collectors.toMap(Member::id, member -> member, (one, other) -> one));
         List<PartitionOffsets> unattended = offsets.in(PartitionState.UNATTENDED).stream()
                 .filter(each -> each.member().filter(missed::containsKey).isPresent())
@@ -219,8 +219,9 @@ final class LagDiagnosis {
         }
 
         return timeliness.contains(Timeliness.LATE)
-                && Patience.BEHIND.isOverAfter(trend.behind())
-                && (application.norm().maxDelay().isPresent() || (overdue(partitions) >= FEW && trend.grows()));
+                && DiagnosisTimeouts.BEHIND.isOverAfter(trend.behind())
+                && (application.declaredLimits().maxDelay().isPresent()
+                        || (overdue(partitions) >= FEW && trend.grows()));
     }
 
     private void addFallingBehind(List<PartitionOffsets> behind) {
@@ -238,7 +239,7 @@ final class LagDiagnosis {
                 + " are processed" + scope + ". "
                 + (trend.shrinks() ? "That has not made up for the earlier input. " : "")
                 + application
-                        .norm()
+                        .declaredLimits()
                         .maxDelay()
                         .map(max -> "They may wait for " + HumanReadable.duration(max) + ". ")
                         .orElse("");

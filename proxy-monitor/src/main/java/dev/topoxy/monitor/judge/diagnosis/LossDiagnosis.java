@@ -5,7 +5,7 @@ import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.application.TaskTime;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.offset.OffsetBreak;
 import dev.topoxy.monitor.model.offset.OffsetBreak.Cause;
 import dev.topoxy.monitor.model.offset.OffsetBreak.Effect;
@@ -46,7 +46,7 @@ final class LossDiagnosis {
         return problems(
                 application,
                 application
-                        .ledger()
+                        .positionHistory()
                         .settledBreaks(application.time())
                         .filter(each -> each.isHarmful() && !isShorterChangelog(each)));
     }
@@ -55,7 +55,7 @@ final class LossDiagnosis {
         return problems(
                 application,
                 application
-                        .ledger()
+                        .positionHistory()
                         .settledBreaks(application.time())
                         .filter(LossDiagnosis::isShorterChangelog)
                         .filter(isLoss));
@@ -88,9 +88,9 @@ final class LossDiagnosis {
     /** Skipped or repeated records are shown until the application has caught up. That does not repair a changelog. */
     private boolean isOver() {
         Instant shownFrom =
-                latest.isSettled(latest.at()) ? latest.at() : latest.at().plus(Patience.TRANSIENT.duration());
+                latest.isSettled(latest.at()) ? latest.at() : latest.at().plus(DiagnosisTimeouts.TRANSIENT.duration());
         return first.effect() != Effect.MISSING
-                && Patience.EVENT_SHOWN.hasPassed(shownFrom, application.time())
+                && DiagnosisTimeouts.EVENT_SHOWN.hasPassed(shownFrom, application.time())
                 && Diagnosis.isWorking(application)
                 && application.offsets().partitions().stream()
                         .filter(each -> each.topic().equals(first.topic()))
@@ -156,7 +156,7 @@ final class LossDiagnosis {
 
     /** Returns the first skipped offset that the log still has. Those of a deleted topic were noticed with its new id. */
     private OptionalLong firstKept() {
-        boolean isOfOldTopic = application.ledger().bookmarks().stream()
+        boolean isOfOldTopic = application.positionHistory().bookmarks().stream()
                 .anyMatch(each ->
                         each.name().equals(first.name()) && !each.recreatedAt().isBefore(first.at()));
         Optional<PartitionOffsets> partition = isOfOldTopic ? Optional.empty() : partition();

@@ -1,7 +1,7 @@
 package dev.topoxy.monitor.judge.diagnosis;
 
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.observe.activity.Activity;
 import dev.topoxy.monitor.observe.activity.ThreadActivity;
 import dev.topoxy.monitor.observe.activity.ThreadActivity.Span;
@@ -36,7 +36,7 @@ record MainActivity(String thread, Activity activity, OptionalInt broker) {
     static MainActivity ofMember(Application application, Optional<String> member, Instant since) {
         Duration minutes = Duration.between(since, application.time()).truncatedTo(ChronoUnit.MINUTES);
         Instant to = minutes.isZero() ? application.time() : since.plus(minutes);
-        Instant from = Collections.max(List.of(since, to.minus(Patience.WAITING.duration())));
+        Instant from = Collections.max(List.of(since, to.minus(DiagnosisTimeouts.WAITING.duration())));
         return ofBusiest(
                 application, thread -> member.isEmpty() || thread.member().equals(member), from, to);
     }

@@ -8,7 +8,7 @@ import dev.topoxy.filters.group.Rebalance.Interruption;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.member.MemberState;
 import java.time.Duration;
 import java.time.Instant;
@@ -111,7 +111,7 @@ final class MembershipDiagnosis {
         return removal.interruptions().stream()
                 .map(Interruption::from)
                 .min(Comparator.naturalOrder())
-                .orElse(removal.time().minus(Patience.RESTART.duration()));
+                .orElse(removal.time().minus(DiagnosisTimeouts.RESTART.duration()));
     }
 
     private void report(Rebalance removal) {
@@ -121,8 +121,9 @@ final class MembershipDiagnosis {
                 .flatMap(interruption -> interruption.to().stream())
                 .reduce(removal.time(), BinaryOperator.maxBy(Comparator.naturalOrder()));
         // A removal right after a pause of a proxy is an effect of that pause.
-        if (Patience.EVENT_SHOWN.hasPassed(lastChange, application.time())
-                || !Patience.AFTER_PAUSE.hasPassed(application.observed().from(), removal.time())) {
+        if (DiagnosisTimeouts.EVENT_SHOWN.hasPassed(lastChange, application.time())
+                || !DiagnosisTimeouts.AFTER_PAUSE.hasPassed(
+                        application.observed().from(), removal.time())) {
             return;
         }
         int tasks = removal.tasksMoved();

@@ -6,7 +6,7 @@ import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.application.TaskTime;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Flow;
@@ -76,7 +76,7 @@ final class MetricsDiagnosis {
         List<ApplicationMetrics.StreamThread> blocked = metrics.threads().stream()
                 .filter(thread -> Member.thread(thread.clientId()).isPresent())
                 .filter(thread -> thread.secondsSincePoll().orElse(0)
-                        >= Patience.POLL.duration().toSeconds())
+                        >= DiagnosisTimeouts.POLL.duration().toSeconds())
                 .toList();
         if (blocked.isEmpty()) {
             return;
@@ -163,7 +163,7 @@ final class MetricsDiagnosis {
     /** A process counts its failed threads for as long as it runs. */
     private boolean hasJustFailed(ApplicationMetrics.StreamProcess process) {
         return process.lastFailure()
-                .filter(time -> !Patience.EVENT_SHOWN.hasPassed(time, application.time()))
+                .filter(time -> !DiagnosisTimeouts.EVENT_SHOWN.hasPassed(time, application.time()))
                 .isPresent();
     }
 

@@ -106,7 +106,7 @@ public final class MissingAcls {
 
     private boolean isAboutInternalTopic(Failure failure) {
         if (!failure.error().equals(TOPIC) || failure.operation() == Operation.PURGE) {
-            return StatusDiagnosis.deniesCreation(failure);
+            return AssignmentStatusDiagnosis.deniesCreation(failure);
         }
         boolean isRepartition = InternalTopics.isRepartitionTopic(application, failure.topic());
         return switch (failure.source().role()) {

@@ -3,7 +3,7 @@ package dev.topoxy.monitor.judge.diagnosis;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
 import dev.topoxy.monitor.observe.traffic.TopicUse.Size;
 import java.time.Instant;
@@ -25,7 +25,7 @@ final class PartitionCountDiagnosis {
     static List<Problem> of(Application application) {
         Instant since = application.errors().unassignedSince().orElse(null);
         if (since == null
-                || !Patience.ATTEMPT.isOverAfter(application.observed().since(since))) {
+                || !DiagnosisTimeouts.ATTEMPT.isOverAfter(application.observed().since(since))) {
             return List.of();
         }
         TopicUse use = application.topicUse();
@@ -92,7 +92,7 @@ final class PartitionCountDiagnosis {
     private static boolean hasDied(Application application, Instant since) {
         Instant lastAsked = application.topicUse().adminSeen().orElse(since);
         return application.errors().hasJoinedAfter(since.plusSeconds(1))
-                || Patience.ATTEMPT.isOverAfter(application.observed().since(lastAsked));
+                || DiagnosisTimeouts.ATTEMPT.isOverAfter(application.observed().since(lastAsked));
     }
 
     /** The leader checks joined topics before it describes any changelog. Which of the inputs are joined is unknown. */
@@ -107,7 +107,8 @@ final class PartitionCountDiagnosis {
                 || !neverWorked
                 || application.membership().isPlainConsumer()
                 || inputs.stream().map(Size::partitions).distinct().count() < 2
-                || !Patience.HEARTBEAT.isOverAfter(application.observed().since(since))) {
+                || !DiagnosisTimeouts.HEARTBEAT.isOverAfter(
+                        application.observed().since(since))) {
             return Optional.empty();
         }
         List<String> counts = inputs.stream()

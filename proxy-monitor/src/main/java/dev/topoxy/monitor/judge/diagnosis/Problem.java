@@ -1,8 +1,8 @@
 package dev.topoxy.monitor.judge.diagnosis;
 
 import dev.topoxy.filters.support.HumanReadable;
-import dev.topoxy.monitor.model.expectation.Patience;
-import dev.topoxy.monitor.observe.offset.OfPartition;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
+import dev.topoxy.monitor.observe.offset.PartitionScoped;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -33,7 +33,7 @@ public record Problem(
         Location location,
         Optional<String> command,
         List<String> affects,
-        List<Mention> mentions) {
+        List<MentionedName> mentions) {
 
     public Problem {
         affects = List.copyOf(affects);
@@ -73,7 +73,7 @@ public record Problem(
         /** The cluster cannot serve a partition or group: it lacks a leader, replicas, a disk or a coordinator. */
         BROKER_UNAVAILABLE(Role.CAUSE, Severity.CRITICAL),
         /** Members also disagree for a moment after a pattern has matched a new topic. */
-        MIXED_TOPOLOGIES(Role.CAUSE, Severity.CRITICAL, Patience.TRANSIENT),
+        MIXED_TOPOLOGIES(Role.CAUSE, Severity.CRITICAL, DiagnosisTimeouts.TRANSIENT),
         /** The event loops of a proxy lack CPU time, or are paused again and again. */
         PROXY_SLOW(Role.CAUSE, Severity.WARNING),
         BROKER_SLOW(Role.CAUSE, Severity.WARNING),
@@ -95,7 +95,7 @@ public record Problem(
         // The application is slow.
         THROTTLED(Role.CAUSE, Severity.WARNING),
         RESTORE_STUCK(Role.CAUSE, Severity.WARNING),
-        HOT_PARTITION(Role.CAUSE, Severity.WARNING, Patience.IMBALANCE),
+        HOT_PARTITION(Role.CAUSE, Severity.WARNING, DiagnosisTimeouts.IMBALANCE),
         NO_PROGRESS(Role.SYMPTOM, Severity.CRITICAL),
         FALLING_BEHIND(Role.SYMPTOM, Severity.CRITICAL),
 
@@ -114,8 +114,8 @@ public record Problem(
         STATE_LOST(Role.INDEPENDENT, Severity.WARNING),
         MEMBER_REMOVED(Role.SYMPTOM, Severity.WARNING),
         RECORDS_DROPPED(Role.INDEPENDENT, Severity.WARNING),
-        UNEVEN_TASKS(Role.SYMPTOM, Severity.WARNING, Patience.IMBALANCE),
-        RESTORING(Role.INDEPENDENT, Severity.RESTORING, Patience.TRANSIENT),
+        UNEVEN_TASKS(Role.SYMPTOM, Severity.WARNING, DiagnosisTimeouts.IMBALANCE),
+        RESTORING(Role.INDEPENDENT, Severity.RESTORING, DiagnosisTimeouts.TRANSIENT),
         /** Its instance runs on, so Kafka Streams has replaced it. */
         THREAD_DIED(Role.SYMPTOM, Severity.INFO),
         DEPLOYMENT_WAITING(Role.INDEPENDENT, Severity.INFO);
@@ -130,10 +130,10 @@ public record Problem(
             this.reportAfter = Duration.ZERO;
         }
 
-        Kind(Role role, Severity severity, Patience patience) {
+        Kind(Role role, Severity severity, DiagnosisTimeouts timeout) {
             this.role = role;
             this.severity = severity;
-            this.reportAfter = patience.duration();
+            this.reportAfter = timeout.duration();
         }
 
         public Severity severity() {
@@ -264,7 +264,7 @@ public record Problem(
         return at(new Location(topic(), number, offset(), task(), member()));
     }
 
-    Problem in(OfPartition place) {
+    Problem in(PartitionScoped place) {
         return inTopic(place.topic()).inPartition(OptionalInt.of(place.partition()));
     }
 
@@ -334,21 +334,21 @@ public record Problem(
      * @param owner that application, if it is known
      */
     public Problem mentioning(String name, Optional<String> owner) {
-        List<Mention> more = Stream.concat(mentions.stream(), Stream.of(new Mention(name, owner)))
+        List<MentionedName> more = Stream.concat(mentions.stream(), Stream.of(new MentionedName(name, owner)))
                 .toList();
         return new Problem(kind, subject, title, text, since, location, command, affects, more);
     }
 
     /** Returns this problem for a reader who may only see some applications. */
     public Problem restrictedTo(Predicate<String> visible) {
-        List<Mention> hidden = mentions.stream()
+        List<MentionedName> hidden = mentions.stream()
                 .filter(mention -> mention.owner().filter(visible).isEmpty())
                 .toList();
         return new Problem(
                 kind,
-                Mention.hide(hidden, subject),
-                Mention.hide(hidden, title),
-                Mention.hide(hidden, text),
+                MentionedName.hide(hidden, subject),
+                MentionedName.hide(hidden, title),
+                MentionedName.hide(hidden, text),
                 since,
                 location,
                 command.filter(words -> hidden.stream().noneMatch(mention -> mention.mayBeIn(words))),

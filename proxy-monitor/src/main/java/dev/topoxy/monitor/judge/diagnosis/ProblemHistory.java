@@ -1,8 +1,8 @@
 package dev.topoxy.monitor.judge.diagnosis;
 
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
-import dev.topoxy.monitor.model.expectation.Norm;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DeclaredLimits;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,12 +27,12 @@ import java.util.stream.Stream;
  * restore of 10 s is never reported.
  *
  * @param past problems that were reported in the last minutes, and are over
- * @param norm decides which problems are ignored
+ * @param declaredLimits decides which problems are ignored
  * @param time time of the last diagnosis
  */
-record ProblemHistory(List<Entry> entries, List<Entry> past, Norm norm, Instant time) {
+record ProblemHistory(List<Entry> entries, List<Entry> past, DeclaredLimits declaredLimits, Instant time) {
 
-    static final ProblemHistory NONE = new ProblemHistory(List.of(), List.of(), Norm.NONE, Instant.EPOCH);
+    static final ProblemHistory NONE = new ProblemHistory(List.of(), List.of(), DeclaredLimits.NONE, Instant.EPOCH);
 
     ProblemHistory {
         entries = List.copyOf(entries);
@@ -95,11 +95,11 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, Norm norm, Instant 
         }
 
         private boolean hasEnded(Instant now) {
-            return isGoneFor(hasReturned ? Patience.RELAPSE : Patience.RECOVERY, now);
+            return isGoneFor(hasReturned ? DiagnosisTimeouts.RELAPSE : DiagnosisTimeouts.RECOVERY, now);
         }
 
-        private boolean isGoneFor(Patience patience, Instant now) {
-            return patience.isOverAfter(Duration.between(last, now).abs());
+        private boolean isGoneFor(DiagnosisTimeouts timeout, Instant now) {
+            return timeout.isOverAfter(Duration.between(last, now).abs());
         }
     }
 
@@ -109,7 +109,12 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, Norm norm, Instant 
      * @param mayGoOn selects the problems that stay although they were not found
      * @param earliest the earliest start of a problem that has not been reported yet
      */
-    ProblemHistory after(List<Problem> found, Predicate<Entry> mayGoOn, Instant earliest, Norm norm, Instant now) {
+    ProblemHistory after(
+            List<Problem> found,
+            Predicate<Entry> mayGoOn,
+            Instant earliest,
+            DeclaredLimits declaredLimits,
+            Instant now) {
         List<Entry> next = new ArrayList<>();
         for (Problem problem : found) {
             Optional<Entry> known = find(problem).filter(each -> !isNextPause(problem, each));
@@ -133,15 +138,16 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, Norm norm, Instant 
                 ended.add(entry);
             }
         }
-        ended.removeIf(
-                each -> each.isGoneFor(each.problem.kind().isEvent() ? Patience.LOSS_SHOWN : Patience.RELAPSE, now));
-        return new ProblemHistory(next, ended, norm, now);
+        ended.removeIf(each -> each.isGoneFor(
+                each.problem.kind().isEvent() ? DiagnosisTimeouts.LOSS_SHOWN : DiagnosisTimeouts.RELAPSE, now));
+        return new ProblemHistory(next, ended, declaredLimits, now);
     }
 
     /** Returns this history with problems that were reported before this proxy started, as if it had reported them. */
     ProblemHistory with(SavedProblems saved, Instant now) {
         Stream<Entry> added = saved.problems().stream()
-                .filter(each -> find(each.problem()).isEmpty() && !Patience.BEFORE_START.hasPassed(each.foundAt(), now))
+                .filter(each -> find(each.problem()).isEmpty()
+                        && !DiagnosisTimeouts.BEFORE_START.hasPassed(each.foundAt(), now))
                 .map(each -> new Entry(
                         each.problem(),
                         now.minus(each.problem().kind().reportAfter()),
@@ -149,7 +155,8 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, Norm norm, Instant 
                         each.foundAt(),
                         false,
                         Origin.RESTORED));
-        return new ProblemHistory(Stream.concat(entries.stream(), added).toList(), past, norm, isEmpty() ? now : time);
+        return new ProblemHistory(
+                Stream.concat(entries.stream(), added).toList(), past, declaredLimits, isEmpty() ? now : time);
     }
 
     /** Returns the reported problems for a checkpoint. */
@@ -171,8 +178,8 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, Norm norm, Instant 
     private boolean isRelapse(Problem problem, Instant now) {
         return problem.kind().mayFlap()
                 && past.stream()
-                        .anyMatch(earlier ->
-                                earlier.problem.isSameAs(problem) && !earlier.isGoneFor(Patience.RELAPSE, now));
+                        .anyMatch(earlier -> earlier.problem.isSameAs(problem)
+                                && !earlier.isGoneFor(DiagnosisTimeouts.RELAPSE, now));
     }
 
     boolean isEmpty() {
@@ -226,7 +233,7 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, Norm norm, Instant 
 
     /** Returns the problems that may say why records wait. A stop within its declared limit does not, once they are late. */
     Stream<Problem> explanations() {
-        return ranked(entry -> !isIgnored(entry) || norm.ignores(entry.problem.kind())).stream()
+        return ranked(entry -> !isIgnored(entry) || declaredLimits.ignores(entry.problem.kind())).stream()
                 .filter(problem -> !problem.isDelay());
     }
 
@@ -238,9 +245,10 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, Norm norm, Instant 
     private boolean isIgnored(Entry entry) {
         Problem problem = entry.problem;
         Duration lasted = Duration.between(problem.since(), entry.foundAt);
-        return norm.ignores(problem.kind())
+        return declaredLimits.ignores(problem.kind())
                 || (problem.kind() == Kind.STOPPED
-                        && norm.maxStopped()
+                        && declaredLimits
+                                .maxStopped()
                                 .filter(max -> lasted.compareTo(max) <= 0)
                                 .isPresent());
     }

@@ -6,9 +6,9 @@ import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.judge.diagnosis.ProblemHistory.Entry;
 import dev.topoxy.monitor.judge.diagnosis.ProblemHistory.Origin;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
-import dev.topoxy.monitor.observe.group.Retention;
+import dev.topoxy.monitor.observe.group.RetentionPeriods;
 import dev.topoxy.monitor.share.checkpoint.Checkpoints;
 import dev.topoxy.monitor.share.fleet.ObservedPeriod;
 import java.time.Duration;
@@ -53,9 +53,9 @@ public final class ProblemTracker {
     private final List<Consumer<ProblemEvent>> listeners = new CopyOnWriteArrayList<>();
 
     public ProblemTracker(String cluster, HeapShare share, LongSupplier nanoTime) {
-        histories = new BoundedMap<>(share, Retention.RECENT, nanoTime);
-        lastVerdicts = new BoundedMap<>(share, Retention.RECENT, nanoTime);
-        workingSince = new BoundedMap<>(share, Retention.RECENT, nanoTime);
+        histories = new BoundedMap<>(share, RetentionPeriods.RECENT, nanoTime);
+        lastVerdicts = new BoundedMap<>(share, RetentionPeriods.RECENT, nanoTime);
+        workingSince = new BoundedMap<>(share, RetentionPeriods.RECENT, nanoTime);
         this.nanoTime = nanoTime;
         startNanos = nanoTime.getAsLong();
         subscribe(new ProblemLog(cluster));
@@ -108,9 +108,9 @@ public final class ProblemTracker {
                                         .orElseGet(() -> lineage.affectedBy(name)))
                                 : problem)
                         .toList(),
-                entry -> lacksFacts(entry, application) && !isRefuted(entry, application, found, isDeleted),
+                entry -> lacksObservations(entry, application) && !isRefuted(entry, application, found, isDeleted),
                 earliestStart(application),
-                application.norm(),
+                application.declaredLimits(),
                 application.time());
         if (!before.reported().isEmpty() || !after.reported().isEmpty() || Diagnosis.isWorking(application)) {
             lastVerdicts.tryPut(name, application.time());
@@ -130,7 +130,7 @@ public final class ProblemTracker {
     private static List<Problem> credible(List<Problem> found, ProblemHistory before, Application application) {
         boolean looksStopped = before.entries().stream().anyMatch(ProblemTracker::mayLookStopped);
         boolean hasCaughtUp =
-                Patience.AFTER_PAUSE.hasPassed(application.observed().from(), application.time());
+                DiagnosisTimeouts.AFTER_PAUSE.hasPassed(application.observed().from(), application.time());
         List<Problem> credible = found.stream()
                 .filter(problem -> !looksStopped || problem.kind() != Kind.STOPPED)
                 .filter(problem -> hasCaughtUp
@@ -148,7 +148,7 @@ public final class ProblemTracker {
     }
 
     /** Returns whether the rules may only miss a problem because of a restart, a pause, or summaries that do not arrive. */
-    private static boolean lacksFacts(Entry entry, Application application) {
+    private static boolean lacksObservations(Entry entry, Application application) {
         ObservedPeriod observed = application.observed();
         if (!observed.isComplete()) {
             return true;
@@ -156,10 +156,10 @@ public final class ProblemTracker {
             return false;
         }
         return entry.origin() == Origin.RESTORED
-                ? !Patience.BEFORE_START.isOverAfter(
+                ? !DiagnosisTimeouts.BEFORE_START.isOverAfter(
                         Duration.between(entry.foundAt(), application.time()).abs())
                 : entry.foundAt().isBefore(observed.from())
-                        && !Patience.TAKEOVER.isOverAfter(observed.since(entry.foundAt()));
+                        && !DiagnosisTimeouts.TAKEOVER.isOverAfter(observed.since(entry.foundAt()));
     }
 
     /** The offsets show at once that records no longer wait. An error or a loop is only over if it does not come back. */
@@ -176,7 +176,7 @@ public final class ProblemTracker {
             return true;
         } else if (!application.observed().isComplete()) {
             return false;
-        } else if (works != null && (endsAtOnce || Patience.TAKEOVER.hasPassed(works, application.time()))) {
+        } else if (works != null && (endsAtOnce || DiagnosisTimeouts.TAKEOVER.hasPassed(works, application.time()))) {
             return true;
         }
         GroupOffsets offsets = application.offsets();
@@ -184,8 +184,10 @@ public final class ProblemTracker {
         // Beside its cause, an effect adds nothing. Beside other problems, a loop gets the time to repeat.
         boolean isOutdated = found.stream()
                 .map(Problem::kind)
-                .map(other -> other.isCause() && kind.isEffectOf(other) ? Patience.TAKEOVER : Patience.SLOW_REPETITION)
-                .anyMatch(patience -> patience.isOverAfter(entry.missedFor()));
+                .map(other -> other.isCause() && kind.isEffectOf(other)
+                        ? DiagnosisTimeouts.TAKEOVER
+                        : DiagnosisTimeouts.SLOW_REPETITION)
+                .anyMatch(timeout -> timeout.isOverAfter(entry.missedFor()));
         return switch (kind) {
             case STOPPED ->
                 application.hasLiveMembers()
@@ -216,7 +218,7 @@ public final class ProblemTracker {
         return entry.origin() == Origin.RESTORED
                 && List.of(Kind.BROKER_UNAVAILABLE, Kind.RESTORING)
                         .contains(entry.problem().kind())
-                && !Patience.OUTAGE.isOverAfter(entry.missedFor());
+                && !DiagnosisTimeouts.OUTAGE.isOverAfter(entry.missedFor());
     }
 
     /** If records have waited since before this proxy started, it has not seen their problem begin. */

@@ -2,10 +2,10 @@ package dev.topoxy.monitor.judge.diagnosis;
 
 import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.group.Rebalance.Cause;
-import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.member.MemberHistory.Rejoin;
 import dev.topoxy.monitor.model.restore.Restore.Role;
 import dev.topoxy.monitor.observe.traffic.Transactions.Abort;
@@ -50,7 +50,7 @@ final class RepetitionDiagnosis {
                 .toList();
     }
 
-    private List<Rejoin> rejoins(Trigger... triggers) {
+    private List<Rejoin> rejoins(RebalanceTrigger... triggers) {
         return application.memberHistory().rejoins().stream()
                 .filter(rejoin -> Set.of(triggers).contains(rejoin.trigger()))
                 .toList();
@@ -63,8 +63,8 @@ final class RepetitionDiagnosis {
     /** A slow record moves from thread to thread, so all of them count together. */
     private Optional<Problem> slowProcessing() {
         String who = application.membership().isPlainConsumer() ? "Consumers" : "Threads";
-        List<Rejoin> timeouts = rejoins(Trigger.POLL_TIMEOUT);
-        return loop(times(timeouts), Patience.SLOW_REPETITION)
+        List<Rejoin> timeouts = rejoins(RebalanceTrigger.POLL_TIMEOUT);
+        return loop(times(timeouts), DiagnosisTimeouts.SLOW_REPETITION)
                 .map(loop -> problem(
                         Kind.SLOW_PROCESSING,
                         loop,
@@ -78,29 +78,30 @@ final class RepetitionDiagnosis {
         Duration interval = application.membership().members().stream()
                 .flatMap(member -> member.rebalanceTimeout().stream())
                 .findFirst()
-                .orElse(Patience.SIMULTANEOUS.duration());
+                .orElse(DiagnosisTimeouts.SIMULTANEOUS.duration());
         return MainActivity.beforeTimeout(application, timeout.client().instance(), timeout.time(), interval)
                 .withoutPolls();
     }
 
     private Optional<Problem> lostMembership() {
-        return rejoins(Trigger.RETURNED, Trigger.TASKS_CORRUPTED).stream()
+        return rejoins(RebalanceTrigger.RETURNED, RebalanceTrigger.TASKS_CORRUPTED).stream()
                 .filter(rejoin ->
                         !application.waitedForSilentMember(rejoin.client().instance(), rejoin.time()))
                 .collect(Collectors.groupingBy(
                         rejoin -> rejoin.client().id() + rejoin.client().address(), TreeMap::new, Collectors.toList()))
                 .values()
                 .stream()
-                .flatMap(ofOneClient -> loop(times(ofOneClient), Patience.REPETITION)
+                .flatMap(ofOneClient -> loop(times(ofOneClient), DiagnosisTimeouts.REPETITION)
                         .map(loop -> lostMembership(loop, ofOneClient.get(ofOneClient.size() - 1)))
                         .stream())
                 .findFirst();
     }
 
     private Problem lostMembership(Found loop, Rejoin last) {
-        String what =
-                last.trigger() == Trigger.TASKS_CORRUPTED ? " has rebuilt its tasks " : " has lost its membership ";
-        String advice = last.trigger() == Trigger.TASKS_CORRUPTED
+        String what = last.trigger() == RebalanceTrigger.TASKS_CORRUPTED
+                ? " has rebuilt its tasks "
+                : " has lost its membership ";
+        String advice = last.trigger() == RebalanceTrigger.TASKS_CORRUPTED
                 ? "Look for a TaskCorruptedException in its log."
                 : "It may have paused for longer than session.timeout.ms or max.poll.interval.ms. Read its log.";
         return problem(Kind.REBALANCE_LOOP, loop, last.client().located() + what + loop.times + " times", advice);
@@ -118,7 +119,7 @@ final class RepetitionDiagnosis {
                         Abort::transactionalId, TreeMap::new, Collectors.mapping(Abort::time, Collectors.toList())))
                 .values()
                 .stream()
-                .flatMap(times -> loop(times, Patience.REPETITION).stream())
+                .flatMap(times -> loop(times, DiagnosisTimeouts.REPETITION).stream())
                 .filter(loop ->
                         loop.stall.isPresent() || !application.membership().isPlainConsumer())
                 .findFirst()
@@ -140,18 +141,18 @@ final class RepetitionDiagnosis {
         List<Rebalance> rebalances = application.membership().rebalances();
         Instant scaled = newest(rebalances.stream().filter(each -> each.cause() != Cause.ASSIGNMENT));
         Instant moved = newest(rebalances.stream().filter(each -> each.tasksMoved() > 0));
-        List<Instant> probes = times(rejoins(Trigger.PROBING)).stream()
+        List<Instant> probes = times(rejoins(RebalanceTrigger.PROBING)).stream()
                 .filter(scaled::isBefore)
                 .toList();
-        int futile = Loop.roundsOf(probes.stream()
-                        .filter(time -> Patience.SIMULTANEOUS.hasPassed(moved, time))
+        int futile = FailureLoop.roundsOf(probes.stream()
+                        .filter(time -> DiagnosisTimeouts.SIMULTANEOUS.hasPassed(moved, time))
                         .toList())
                 .size();
-        boolean endless = probes.size() >= application.activeTasks().size() + Loop.ROUNDS;
+        boolean endless = probes.size() >= application.activeTasks().size() + FailureLoop.ROUNDS;
         boolean catchesUp = Stream.of(Role.WARMUP, Role.STANDBY)
                 .flatMap(role -> application.restores().of(role).stream())
                 .anyMatch(restore -> restore.timeLeft().isPresent());
-        if (catchesUp || (futile < Loop.ROUNDS && !endless)) {
+        if (catchesUp || (futile < FailureLoop.ROUNDS && !endless)) {
             return Optional.empty();
         }
         return Optional.of(Problem.of(
@@ -168,12 +169,12 @@ final class RepetitionDiagnosis {
     }
 
     /** Returns the loop that sorted events form, if it goes on. */
-    private Optional<Found> loop(List<Instant> events, Patience apart) {
+    private Optional<Found> loop(List<Instant> events, DiagnosisTimeouts apart) {
         return stall.flatMap(any -> loop(events, apart, stall)).or(() -> loop(events, apart, Optional.empty()));
     }
 
-    private Optional<Found> loop(List<Instant> events, Patience apart, Optional<Stall> during) {
-        Loop loop = Loop.ofEvents(application, events, apart, during);
+    private Optional<Found> loop(List<Instant> events, DiagnosisTimeouts apart, Optional<Stall> during) {
+        FailureLoop loop = FailureLoop.ofEvents(application, events, apart, during);
         if (!loop.isLoop() || loop.isOverdueAt(application.time())) {
             return Optional.empty();
         }

@@ -1,12 +1,12 @@
 package dev.topoxy.monitor.judge.diagnosis;
 
 import dev.topoxy.filters.group.Protocol;
-import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.filters.support.HumanReadable;
-import dev.topoxy.monitor.judge.diagnosis.Loop.Round;
+import dev.topoxy.monitor.judge.diagnosis.FailureLoop.Round;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.member.MemberHistory.Run;
 import dev.topoxy.monitor.model.member.MemberState;
 import dev.topoxy.monitor.model.offset.OffsetBreak;
@@ -37,7 +37,7 @@ final class RestartDiagnosis {
     }
 
     static List<Problem> of(Application application) {
-        if (application.memberHistory().runs().size() < Loop.ROUNDS) {
+        if (application.memberHistory().runs().size() < FailureLoop.ROUNDS) {
             return List.of();
         }
         RestartDiagnosis diagnosis = new RestartDiagnosis(application);
@@ -48,7 +48,7 @@ final class RestartDiagnosis {
     /** A record that cannot be processed ends whichever instance gets its partition, so all runs count together. */
     private Optional<Problem> withoutProgress(Stall stall) {
         List<Run> ended = inSuccession(runs.stream().filter(run -> isRestartDuring(stall, run) && mayHaveFailed(run)));
-        Loop loop = Loop.ofRuns(application, rounds(ended), Optional.of(stall));
+        FailureLoop loop = FailureLoop.ofRuns(application, rounds(ended), Optional.of(stall));
         if (loop.size() == 0) {
             return Optional.empty();
         }
@@ -56,8 +56,9 @@ final class RestartDiagnosis {
         int restarts = loop.size() + (current.isPresent() ? 1 : 0);
         // A longer run restores its state or waits for something. Without any, the record is still there.
         boolean isOver = current.filter(run -> loop.isOutlastedBy(round(run))).isPresent()
-                || Patience.SLOW_REPETITION.hasPassed(current.map(Run::end).orElse(loop.end()), application.time());
-        if (restarts < Loop.ROUNDS || isOver) {
+                || DiagnosisTimeouts.SLOW_REPETITION.hasPassed(
+                        current.map(Run::end).orElse(loop.end()), application.time());
+        if (restarts < FailureLoop.ROUNDS || isOver) {
             return Optional.empty();
         }
         boolean threads = areReplacedThreads(ended, loop);
@@ -86,7 +87,7 @@ final class RestartDiagnosis {
         if (stall.hasCommitted() && run.start().isAfter(stall.since())) {
             return true;
         }
-        return !Patience.COMMIT.hasPassed(run.start(), stall.since())
+        return !DiagnosisTimeouts.COMMIT.hasPassed(run.start(), stall.since())
                 && runs.stream().anyMatch(run::follows);
     }
 
@@ -101,7 +102,7 @@ final class RestartDiagnosis {
 
     private Optional<Problem> withProgress(List<Run> ofReplica) {
         List<Run> failed = inSuccession(ofReplica.stream().filter(this::hasFailed));
-        Loop loop = Loop.ofRuns(application, rounds(failed), Optional.empty());
+        FailureLoop loop = FailureLoop.ofRuns(application, rounds(failed), Optional.empty());
         if (!loop.isLoop()) {
             return Optional.empty();
         }
@@ -143,7 +144,7 @@ final class RestartDiagnosis {
         Instant blockedSince = application.time().minus(application.offsets().blockedAfter());
         return application.metrics().processes().stream()
                         .anyMatch(process -> process.failedThreads().orElse(0) > 0)
-                || application.ledger().breaks().stream()
+                || application.positionHistory().breaks().stream()
                         .anyMatch(each -> each.cause() == OffsetBreak.Cause.INTERRUPTED)
                 || Stall.of(application)
                         .map(Stall::since)
@@ -154,8 +155,8 @@ final class RestartDiagnosis {
     private boolean hasEndedSoon(Run run) {
         // A client that was too slow leaves, but still runs.
         return hasEnded(run)
-                && !run.left().equals(Optional.of(Trigger.POLL_TIMEOUT))
-                && !Patience.SLOW_REPETITION.isOverAfter(run.length());
+                && !run.left().equals(Optional.of(RebalanceTrigger.POLL_TIMEOUT))
+                && !DiagnosisTimeouts.SLOW_REPETITION.isOverAfter(run.length());
     }
 
     /**
@@ -166,7 +167,7 @@ final class RestartDiagnosis {
         // A classic group accepts the next process only after that, so one that runs already is another instance.
         return application.membership().protocol().equals(Optional.of(Protocol.STREAMS))
                 && application.stateOf(run.member()) == MemberState.SILENT
-                && !Patience.SLOW_REPETITION.isOverAfter(run.length())
+                && !DiagnosisTimeouts.SLOW_REPETITION.isOverAfter(run.length())
                 && runs.stream()
                         .anyMatch(next -> next.follows(run)
                                 && next.client().replica().equals(run.client().replica())
@@ -178,12 +179,12 @@ final class RestartDiagnosis {
         // A client that has outlived a membership before may have returned again, through another gateway.
         boolean killed =
                 run.leavesOnClose() && run.left().isEmpty() && run.joined().equals(run.start());
-        boolean isShort = run.client().thread().isPresent() && !Patience.SHORT_RUN.isOverAfter(run.length());
+        boolean isShort = run.client().thread().isPresent() && !DiagnosisTimeouts.SHORT_RUN.isOverAfter(run.length());
         return mayHaveFailed(run) && (killed || isShort || isReplacedThread(run));
     }
 
     /** The thread that has replaced one of the latest runs may only be known to another proxy so far. */
-    private boolean areReplacedThreads(List<Run> ended, Loop loop) {
+    private boolean areReplacedThreads(List<Run> ended, FailureLoop loop) {
         List<Run> rounds = ended.subList(ended.size() - loop.size(), ended.size());
         long replaced = rounds.stream().filter(this::isReplacedThread).count();
         long restarted = rounds.stream()
@@ -220,7 +221,7 @@ final class RestartDiagnosis {
         return run.start().isAfter(Instant.EPOCH)
                 && ofProcess.stream()
                         .filter(other -> !other.follows(run) && !run.follows(other))
-                        .filter(other -> !Patience.SIMULTANEOUS.hasPassed(other.start(), run.start()))
+                        .filter(other -> !DiagnosisTimeouts.SIMULTANEOUS.hasPassed(other.start(), run.start()))
                         .noneMatch(other -> other.client().isFirstThread());
     }
 

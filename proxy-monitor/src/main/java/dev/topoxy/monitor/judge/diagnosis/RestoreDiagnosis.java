@@ -3,7 +3,7 @@ package dev.topoxy.monitor.judge.diagnosis;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.restore.Restore;
 import dev.topoxy.monitor.model.restore.Restore.Role;
 import dev.topoxy.monitor.model.restore.Restores.Attempt;
@@ -113,7 +113,7 @@ final class RestoreDiagnosis {
         return application.restores().attempts().stream()
                 // A shorter one has more likely ended for another reason, just after a restore that no proxy saw end.
                 .filter(attempt -> attempt.end().isEmpty()
-                        || Patience.TRANSIENT.hasPassed(
+                        || DiagnosisTimeouts.TRANSIENT.hasPassed(
                                 attempt.start(), attempt.end().get()))
                 .collect(Collectors.groupingBy(Attempt::replica, TreeMap::new, Collectors.toList()))
                 .values()
@@ -125,19 +125,19 @@ final class RestoreDiagnosis {
     }
 
     private static Optional<Problem> loop(Application application, List<Attempt> attempts, Optional<Problem> known) {
-        List<Loop.Round> ended = attempts.stream()
-                .flatMap(attempt -> attempt.end().map(end -> new Loop.Round(attempt.start(), end)).stream())
+        List<FailureLoop.Round> ended = attempts.stream()
+                .flatMap(attempt -> attempt.end().map(end -> new FailureLoop.Round(attempt.start(), end)).stream())
                 .toList();
-        Loop loop = Loop.ofAttempts(ended);
+        FailureLoop loop = FailureLoop.ofAttempts(ended);
         Optional<Instant> running = attempts.stream()
                 .filter(attempt -> attempt.end().isEmpty())
                 .map(Attempt::start)
                 .findFirst();
         // No probe ends a single thread.
         if (known.filter(problem -> problem.kind() == Kind.THREAD_LOOP).isPresent()
-                || loop.size() + (running.isPresent() || known.isPresent() ? 1 : 0) < Loop.ROUNDS
-                || Patience.SLOW_REPETITION.hasPassed(loop.end(), running.orElse(application.time()))
-                || running.filter(start -> loop.isOutlastedBy(new Loop.Round(start, application.time())))
+                || loop.size() + (running.isPresent() || known.isPresent() ? 1 : 0) < FailureLoop.ROUNDS
+                || DiagnosisTimeouts.SLOW_REPETITION.hasPassed(loop.end(), running.orElse(application.time()))
+                || running.filter(start -> loop.isOutlastedBy(new FailureLoop.Round(start, application.time())))
                         .isPresent()) {
             return Optional.empty();
         }

@@ -72,7 +72,7 @@ public enum ShellCommand {
     private static final int MAX_CHARS = 2_000;
 
     /** The forms that earlier releases have stored. */
-    private static final List<CommandForm> RETIRED = """
+    private static final List<CommandTemplate> RETIRED = """
             kafka-topics.sh %s --describe --topic {topic}
             kafka-transactions.sh %s describe-producers --topic {topic} --partition {number}
             kafka-console-consumer.sh %s --topic {topic} --partition {number} --offset {number} \
@@ -87,14 +87,14 @@ public enum ShellCommand {
             kafka-acls.sh %s --add --allow-principal {principal} --operation Write --transactional-id {name} \
             --resource-pattern-type prefixed
             """.lines()
-            .map(line -> new CommandForm(line.formatted("--bootstrap-server " + SERVERS)))
+            .map(line -> new CommandTemplate(line.formatted("--bootstrap-server " + SERVERS)))
             .toList();
 
     @SuppressWarnings("ImmutableEnumChecker") // Its list of words cannot be changed.
-    private final CommandForm form;
+    private final CommandTemplate form;
 
     ShellCommand(String program, String arguments) {
-        form = new CommandForm(
+        form = new CommandTemplate(
                 program + " --bootstrap-server " + SERVERS + " --command-config " + CONFIG + " " + arguments);
     }
 
@@ -136,10 +136,10 @@ public enum ShellCommand {
     public static String connecting(String line, String servers, Optional<String> commandConfig) {
         Map<String, String> values = Map.of(
                 SERVERS,
-                CommandForm.quote(servers),
+                CommandTemplate.quote(servers),
                 CONFIG,
-                commandConfig.map(CommandForm::quote).orElse(CONFIG));
-        return CommandForm.words(line).stream()
+                commandConfig.map(CommandTemplate::quote).orElse(CONFIG));
+        return CommandTemplate.words(line).stream()
                 .map(word -> values.getOrDefault(word, word))
                 .collect(Collectors.joining(" "));
     }
@@ -149,7 +149,7 @@ public enum ShellCommand {
         if (text.length() > MAX_CHARS) {
             return Optional.empty();
         }
-        List<String> words = CommandForm.words(text);
+        List<String> words = CommandTemplate.words(text);
         return String.join(" ", words).equals(text) && areCommands(withoutCondition(words))
                 ? Optional.of(text)
                 : Optional.empty();
@@ -157,8 +157,8 @@ public enum ShellCommand {
 
     /** Removes the words that {@link #granting} puts around the last commands of a line. */
     private static List<String> withoutCondition(List<String> words) {
-        List<String> start = CommandForm.words(IF_CLOSED);
-        List<String> end = CommandForm.words(END_IF);
+        List<String> start = CommandTemplate.words(IF_CLOSED);
+        List<String> end = CommandTemplate.words(END_IF);
         int from = Collections.indexOfSubList(words, start);
         int to = words.size() - end.size();
         boolean startsCommand = from == 0 || (from > 0 && words.get(from - 1).equals(SEPARATOR));

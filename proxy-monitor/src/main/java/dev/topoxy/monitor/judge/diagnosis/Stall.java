@@ -2,7 +2,7 @@ package dev.topoxy.monitor.judge.diagnosis;
 
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Backlog;
 import java.time.Instant;
@@ -44,7 +44,7 @@ record Stall(List<PartitionOffsets> partitions, Instant since) {
     private static Instant since(PartitionOffsets partition, Instant now) {
         Instant waiting = now.minus(backlog(partition).stalled());
         // The proxy learns with a delay that records wait.
-        Instant earliest = waiting.minus(Patience.COMMIT.duration());
+        Instant earliest = waiting.minus(DiagnosisTimeouts.COMMIT.duration());
         Instant committed =
                 partition.commit().map(PartitionOffsets.Commit::since).orElse(earliest);
         return committed.isBefore(earliest) ? earliest : committed.isAfter(waiting) ? waiting : committed;

@@ -1,10 +1,10 @@
 package dev.topoxy.monitor.judge.diagnosis;
 
-import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Backlog;
@@ -32,7 +32,9 @@ record StopDiagnosis(Application application, GroupOffsets offsets, ApplicationA
             case STOPPED -> wouldHideOlderRecords() ? Optional.empty() : stop();
             // A declared pause is listed with the ignored problems.
             case BETWEEN_RUNS ->
-                application.norm().maxStopped().isPresent() && evidence.isRestartOver() ? stop() : Optional.empty();
+                application.declaredLimits().maxStopped().isPresent() && evidence.isRestartOver()
+                        ? stop()
+                        : Optional.empty();
             case RUNNING, FINISHED, OFFSETS_ONLY, UNKNOWN -> Optional.empty();
         };
     }
@@ -42,7 +44,7 @@ record StopDiagnosis(Application application, GroupOffsets offsets, ApplicationA
         Duration away = Duration.between(evidence.goneSince(), application.time());
         Duration ageAtStop = offsets.age().orElse(Duration.ZERO).minus(away);
         return application
-                .norm()
+                .declaredLimits()
                 .maxStopped()
                 .filter(max -> away.compareTo(max) <= 0 && ageAtStop.compareTo(max) > 0)
                 .isPresent();
@@ -81,7 +83,7 @@ record StopDiagnosis(Application application, GroupOffsets offsets, ApplicationA
         if (!evidence.hasLeft()) {
             return "has stopped its heartbeats, but is still connected. " + Advice.HANG;
         }
-        return evidence.hasLeftWith(Trigger.POLL_TIMEOUT)
+        return evidence.hasLeftWith(RebalanceTrigger.POLL_TIMEOUT)
                 ? "has left the group, because it did not poll within max.poll.interval.ms. " + Advice.HANG
                 : "has left the group, but still runs. It did not poll within max.poll.interval.ms, or has unsubscribed."
                         + " Its log says which, and a thread dump shows where it hangs.";
@@ -124,7 +126,7 @@ record StopDiagnosis(Application application, GroupOffsets offsets, ApplicationA
         return partition.backlog().isEmpty()
                 && partition
                         .log()
-                        .filter(log -> !Patience.OFFSETS.hasPassed(
+                        .filter(log -> !DiagnosisTimeouts.OFFSETS.hasPassed(
                                 log.knownAt(), application.observed().to()))
                         .isPresent();
     }

@@ -4,7 +4,7 @@ import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.application.TaskTime;
-import dev.topoxy.monitor.model.offset.Bookmark;
+import dev.topoxy.monitor.model.offset.PartitionPosition;
 import dev.topoxy.monitor.model.offset.PartitionTime.Jump;
 import java.time.Instant;
 import java.util.Comparator;
@@ -19,7 +19,7 @@ final class StreamTimeDiagnosis {
     static List<Problem> of(Application application) {
         Instant now = application.time();
         // The record passes on through repartition topics, but its producer is found in the input.
-        List<Bookmark> ahead = application.ledger().bookmarks().stream()
+        List<PartitionPosition> ahead = application.positionHistory().bookmarks().stream()
                 .filter(each -> each.time().jumpAhead(now).isPresent())
                 .sorted(Comparator.comparing(each -> application.isInternal(each.topic())))
                 .toList();
@@ -47,7 +47,8 @@ final class StreamTimeDiagnosis {
         return jump.from() == last ? "at offset " + last : "among the offsets " + jump.from() + " to " + last;
     }
 
-    private static Problem problem(Application application, Bookmark partition, TaskTime task, List<Bookmark> all) {
+    private static Problem problem(
+            Application application, PartitionPosition partition, TaskTime task, List<PartitionPosition> all) {
         Jump jump = partition.time().jump().orElseThrow();
         return Problem.of(
                         Kind.STREAM_TIME_AHEAD,

@@ -1,17 +1,17 @@
 package dev.topoxy.monitor.judge.diagnosis;
 
-import dev.topoxy.filters.coordinator.version.TopologyState;
+import dev.topoxy.filters.coordinator.version.ObservedTopologyState;
 import dev.topoxy.filters.group.ClassicLayout.Subscription;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.filters.topology.diff.NameChanges;
 import dev.topoxy.filters.topology.diff.NameChanges.Renaming;
-import dev.topoxy.filters.topology.diff.PartialComparison;
+import dev.topoxy.filters.topology.diff.PartialTopologyComparison;
 import dev.topoxy.filters.topology.diff.ResourceChanges;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +31,7 @@ final class TopologyDiagnosis {
     private TopologyDiagnosis() {}
 
     static List<Problem> of(Application application) {
-        TopologyState state = application.topology();
+        ObservedTopologyState state = application.topology();
         List<Subscription> subscriptions =
                 application.membership().members().isEmpty() ? List.of() : state.subscriptions();
         return Stream.of(
@@ -88,14 +88,14 @@ final class TopologyDiagnosis {
                         + (one.count() == 1 ? " reads " : " read ") + quoted(topics.stream()) + ". ";
     }
 
-    static Optional<Problem> stateLost(String applicationId, TopologyState state, Instant now) {
+    static Optional<Problem> stateLost(String applicationId, ObservedTopologyState state, Instant now) {
         Optional<PartialTopology> running = state.topology().filter(PartialTopology::classic);
         if (running.isEmpty()
                 || state.replaced().isEmpty()
-                || Patience.STATE_LOSS_SHOWN.hasPassed(state.since(), now)) {
+                || DiagnosisTimeouts.STATE_LOSS_SHOWN.hasPassed(state.since(), now)) {
             return Optional.empty();
         }
-        ResourceChanges changes = PartialComparison.between(
+        ResourceChanges changes = PartialTopologyComparison.between(
                         applicationId, state.replaced().get(), running.get())
                 .resources();
         return stores(applicationId, changes.stores(), state.since())

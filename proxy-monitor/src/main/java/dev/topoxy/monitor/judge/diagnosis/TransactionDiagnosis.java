@@ -2,7 +2,7 @@ package dev.topoxy.monitor.judge.diagnosis;
 
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.observe.traffic.Transactions.Abort;
 import java.time.Duration;
@@ -19,8 +19,8 @@ final class TransactionDiagnosis {
     static List<Problem> of(Application application) {
         List<Abort> timeouts = application.errors().transactions().aborts().stream()
                 // A timeout only counts if its producer, or another one, has had time to overcome it.
-                .filter(abort ->
-                        Patience.TRANSIENT.isOverAfter(application.observed().since(abort.time())))
+                .filter(abort -> DiagnosisTimeouts.TRANSIENT.isOverAfter(
+                        application.observed().since(abort.time())))
                 .filter(abort -> abort.timedOut() && !isOvercome(application, abort))
                 .filter(abort -> !application.waitedForSilentMember(
                         application.instances().nameOf(abort.instance()), abort.time()))
@@ -28,8 +28,11 @@ final class TransactionDiagnosis {
         if (timeouts.isEmpty()) {
             return List.of();
         }
-        Loop loop = Loop.ofEvents(
-                application, timeouts.stream().map(Abort::time).toList(), Patience.SLOW_REPETITION, Optional.empty());
+        FailureLoop loop = FailureLoop.ofEvents(
+                application,
+                timeouts.stream().map(Abort::time).toList(),
+                DiagnosisTimeouts.SLOW_REPETITION,
+                Optional.empty());
         if (loop.size() == 0 || loop.isOverdueAt(application.time())) {
 
             return List.of();

@@ -3,8 +3,8 @@ package dev.topoxy.monitor.judge.diagnosis;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Norm;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DeclaredLimits;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Backlog;
@@ -27,7 +27,7 @@ final class WaitingDiagnosis {
     static Optional<Problem> of(Application application, List<Problem> found) {
         GroupOffsets late = application.offsets().only(each -> each.timeliness() == Timeliness.LATE_FOR_LONG);
         if (late.partitions().isEmpty()
-                || found.stream().anyMatch(problem -> explains(problem.kind(), application.norm()))
+                || found.stream().anyMatch(problem -> explains(problem.kind(), application.declaredLimits()))
                 || !new ApplicationAssessment(application).expectsReader()) {
             return Optional.empty();
         }
@@ -37,14 +37,14 @@ final class WaitingDiagnosis {
     }
 
     /** An operator who ignores a cause still wants to hear of its effects. */
-    private static boolean explains(Kind kind, Norm norm) {
+    private static boolean explains(Kind kind, DeclaredLimits declaredLimits) {
         return kind.isAboutWaitingRecords()
                 || kind == Kind.OPEN_TRANSACTION
-                || (kind.delaysOthers() && !norm.ignores(kind));
+                || (kind.delaysOthers() && !declaredLimits.ignores(kind));
     }
 
     private static Duration stalled(PartitionOffsets partition) {
-        return partition.minimumBacklog().map(Backlog::stalled).orElse(Patience.WAITING.duration());
+        return partition.minimumBacklog().map(Backlog::stalled).orElse(DiagnosisTimeouts.WAITING.duration());
     }
 
     private static boolean isAbandoned(Application application, String topic) {
@@ -56,13 +56,13 @@ final class WaitingDiagnosis {
     }
 
     private static Problem problem(Application application, GroupOffsets late, PartitionOffsets first) {
-        boolean stands = Patience.BLOCKED.isOverAfter(stalled(first));
+        boolean stands = DiagnosisTimeouts.BLOCKED.isOverAfter(stalled(first));
         String evidence = first.minimumBacklog()
                 .map(backlog -> (first.backlog().isPresent() ? "" : "At least ")
                         + LagDiagnosis.waiting(backlog.records()) + " in partition " + first.partition()
                         + ", the oldest for " + HumanReadable.duration(backlog.age()))
                 .orElse("Records arrive in partition " + first.partition() + ", which the group has never committed");
-        String reason = UnknownStatus.obstacle(application, late)
+        String reason = UnknownStatusReason.obstacle(application, late)
                 .orElse(
                         isAbandoned(application, first.topic())
                                 ? "No member reads this topic. If its consumer has ended, start it again. To retire the topic,"
@@ -74,7 +74,7 @@ final class WaitingDiagnosis {
                         stands ? LagDiagnosis.BLOCKED : "",
                         "Records wait in " + first.topic(),
                         evidence + LagDiagnosis.others(late.partitions()) + ". " + reason,
-                        application.time().minus(Patience.WAITING.orLonger(stalled(first))))
+                        application.time().minus(DiagnosisTimeouts.WAITING.orLonger(stalled(first))))
                 .in(first)
                 .atMember(first.member());
     }

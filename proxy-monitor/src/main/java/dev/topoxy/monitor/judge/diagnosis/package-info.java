@@ -5,7 +5,7 @@
  *
  * <ol>
  *   <li>Add its {@link Problem.Kind}, after the kinds that should lead it.
- *   <li>Write a rule that finds it in a snapshot, with durations from {@code Patience}, and list it in {@link Diagnosis}.
+ *   <li>Write a rule that finds it in a snapshot, with durations from {@code DiagnosisTimeouts}, and list it in {@link Diagnosis}.
  *   <li>Give the kind an entry in {@code docs/problems.md}, in the same order, and run {@code docs/generate}.
  *   <li>Write a script like those in {@code LoopIncidents}, and record it as {@code CONTRIBUTING.md} describes.
  * </ol>

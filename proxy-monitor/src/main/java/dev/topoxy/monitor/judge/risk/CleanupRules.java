@@ -2,8 +2,8 @@ package dev.topoxy.monitor.judge.risk;
 
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.judge.diagnosis.LongerRetention;
-import dev.topoxy.monitor.judge.risk.NotChecked.Cause;
 import dev.topoxy.monitor.judge.risk.Risk.Kind;
+import dev.topoxy.monitor.judge.risk.UncheckedRisks.Cause;
 import dev.topoxy.monitor.observe.offset.CleanupPolicy;
 import dev.topoxy.monitor.observe.offset.LogSettings;
 import dev.topoxy.monitor.observe.offset.RequestedTopics;
@@ -37,23 +37,23 @@ final class CleanupRules {
     private static final String NOT_NOTICED =
             " Running instances keep their local state, so the loss shows after the next restore, without an error.";
 
-    private static final Fact.Why UNKNOWN_STORE = Fact.Why.of(
+    private static final BrokerAnswer.Why UNKNOWN_STORE = BrokerAnswer.Why.of(
             Cause.UNCERTAIN,
             "These changelogs delete old records, which is only right for window stores. Topoxy does not know the kind of store.");
 
-    private final Inspection inspection;
+    private final RiskInspection inspection;
     private final Set<String> losingWhenTrimmed = new HashSet<>();
 
-    private CleanupRules(Inspection inspection) {
+    private CleanupRules(RiskInspection inspection) {
         this.inspection = inspection;
     }
 
     /** Returns whether a store needs the records that the broker has removed from the start of its changelog. */
-    static boolean losesWhenTrimmed(Inspection inspection, String changelog) {
+    static boolean losesWhenTrimmed(RiskInspection inspection, String changelog) {
         return apply(inspection).losingWhenTrimmed.contains(changelog);
     }
 
-    static CleanupRules apply(Inspection inspection) {
+    static CleanupRules apply(RiskInspection inspection) {
         CleanupRules rules = new CleanupRules(inspection);
         TopicRoles roles = inspection.roles();
         Map<String, CleanupPolicy> requested = inspection

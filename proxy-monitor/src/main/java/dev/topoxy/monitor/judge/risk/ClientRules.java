@@ -3,7 +3,7 @@ package dev.topoxy.monitor.judge.risk;
 import dev.topoxy.monitor.judge.diagnosis.BrokerUser;
 import dev.topoxy.monitor.judge.diagnosis.ShellCommand;
 import dev.topoxy.monitor.judge.risk.Risk.Kind;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.observe.traffic.Failure;
 import dev.topoxy.monitor.observe.traffic.Operation;
@@ -18,7 +18,7 @@ final class ClientRules {
 
     private ClientRules() {}
 
-    static void isolation(Inspection inspection) {
+    static void isolation(RiskInspection inspection) {
         Set<String> inputs = inspection.application().offsets().partitions().stream()
                 .map(PartitionOffsets::topic)
                 .collect(Collectors.toSet());
@@ -36,11 +36,12 @@ final class ClientRules {
         }
     }
 
-    static void purges(Inspection inspection) {
+    static void purges(RiskInspection inspection) {
         inspection.application().errors().failures().stream()
                 .filter(failure -> failure.operation() == Operation.PURGE && !failure.succeededSince())
                 .filter(failure -> inspection.roles().repartitionTopics().contains(failure.topic()))
-                .filter(failure -> isDenied(failure) || Patience.OUTAGE.hasPassed(failure.since(), failure.last()))
+                .filter(failure ->
+                        isDenied(failure) || DiagnosisTimeouts.OUTAGE.hasPassed(failure.since(), failure.last()))
                 .collect(Collectors.groupingBy(Failure::error, TreeMap::new, Collectors.toList()))
                 .values()
                 .forEach(failures -> inspection.found(purgeFails(failures)));

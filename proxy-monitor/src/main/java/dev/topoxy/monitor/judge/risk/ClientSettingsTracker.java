@@ -7,13 +7,13 @@ import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.monitor.limit.MonitorHeapParts;
-import dev.topoxy.monitor.observe.group.Retention;
+import dev.topoxy.monitor.observe.group.RetentionPeriods;
 import dev.topoxy.monitor.observe.offset.CleanupPolicy;
-import dev.topoxy.monitor.observe.traffic.Attribution;
-import dev.topoxy.monitor.observe.traffic.Traffic;
+import dev.topoxy.monitor.observe.traffic.ClientAttribution;
+import dev.topoxy.monitor.observe.traffic.TrafficTracker;
 import dev.topoxy.monitor.share.checkpoint.Checkpoints;
 import dev.topoxy.monitor.share.fleet.Fleet;
-import dev.topoxy.monitor.share.fleet.Shared;
+import dev.topoxy.monitor.share.fleet.SharedSection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -41,11 +41,11 @@ public final class ClientSettingsTracker implements ObservingFeature {
     /** What outlives the process. It is stored, so its names must stay. */
     record CreatedChangelogs(Map<String, CleanupPolicy> topics) {}
 
-    private final Traffic traffic;
+    private final TrafficTracker traffic;
     private final ModelClock clock;
     private final BoundedMap<String, ClientSettings> here;
     private final BoundedMap<String, Restoring> restores;
-    private final Shared<ClientSettings> elsewhere;
+    private final SharedSection<ClientSettings> elsewhere;
 
     /**
      * Creates a tracker that knows no clients.
@@ -53,14 +53,14 @@ public final class ClientSettingsTracker implements ObservingFeature {
      * @param groups the share for groups, of which this object fills a part
      */
     public ClientSettingsTracker(
-            Traffic traffic, Fleet fleet, Checkpoints checkpoints, HeapShare groups, ModelClock clock) {
+            TrafficTracker traffic, Fleet fleet, Checkpoints checkpoints, HeapShare groups, ModelClock clock) {
         this.traffic = traffic;
         this.clock = clock;
         HeapShare share = groups.part(MonitorHeapParts.RISKS).part(MonitorHeapParts.CLIENT_SETTINGS);
-        here = new BoundedMap<>(share, Retention.BEYOND_OFFSETS, clock::nanoTime);
+        here = new BoundedMap<>(share, RetentionPeriods.BEYOND_OFFSETS, clock::nanoTime);
         restores = new BoundedMap<>(share, RESTORE_PAUSE, clock::nanoTime);
         elsewhere = fleet.share(
-                "clients", ClientSettings.class, new Shared.Source<>(id -> Optional.ofNullable(here.get(id))));
+                "clients", ClientSettings.class, new SharedSection.Source<>(id -> Optional.ofNullable(here.get(id))));
 
         // Clients repeat all else after a restart, but create a topic only once.
         checkpoints.register(
@@ -77,7 +77,7 @@ public final class ClientSettingsTracker implements ObservingFeature {
 
     @Override
     public List<Observer> observers(ClientConnection connection) {
-        Attribution.Link link = traffic.attribution().of(connection);
+        ClientAttribution.Link link = traffic.attribution().of(connection);
         return List.of(
                 new SettingsObservers.Writes(this, link),
                 new SettingsObservers.Reads(this, link, traffic.names()),

@@ -8,7 +8,7 @@ import dev.topoxy.monitor.judge.diagnosis.ShellCommand;
 import dev.topoxy.monitor.judge.risk.Risk.Kind;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.discovery.DiscoveredGroup;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.observe.offset.LogSettings;
 import java.time.Duration;
@@ -36,7 +36,7 @@ final class ExpiryRules {
 
     private ExpiryRules() {}
 
-    static void unreadRecords(Inspection inspection) {
+    static void unreadRecords(RiskInspection inspection) {
         UnreadRecords.of(inspection.application()).stream()
                 .collect(Collectors.groupingBy(UnreadRecords::topic, TreeMap::new, Collectors.toList()))
                 .forEach((topic, unread) -> inspection
@@ -56,7 +56,7 @@ final class ExpiryRules {
     }
 
     private static Optional<Risk> byAge(
-            Inspection inspection, String topic, List<UnreadRecords> unread, Duration retention) {
+            RiskInspection inspection, String topic, List<UnreadRecords> unread, Duration retention) {
         Instant now = inspection.application().time();
         Map<TopicPartition, List<RecordAges.OldRecords>> old = inspection
                 .need(
@@ -77,7 +77,8 @@ final class ExpiryRules {
                         risk(found, now, "The topic keeps records for " + HumanReadable.duration(retention) + "."));
     }
 
-    private static Optional<Risk> bySize(Inspection inspection, String topic, List<UnreadRecords> unread, long limit) {
+    private static Optional<Risk> bySize(
+            RiskInspection inspection, String topic, List<UnreadRecords> unread, long limit) {
         if (inspection
                 .facts()
                 .settings(topic)
@@ -139,7 +140,7 @@ final class ExpiryRules {
                         .anyMatch(commit -> commit.offset() >= 0);
     }
 
-    static void offsets(Inspection inspection) {
+    static void offsets(RiskInspection inspection) {
         Application application = inspection.application();
         if (!isEmptyWithOffsets(application)) {
             return;
@@ -147,8 +148,8 @@ final class ExpiryRules {
         Instant now = application.time();
         Optional<Instant> stopped = stoppedAt(application);
         Duration empty = Duration.between(stopped.orElse(now), now);
-        boolean mayRestart = stopped.isPresent() && !Patience.RESTART.isOverAfter(empty);
-        Fact<Duration> fact = inspection.facts().offsetsRetention();
+        boolean mayRestart = stopped.isPresent() && !DiagnosisTimeouts.RESTART.isOverAfter(empty);
+        BrokerAnswer<Duration> fact = inspection.facts().offsetsRetention();
         (mayRestart ? fact.value() : inspection.need(fact, Kind.OFFSETS_EXPIRE))
                 // A short retention leaves no time to wait for a restart.
                 .filter(retention -> !mayRestart || empty.multipliedBy(4).compareTo(retention) >= 0)
@@ -176,7 +177,7 @@ final class ExpiryRules {
                 .reduce(emptySince, BinaryOperator.minBy(Comparator.naturalOrder()));
     }
 
-    private static Risk offsetsExpire(Inspection inspection, Duration retention, Optional<Instant> stopped) {
+    private static Risk offsetsExpire(RiskInspection inspection, Duration retention, Optional<Instant> stopped) {
         Application application = inspection.application();
         Instant emptySince = stopped.or(() -> application.discovered().flatMap(DiscoveredGroup::emptySince))
                 .orElse(application.time());

@@ -3,7 +3,7 @@ package dev.topoxy.monitor.judge.risk;
 import dev.topoxy.monitor.judge.diagnosis.ApplicationState;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import java.time.Instant;
 import java.util.EnumMap;
 import java.util.List;
@@ -17,7 +17,7 @@ final class LossesAhead {
     private LossesAhead() {}
 
     /** Returns a problem for the first deadline of each kind of risk that the operator has not accepted. */
-    static List<Problem> of(Inspection inspection, List<Problem> others) {
+    static List<Problem> of(RiskInspection inspection, List<Problem> others) {
         Application application = inspection.application();
         if (!ApplicationState.of(application).needsRecords()) {
             return List.of();
@@ -28,8 +28,10 @@ final class LossesAhead {
         }
         boolean isDelayed = others.stream().anyMatch(problem -> problem.kind().delaysOthers());
         Map<Risk.Kind, Problem> first = new EnumMap<>(Risk.Kind.class);
-        for (Risk risk :
-                inspection.report().without(application.norm()::ignores).risks()) {
+        for (Risk risk : inspection
+                .report()
+                .without(application.declaredLimits()::ignores)
+                .risks()) {
             // A reader that replays a topic begins with records that are about to expire, and needs no help.
             if (isNear(risk, application.time())
                     && (isDelayed || risk.topics().stream().allMatch(topic -> standsStill(application, topic)))) {
@@ -41,7 +43,7 @@ final class LossesAhead {
 
     private static boolean isNear(Risk risk, Instant now) {
         // The time of a snapshot is rounded down.
-        Instant limit = now.plus(Patience.LOSS_AHEAD.duration()).plusSeconds(1);
+        Instant limit = now.plus(DiagnosisTimeouts.LOSS_AHEAD.duration()).plusSeconds(1);
         return risk.deadline().filter(limit::isAfter).isPresent();
     }
 
@@ -49,7 +51,7 @@ final class LossesAhead {
         return application.offsets().partitions().stream()
                 .filter(each -> each.topic().equals(topic))
                 .flatMap(each -> each.minimumBacklog().stream())
-                .anyMatch(backlog -> Patience.BLOCKED.isOverAfter(backlog.stalled()));
+                .anyMatch(backlog -> DiagnosisTimeouts.BLOCKED.isOverAfter(backlog.stalled()));
     }
 
     private static Problem problem(Risk risk, Instant now) {

@@ -1,10 +1,10 @@
 package dev.topoxy.monitor.judge.risk;
 
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.observe.offset.BrokerQueries;
 import dev.topoxy.monitor.observe.offset.BrokerQueries.Answers;
 import dev.topoxy.monitor.observe.offset.BrokerQueries.Stamp;
-import dev.topoxy.monitor.observe.offset.OfPartition;
+import dev.topoxy.monitor.observe.offset.PartitionScoped;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ final class RecordAges {
             return Stream.of(
                             HARMLESS.stream().filter(age -> !isAtRisk(age)),
                             Arrays.stream(AT_RISK).mapToObj(this::used),
-                            Stream.of(retention.minus(Patience.LOSS_AHEAD.duration()))
+                            Stream.of(retention.minus(DiagnosisTimeouts.LOSS_AHEAD.duration()))
                                     .filter(this::isAtRisk))
                     .flatMap(ages -> ages)
                     .sorted()
@@ -77,7 +77,7 @@ final class RecordAges {
      * @param expiry when all of them will be older than the retention that the topic had when this was asked
      */
     record OldRecords(String topic, int partition, long before, Duration retention, Instant expiry)
-            implements OfPartition {}
+            implements PartitionScoped {}
 
     private RecordAges() {}
 

@@ -1,8 +1,8 @@
 package dev.topoxy.monitor.judge.risk;
 
 import dev.topoxy.monitor.judge.diagnosis.ShellCommand;
-import dev.topoxy.monitor.judge.risk.NotChecked.Cause;
 import dev.topoxy.monitor.judge.risk.Risk.Kind;
+import dev.topoxy.monitor.judge.risk.UncheckedRisks.Cause;
 import dev.topoxy.monitor.observe.offset.LogSettings;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,15 +15,15 @@ final class ReplicationRules {
     /** A smaller cluster cannot lose a broker and still write two copies, so it is taken for one for development. */
     static final int MIN_BROKERS = 3;
 
-    private static final Fact.Why HIDDEN =
-            Fact.Why.of(Cause.UNANSWERED, "The brokers do not show how they replicate these topics.");
+    private static final BrokerAnswer.Why HIDDEN =
+            BrokerAnswer.Why.of(Cause.UNANSWERED, "The brokers do not show how they replicate these topics.");
 
     private static final String EFFECT =
             " State and output then lack these records, also with exactly-once processing.";
 
     private ReplicationRules() {}
 
-    static void apply(Inspection inspection) {
+    static void apply(RiskInspection inspection) {
         Optional<Integer> brokers = inspection.need(
                 inspection.facts().brokers(),
                 Kind.SINGLE_REPLICA,
@@ -41,7 +41,7 @@ final class ReplicationRules {
         }
     }
 
-    private static void topics(Inspection inspection) {
+    private static void topics(RiskInspection inspection) {
         List<String> single = new ArrayList<>();
         List<String> oneInSync = new ArrayList<>();
         List<String> unclean = new ArrayList<>();
@@ -77,7 +77,7 @@ final class ReplicationRules {
     }
 
     private static <T> Optional<T> shown(
-            Inspection inspection,
+            RiskInspection inspection,
             String topic,
             Optional<LogSettings> settings,
             Function<LogSettings, Optional<T>> setting,

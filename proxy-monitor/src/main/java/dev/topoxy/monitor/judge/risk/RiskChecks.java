@@ -5,7 +5,7 @@ import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
-import dev.topoxy.monitor.judge.risk.NotChecked.Cause;
+import dev.topoxy.monitor.judge.risk.UncheckedRisks.Cause;
 import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.offset.OffsetBreak;
@@ -34,11 +34,11 @@ public final class RiskChecks implements AutoCloseable {
 
     private static final String UNANSWERED = "The brokers have not answered Topoxy's queries.";
 
-    private final BrokerFacts facts;
+    private final BrokerAnswers facts;
     private final Function<String, ClientSettings> clients;
     private final TaskQueue asker;
     private final QueryBudget budget;
-    private final Optional<SidecarFacts> sidecars;
+    private final Optional<SidecarAnswerExchange> sidecars;
     private final List<RiskQuestions> questions = new ArrayList<>();
     private final Set<String> notedBorrowed = new HashSet<>();
     private volatile Set<String> borrowed = Set.of();
@@ -57,10 +57,11 @@ public final class RiskChecks implements AutoCloseable {
             HeapShare groups,
             TaskRunner runner) {
         this.clients = clients;
-        facts = new BrokerFacts(queries, mode != Mode.SIDECAR, groups.part(MonitorHeapParts.RISKS), runner.clock());
+        facts = new BrokerAnswers(queries, mode != Mode.SIDECAR, groups.part(MonitorHeapParts.RISKS), runner.clock());
         budget = queries.budget();
         sidecars = mode == Mode.SIDECAR
-                ? Optional.of(new SidecarFacts(fleet, facts, groups.part(MonitorHeapParts.RISKS), runner.clock()))
+                ? Optional.of(
+                        new SidecarAnswerExchange(fleet, facts, groups.part(MonitorHeapParts.RISKS), runner.clock()))
                 : Optional.empty();
         asker = runner.newQueue("risks-" + cluster);
     }
@@ -68,7 +69,7 @@ public final class RiskChecks implements AutoCloseable {
     /** Asks the brokers once, and returns the report for each name. Nothing in it is pending. Blocks. */
     public static Map<String, RiskReport> checkOnce(
             BrokerQueries queries, List<Application> applications, ModelClock clock) {
-        BrokerFacts facts = new BrokerFacts(queries, true, HeapShare.unlimited(), clock);
+        BrokerAnswers facts = new BrokerAnswers(queries, true, HeapShare.unlimited(), clock);
         Supplier<List<RiskQuestions>> questions = () ->
                 applications.stream().map(each -> RiskQuestions.of(each, facts)).toList();
         facts.updateRequestedTopics(questions.get());
@@ -86,7 +87,7 @@ public final class RiskChecks implements AutoCloseable {
                 report.risks(),
                 report.notChecked().stream()
                         .map(each -> each.cause() == Cause.PENDING
-                                ? new NotChecked(
+                                ? new UncheckedRisks(
                                         Cause.UNANSWERED, each.kinds(), each.topics(), UNANSWERED, each.right())
                                 : each)
                         .toList(),
@@ -110,7 +111,7 @@ public final class RiskChecks implements AutoCloseable {
         borrowed = Set.copyOf(notedBorrowed);
         notedBorrowed.clear();
         boolean mayAsk = budget.allows(QueryBudget.Priority.PROXIED)
-                && sidecars.filter(SidecarFacts::awaitsOthers).isEmpty();
+                && sidecars.filter(SidecarAnswerExchange::awaitsOthers).isEmpty();
         if (mayAsk && asker.isIdle() && !all.isEmpty()) {
             asker.execute(() -> facts.update(all));
         }
@@ -122,7 +123,7 @@ public final class RiskChecks implements AutoCloseable {
      * @param found the other problems of the application
      */
     public List<Problem> lossesAhead(Application application, List<Problem> found) {
-        return LossesAhead.of(new Inspection(application, ClientSettings.NONE, facts), found);
+        return LossesAhead.of(new RiskInspection(application, ClientSettings.NONE, facts), found);
     }
 
     /** Returns the risks of an application, as far as the facts are known. Thread-safe; does not block. */
@@ -134,7 +135,7 @@ public final class RiskChecks implements AutoCloseable {
     public boolean provesLoss(Application application, OffsetBreak gap) {
         ClientSettings settings = clients.apply(application.name());
         if (gap.cause() == OffsetBreak.Cause.TRIMMED) {
-            return CleanupRules.losesWhenTrimmed(new Inspection(application, settings, facts), gap.topic());
+            return CleanupRules.losesWhenTrimmed(new RiskInspection(application, settings, facts), gap.topic());
         }
         // With acks=1, the end that clients see stays behind acknowledged writes while a follower is slow.
         return settings.acks().filter(ClientSettings.Acks::isWeak).isEmpty();

@@ -1,7 +1,7 @@
 package dev.topoxy.monitor.judge.risk;
 
-import dev.topoxy.monitor.judge.risk.NotChecked.Cause;
 import dev.topoxy.monitor.judge.risk.Risk.Kind;
+import dev.topoxy.monitor.judge.risk.UncheckedRisks.Cause;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  * @param risks worst first
  * @param hasWindows whether a changelog is known to be that of a window store
  */
-public record RiskReport(List<Risk> risks, List<NotChecked> notChecked, boolean hasWindows) {
+public record RiskReport(List<Risk> risks, List<UncheckedRisks> notChecked, boolean hasWindows) {
 
     public static final RiskReport NONE = new RiskReport(List.of(), List.of(), false);
 
@@ -29,7 +29,7 @@ public record RiskReport(List<Risk> risks, List<NotChecked> notChecked, boolean 
     public RiskReport {
         risks = risks.stream().sorted(Risk.WORST_FIRST).toList();
         notChecked = notChecked.stream()
-                .sorted(Comparator.comparing(NotChecked::cause))
+                .sorted(Comparator.comparing(UncheckedRisks::cause))
                 .toList();
     }
 
@@ -41,7 +41,7 @@ public record RiskReport(List<Risk> risks, List<NotChecked> notChecked, boolean 
     private static RiskReport unchecked(Cause cause, String reason) {
         return new RiskReport(
                 List.of(),
-                List.of(new NotChecked(cause, List.of(Kind.values()), List.of(), reason, Optional.empty())),
+                List.of(new UncheckedRisks(cause, List.of(Kind.values()), List.of(), reason, Optional.empty())),
                 false);
     }
 

@@ -1,7 +1,7 @@
 package dev.topoxy.monitor.judge.risk;
 
-import dev.topoxy.monitor.judge.risk.NotChecked.Cause;
 import dev.topoxy.monitor.judge.risk.Risk.Kind;
+import dev.topoxy.monitor.judge.risk.UncheckedRisks.Cause;
 import dev.topoxy.monitor.model.application.Application;
 import java.util.List;
 import java.util.Set;
@@ -12,7 +12,7 @@ import java.util.Set;
  */
 final class RiskRules {
 
-    private static final Fact.Why NOT_PROXIED = Fact.Why.of(
+    private static final BrokerAnswer.Why NOT_PROXIED = BrokerAnswer.Why.of(
             Cause.NOT_PROXIED,
             "The application does not connect through Topoxy, so its outputs, its global tables and the settings of its clients are unknown.");
 
@@ -23,8 +23,9 @@ final class RiskRules {
      *
      * @param borrowed the {@link StorageRules#borrowedTopics} of all applications
      */
-    static RiskReport apply(Application application, ClientSettings clients, BrokerFacts facts, Set<String> borrowed) {
-        Inspection inspection = new Inspection(application, clients, facts);
+    static RiskReport apply(
+            Application application, ClientSettings clients, BrokerAnswers facts, Set<String> borrowed) {
+        RiskInspection inspection = new RiskInspection(application, clients, facts);
         ExpiryRules.unreadRecords(inspection);
         ClientRules.isolation(inspection);
         if (inspection.isStreams()) {

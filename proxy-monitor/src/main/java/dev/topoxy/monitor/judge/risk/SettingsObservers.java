@@ -7,7 +7,7 @@ import dev.topoxy.core.wire.Field;
 import dev.topoxy.core.wire.FieldSelection;
 import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.monitor.observe.offset.CleanupPolicy;
-import dev.topoxy.monitor.observe.traffic.Attribution;
+import dev.topoxy.monitor.observe.traffic.ClientAttribution;
 import dev.topoxy.monitor.observe.traffic.ClientRole;
 import dev.topoxy.monitor.observe.traffic.TopicNames;
 import java.time.Duration;
@@ -38,10 +38,10 @@ final class SettingsObservers {
         private static final FieldSelection FIELDS = FieldSelection.of(ACKS);
 
         private final ClientSettingsTracker tracker;
-        private final Attribution.Link link;
+        private final ClientAttribution.Link link;
         private long nextReport;
 
-        Writes(ClientSettingsTracker tracker, Attribution.Link link) {
+        Writes(ClientSettingsTracker tracker, ClientAttribution.Link link) {
             this.tracker = tracker;
             this.link = link;
         }
@@ -89,7 +89,7 @@ final class SettingsObservers {
         private static final long UNCOMMITTED = IsolationLevel.READ_UNCOMMITTED.id();
 
         private final ClientSettingsTracker tracker;
-        private final Attribution.Link link;
+        private final ClientAttribution.Link link;
         private final TopicNames names;
 
         /** One bit for each hash of a topic that was reported. A collision only hides a second topic until the next report. */
@@ -98,7 +98,7 @@ final class SettingsObservers {
         private long nextReport;
         private long restoredBytes;
 
-        Reads(ClientSettingsTracker tracker, Attribution.Link link, TopicNames names) {
+        Reads(ClientSettingsTracker tracker, ClientAttribution.Link link, TopicNames names) {
             this.tracker = tracker;
             this.link = link;
             this.names = names;
@@ -158,7 +158,7 @@ final class SettingsObservers {
     }
 
     /** Notes the settings with which the leader of a classic group creates changelogs. They show the kind of store. */
-    record Creations(ClientSettingsTracker tracker, Attribution.Link link)
+    record Creations(ClientSettingsTracker tracker, ClientAttribution.Link link)
             implements MessageObserver<CreateTopicsRequestData, CreateTopicsResponseData> {
 
         @Override

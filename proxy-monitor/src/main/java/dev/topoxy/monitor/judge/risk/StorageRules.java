@@ -7,7 +7,7 @@ import dev.topoxy.monitor.judge.diagnosis.ShellCommand;
 import dev.topoxy.monitor.judge.risk.Risk.Kind;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.discovery.DiscoveredGroup;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
 import java.time.Duration;
@@ -36,13 +36,13 @@ final class StorageRules {
     /** What follows them in any other name, if it cannot be the rest of a longer id. */
     private static final Pattern NAMED = Pattern.compile("[^-]+-(?:changelog|repartition)");
 
-    private static final Fact.Why ONLY_NAMED_ALIKE = Fact.Why.of(
-            NotChecked.Cause.UNCERTAIN,
+    private static final BrokerAnswer.Why ONLY_NAMED_ALIKE = BrokerAnswer.Why.of(
+            UncheckedRisks.Cause.UNCERTAIN,
             "Only their names suggest that an earlier version has left these topics. They may be outputs, or belong to others.");
 
     private StorageRules() {}
 
-    static void failover(Inspection inspection) {
+    static void failover(RiskInspection inspection) {
         Application application = inspection.application();
         List<Member> members = application.membership().members();
         if (inspection.roles().changelogs().isEmpty()
@@ -66,7 +66,7 @@ final class StorageRules {
         Optional<Double> measured = inspection.clients().lastRestore().map(ClientSettings.Restore::bytesPerSecond);
         double rate = measured.orElse(ASSUMED_BYTES_PER_SECOND);
         Duration restore = Duration.ofSeconds((int) (bytes / rate));
-        if (Patience.FAILOVER.isOverAfter(restore)) {
+        if (DiagnosisTimeouts.FAILOVER.isOverAfter(restore)) {
             inspection.found(Risk.of(
                             Kind.SLOW_FAILOVER,
                             "A failover would take about " + HumanReadable.duration(restore),
@@ -84,7 +84,7 @@ final class StorageRules {
     }
 
     /** Returns whether one version runs, and its repartition topics are known. */
-    static boolean runsKnownVersion(Inspection inspection) {
+    static boolean runsKnownVersion(RiskInspection inspection) {
         Application application = inspection.application();
         return application.hasLiveMembers()
                 && application.deployment().isEmpty()
@@ -107,7 +107,7 @@ final class StorageRules {
                         && !application.isInternal(topic));
     }
 
-    static void unusedTopics(Inspection inspection, Set<String> borrowed) {
+    static void unusedTopics(RiskInspection inspection, Set<String> borrowed) {
         if (!runsKnownVersion(inspection)) {
             return;
         }
@@ -159,7 +159,7 @@ final class StorageRules {
                 .isPresent();
     }
 
-    private static boolean isUnused(Inspection inspection, String topic) {
+    private static boolean isUnused(RiskInspection inspection, String topic) {
         Application application = inspection.application();
         TopicRoles roles = inspection.roles();
         // The application may also read or write a topic with such a name as an ordinary one.

@@ -2,7 +2,7 @@ package dev.topoxy.monitor.model.application;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.observe.activity.Activity;
 import dev.topoxy.monitor.observe.activity.GroupActivity;
 import dev.topoxy.monitor.observe.activity.GroupActivity.Connected;
@@ -10,7 +10,7 @@ import dev.topoxy.monitor.observe.activity.GroupWaits;
 import dev.topoxy.monitor.observe.activity.ThreadActivity;
 import dev.topoxy.monitor.observe.activity.ThreadActivity.Span;
 import dev.topoxy.monitor.observe.activity.ThreadWaits;
-import dev.topoxy.monitor.observe.activity.ThreadWaits.Verdict;
+import dev.topoxy.monitor.observe.activity.ThreadWaits.DominantActivity;
 import dev.topoxy.monitor.observe.broker.Outage;
 import dev.topoxy.monitor.share.fleet.ObservedPeriod;
 import java.time.Duration;
@@ -72,7 +72,7 @@ public final class ActivityLog {
                     thread.isConnected(),
                     continued(
                             past.map(ThreadActivity::spans).orElse(List.of()),
-                            isMeasured ? thread.verdict() : Verdict.of(Activity.UNKNOWN),
+                            isMeasured ? thread.verdict() : DominantActivity.of(Activity.UNKNOWN),
                             application.time())));
         }
         earlier.values().stream()
@@ -106,7 +106,7 @@ public final class ActivityLog {
         }
         return before.connected()
                 .map(last -> new Connected(
-                        last.until(), last.sawClose() || !Patience.HEARTBEAT.hasPassed(last.until(), now)));
+                        last.until(), last.sawClose() || !DiagnosisTimeouts.HEARTBEAT.hasPassed(last.until(), now)));
     }
 
     private static Optional<Span> lastOutage(Application application, GroupActivity before) {
@@ -148,11 +148,11 @@ public final class ActivityLog {
                 thread.thread(),
                 thread.member(),
                 false,
-                continued(thread.spans(), Verdict.of(Activity.UNKNOWN), now));
+                continued(thread.spans(), DominantActivity.of(Activity.UNKNOWN), now));
     }
 
     /** Returns the spans with one that lasts until now, and without what has become too old. */
-    private static List<Span> continued(List<Span> past, Verdict verdict, Instant now) {
+    private static List<Span> continued(List<Span> past, DominantActivity verdict, Instant now) {
         List<Span> spans = new ArrayList<>(past);
         Instant from = now.minus(Application.INTERVAL);
         if (!spans.isEmpty()) {
@@ -160,7 +160,7 @@ public final class ActivityLog {
             if (!now.isAfter(last.to())) {
                 return past;
             }
-            boolean goesOn = verdict.equals(new Verdict(last.activity(), last.broker()));
+            boolean goesOn = verdict.equals(new DominantActivity(last.activity(), last.broker()));
             from = goesOn ? spans.remove(spans.size() - 1).from() : last.to();
         }
         spans.add(new Span(from, now, verdict.activity(), verdict.broker()));

@@ -1,6 +1,6 @@
 package dev.topoxy.monitor.model.application;
 
-import dev.topoxy.filters.coordinator.version.TopologyState;
+import dev.topoxy.filters.coordinator.version.ObservedTopologyState;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Protocol;
@@ -11,15 +11,15 @@ import dev.topoxy.filters.group.Rebalance.Reason;
 import dev.topoxy.filters.group.Tasks;
 import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.monitor.model.discovery.DiscoveredGroup;
-import dev.topoxy.monitor.model.expectation.Norm;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DeclaredLimits;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.member.MemberHistory;
 import dev.topoxy.monitor.model.member.MemberState;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
-import dev.topoxy.monitor.model.offset.Ledger;
+import dev.topoxy.monitor.model.offset.PositionHistory;
 import dev.topoxy.monitor.model.restore.Restores;
 import dev.topoxy.monitor.observe.activity.GroupActivity;
-import dev.topoxy.monitor.observe.broker.Obstacles;
+import dev.topoxy.monitor.observe.broker.BrokerObstacles;
 import dev.topoxy.monitor.observe.group.Membership;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Direction;
@@ -55,14 +55,14 @@ import java.util.stream.Stream;
  * @param deployment new version with a changed topology that waits or has failed
  * @param topology what was seen of its topology, if its clients push no description
  * @param offsets progress in the partitions that it reads
- * @param ledger its positions in its inputs and changelogs, and where records were recently skipped or repeated
+ * @param positionHistory its positions in its inputs and changelogs, and where records were recently skipped or repeated
  * @param activity what its threads do or wait for
  * @param restores the stores that it brings up to date
  * @param errors what brokers have told its clients
  * @param obstacles outages of its brokers, and stalls of its proxies
  * @param discovered present if it connects through no proxy, so that its members and offsets come from the brokers
  * @param siblingSeenAt when a group last ran whose id only differs from this one in a generated part
- * @param norm what its operator has declared normal
+ * @param declaredLimits what its operator has declared normal
  */
 public record Application(
         String name,
@@ -72,19 +72,19 @@ public record Application(
         Optional<ApplicationMetrics> reported,
         Optional<MetricsHistory> history,
         Optional<Deployment> deployment,
-        TopologyState topology,
+        ObservedTopologyState topology,
 
         GroupOffsets offsets,
-        Ledger ledger,
+        PositionHistory positionHistory,
         MemberHistory memberHistory,
         TopicUse topicUse,
         GroupActivity activity,
         Restores restores,
         GroupErrors errors,
-        Obstacles obstacles,
+        BrokerObstacles obstacles,
         Optional<DiscoveredGroup> discovered,
         Optional<Instant> siblingSeenAt,
-        Norm norm) {
+        DeclaredLimits declaredLimits) {
 
     /** Time between two snapshots that are diagnosed. */
     public static final Duration INTERVAL = Duration.ofSeconds(5);
@@ -108,7 +108,7 @@ public record Application(
 
     /** Returns whether traffic may have been missed lately: a proxy was paused or overloaded, or is not heard. */
     public boolean hasRecentGap() {
-        return !observed.isComplete() || !Patience.AFTER_PAUSE.hasPassed(observed.from(), time);
+        return !observed.isComplete() || !DiagnosisTimeouts.AFTER_PAUSE.hasPassed(observed.from(), time);
     }
 
     /** Returns whether a member runs or joins. */
@@ -120,7 +120,7 @@ public record Application(
     public boolean hasLiveReaders() {
         return hasLiveMembers()
                 || offsets.lastFetchWithoutMember()
-                        .filter(fetch -> !Patience.RESTART.hasPassed(fetch, observed.to()))
+                        .filter(fetch -> !DiagnosisTimeouts.RESTART.hasPassed(fetch, observed.to()))
                         .isPresent();
     }
 
@@ -152,7 +152,7 @@ public record Application(
         boolean wasSilent = membership.rebalances().stream()
                 .filter(removal -> removal.cause() == Cause.TIMED_OUT
                         && !removal.instances().contains(instance)
-                        && !Patience.SIMULTANEOUS.hasPassed(removal.time(), at))
+                        && !DiagnosisTimeouts.SIMULTANEOUS.hasPassed(removal.time(), at))
                 .flatMap(removal -> removal.interruptions().stream())
                 .anyMatch(interruption -> interruption.from().isBefore(at));
         return membership.protocol().equals(Optional.of(Protocol.CLASSIC)) && (isSilent || wasSilent);
@@ -165,15 +165,15 @@ public record Application(
 
     /** Returns whether it has done something that only Kafka Streams does. That also shows while it has no members. */
     public boolean hasTracesOfStreams() {
-        return ledger.hasStreamTime()
+        return positionHistory.hasStreamTime()
                 || restores.isStarting()
                 || deployment.isPresent()
                 || offsets.partitions().stream().anyMatch(each -> isInternal(each.topic()));
     }
 
     /** Returns the lag and the rates in the topics that match. */
-    public Figures figures(Predicate<String> topics) {
-        return new Figures(this, topics);
+    public LagAndRates figures(Predicate<String> topics) {
+        return new LagAndRates(this, topics);
     }
 
     /** Returns the records per second that flow between the application and its external topics. */
@@ -216,14 +216,14 @@ public record Application(
                 figures(topic::equals), history.map(known -> known.lagByTopic().get(topic)));
     }
 
-    private OptionalDouble trend(Figures figures, Optional<float[]> lags) {
+    private OptionalDouble trend(LagAndRates figures, Optional<float[]> lags) {
         if (figures.lag().isEmpty() || lags.isEmpty()) {
             return OptionalDouble.empty();
         }
         // Records that only wait for the next commit are no trend.
         return figures.offsets().overdue().equals(OptionalLong.of(0))
                 ? OptionalDouble.of(0)
-                : new Series(lags.get(), history.orElseThrow().interval()).changePerMinute();
+                : new TimeSeries(lags.get(), history.orElseThrow().interval()).changePerMinute();
     }
 
     /**
@@ -297,18 +297,18 @@ public record Application(
         private Optional<ApplicationMetrics> reported = Optional.empty();
         private Optional<MetricsHistory> history = Optional.empty();
         private Optional<Deployment> deployment = Optional.empty();
-        private TopologyState topology = TopologyState.NONE;
+        private ObservedTopologyState topology = ObservedTopologyState.NONE;
         private GroupOffsets offsets = GroupOffsets.NONE;
-        private Ledger ledger = Ledger.EMPTY;
+        private PositionHistory positionHistory = PositionHistory.EMPTY;
         private MemberHistory memberHistory = MemberHistory.NONE;
         private TopicUse topicUse = TopicUse.NONE;
         private GroupActivity activity = GroupActivity.NONE;
         private Restores restores = Restores.NONE;
         private GroupErrors errors = GroupErrors.NONE;
-        private Obstacles obstacles = Obstacles.NONE;
+        private BrokerObstacles obstacles = BrokerObstacles.NONE;
         private Optional<DiscoveredGroup> discovered = Optional.empty();
         private Optional<Instant> siblingSeenAt = Optional.empty();
-        private Norm norm = Norm.NONE;
+        private DeclaredLimits declaredLimits = DeclaredLimits.NONE;
 
         private Builder(String name, Instant time) {
             this.name = name;
@@ -341,7 +341,7 @@ public record Application(
             return this;
         }
 
-        public Builder topology(TopologyState topology) {
+        public Builder topology(ObservedTopologyState topology) {
             this.topology = topology;
             return this;
         }
@@ -351,8 +351,8 @@ public record Application(
             return this;
         }
 
-        public Builder ledger(Ledger ledger) {
-            this.ledger = ledger;
+        public Builder positionHistory(PositionHistory positionHistory) {
+            this.positionHistory = positionHistory;
             return this;
         }
 
@@ -381,7 +381,7 @@ public record Application(
             return this;
         }
 
-        public Builder obstacles(Obstacles obstacles) {
+        public Builder obstacles(BrokerObstacles obstacles) {
             this.obstacles = obstacles;
             return this;
         }
@@ -396,8 +396,8 @@ public record Application(
             return this;
         }
 
-        public Builder norm(Norm norm) {
-            this.norm = norm;
+        public Builder declaredLimits(DeclaredLimits declaredLimits) {
+            this.declaredLimits = declaredLimits;
             return this;
         }
 
@@ -412,7 +412,7 @@ public record Application(
                     deployment,
                     topology,
                     offsets,
-                    ledger,
+                    positionHistory,
                     memberHistory,
                     topicUse,
                     activity,
@@ -421,7 +421,7 @@ public record Application(
                     obstacles,
                     discovered,
                     siblingSeenAt,
-                    norm);
+                    declaredLimits);
         }
     }
 }

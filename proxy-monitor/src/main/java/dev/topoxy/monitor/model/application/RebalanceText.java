@@ -2,7 +2,7 @@ package dev.topoxy.monitor.model.application;
 
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.Rebalance;
-import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.observe.group.Membership;
 import java.util.Collections;
@@ -19,7 +19,7 @@ final class RebalanceText {
         return switch (rebalance.cause()) {
             case JOINED ->
                 who
-                        + (rebalance.trigger() == Trigger.RETURNED || hadLeft(rebalance, group)
+                        + (rebalance.trigger() == RebalanceTrigger.RETURNED || hadLeft(rebalance, group)
                                 ? " came back."
                                 : " joined.");
             case LEFT -> who + left(rebalance.trigger());
@@ -29,13 +29,13 @@ final class RebalanceText {
                                 ? " With the classic protocol, a normal stop looks the same."
                                 : "");
             case ASSIGNMENT ->
-                rebalance.trigger() == Trigger.UNKNOWN
+                rebalance.trigger() == RebalanceTrigger.UNKNOWN
                         ? unexplained(isClassic, group.isPlainConsumer())
                         : who + asked(rebalance.trigger());
         };
     }
 
-    private static String left(Trigger trigger) {
+    private static String left(RebalanceTrigger trigger) {
         return switch (trigger) {
             case POLL_TIMEOUT -> " left. It did not poll within `max.poll.interval.ms`.";
             case UNSUBSCRIBED -> " left. It unsubscribed from its topics.";
@@ -45,7 +45,7 @@ final class RebalanceText {
         };
     }
 
-    private static String asked(Trigger trigger) {
+    private static String asked(RebalanceTrigger trigger) {
         return switch (trigger) {
             case PROBING -> " checked whether warm-up tasks have caught up.";
             case TOPICS_CHANGED -> " noticed a change of topics or partitions.";

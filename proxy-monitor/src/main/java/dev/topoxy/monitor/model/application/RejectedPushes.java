@@ -1,9 +1,9 @@
 package dev.topoxy.monitor.model.application;
 
-import dev.topoxy.filters.group.GroupView;
+import dev.topoxy.filters.group.StreamsGroupView;
 import dev.topoxy.filters.group.StreamsGroups;
 import dev.topoxy.monitor.share.fleet.Fleet;
-import dev.topoxy.monitor.share.fleet.Shared;
+import dev.topoxy.monitor.share.fleet.SharedSection;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -17,18 +17,18 @@ final class RejectedPushes {
 
     private record Rejected(String reason, Instant time) {}
 
-    private final Shared<Rejected> elsewhere;
+    private final SharedSection<Rejected> elsewhere;
 
     RejectedPushes(Fleet fleet, StreamsGroups groups, InstantSource clock) {
         elsewhere = fleet.share(
                 "rejectedPush",
                 Rejected.class,
-                new Shared.Source<>(groupId -> groups.view(groupId)
+                new SharedSection.Source<>(groupId -> groups.view(groupId)
                         .filter(group -> group.members() > 0)
                         .flatMap(group -> rejected(group, clock))));
     }
 
-    private static Optional<Rejected> rejected(GroupView group, InstantSource clock) {
+    private static Optional<Rejected> rejected(StreamsGroupView group, InstantSource clock) {
         return group.rejection()
                 .map(reason -> new Rejected(reason, clock.instant().minus(group.sincePush())));
     }

@@ -1,11 +1,11 @@
 package dev.topoxy.monitor.model.application;
 
 import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.filters.group.Tasks;
-import dev.topoxy.filters.group.Trigger;
 import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.topology.PartialTopology.Subtopology;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.member.MemberHistory.Run;
 import dev.topoxy.monitor.model.restore.ChangelogReader;
 import dev.topoxy.monitor.model.restore.ChangelogReader.Owner;
@@ -17,7 +17,7 @@ import dev.topoxy.monitor.model.restore.Restore.Reason;
 import dev.topoxy.monitor.model.restore.Restore.Role;
 import dev.topoxy.monitor.model.restore.RestoreSpeed;
 import dev.topoxy.monitor.model.restore.Restores;
-import dev.topoxy.monitor.observe.offset.PartitionFacts;
+import dev.topoxy.monitor.observe.offset.ObservedPartition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -47,12 +47,12 @@ import java.util.stream.Stream;
 public final class RestoreAssessment {
 
     private final Application application;
-    private final Map<Integer, List<PartitionFacts>> inputs;
+    private final Map<Integer, List<ObservedPartition>> inputs;
     private final List<ChangelogReader> connections;
     private final Owner owner;
 
     private RestoreAssessment(
-            Application application, Map<Integer, List<PartitionFacts>> inputs, List<ChangelogReader> connections) {
+            Application application, Map<Integer, List<ObservedPartition>> inputs, List<ChangelogReader> connections) {
         this.application = application;
         this.inputs = inputs;
         this.connections = connections;
@@ -65,15 +65,15 @@ public final class RestoreAssessment {
      * @param known all else that is known about it, besides its offsets
      * @param partitions returns what the proxies have seen of its input partitions
      */
-    public static Restores of(Application known, GroupReaders facts, Supplier<List<PartitionFacts>> partitions) {
+    public static Restores of(Application known, GroupReaders facts, Supplier<List<ObservedPartition>> partitions) {
         List<ChangelogReader> readers = facts.readers().stream()
                 .filter(reader -> mayBelongTo(known, reader.owner()))
                 .toList();
         if (readers.isEmpty()) {
             return new Restores(List.of(), List.of(), facts.caughtUpAt());
         }
-        Map<Integer, List<PartitionFacts>> inputs =
-                partitions.get().stream().collect(Collectors.groupingBy(PartitionFacts::partition));
+        Map<Integer, List<ObservedPartition>> inputs =
+                partitions.get().stream().collect(Collectors.groupingBy(ObservedPartition::partition));
         List<Restore> restores = readers.stream()
                 .collect(Collectors.groupingBy(reader -> List.of(reader.owner(), reader.instance())))
                 .values()
@@ -188,7 +188,7 @@ public final class RestoreAssessment {
             // An older read is left from an earlier time with the task.
             boolean isOfThisTime = awaitedInputs(member, read)
                     .flatMap(input -> input.lookup().stream())
-                    .anyMatch(lookup -> !Patience.SIMULTANEOUS.hasPassed(read.askedAt(), lookup.at()));
+                    .anyMatch(lookup -> !DiagnosisTimeouts.SIMULTANEOUS.hasPassed(read.askedAt(), lookup.at()));
             // A thread pauses its standby tasks when it gets an active one.
             return isOfThisTime && (!mayBeStandby || read.askedAt().isAfter(member.tasksChanged()));
         }
@@ -201,18 +201,18 @@ public final class RestoreAssessment {
         return isBehind && !mayBeStandby && !runs;
     }
 
-    private Stream<PartitionFacts> inputsOf(Read read) {
+    private Stream<ObservedPartition> inputsOf(Read read) {
         return inputs.getOrDefault(read.partition(), List.of()).stream();
     }
 
-    private Optional<PartitionFacts> source(Read read) {
+    private Optional<ObservedPartition> source(Read read) {
         return inputsOf(read)
                 .filter(input -> input.topic().equals(read.topic()))
                 .findAny();
     }
 
     /** Returns the inputs with the number of a changelog partition that the member has got, and not fetched since. */
-    private Stream<PartitionFacts> awaitedInputs(Member member, Read read) {
+    private Stream<ObservedPartition> awaitedInputs(Member member, Read read) {
         return inputsOf(read)
                 .filter(input -> input.lookup()
                         .filter(lookup ->
@@ -220,7 +220,7 @@ public final class RestoreAssessment {
                         .isPresent());
     }
 
-    static boolean isFetchedAfter(PartitionFacts input, Instant time) {
+    static boolean isFetchedAfter(ObservedPartition input, Instant time) {
         return input.fetch().filter(fetch -> !fetch.at().isBefore(time)).isPresent();
     }
 
@@ -277,8 +277,8 @@ public final class RestoreAssessment {
     private Reason reasonOf(Member member, Read latest) {
         Optional<Run> run = runOf(member);
         Read read = firstOf(latest, run.map(Run::start).orElse(Instant.EPOCH));
-        Predicate<Instant> ledToIt = time ->
-                !Patience.RESTART.hasPassed(time, read.since()) && !Patience.SIMULTANEOUS.hasPassed(read.since(), time);
+        Predicate<Instant> ledToIt = time -> !DiagnosisTimeouts.RESTART.hasPassed(time, read.since())
+                && !DiagnosisTimeouts.SIMULTANEOUS.hasPassed(read.since(), time);
         Optional<Run> started = run.filter(each -> ledToIt.test(each.start()));
         boolean hasRestarted = started.stream()
                 .anyMatch(next -> application.memberHistory().runs().stream()
@@ -287,7 +287,7 @@ public final class RestoreAssessment {
                                         .replica()
                                         .equals(next.client().replica())));
         boolean wasCorrupted = application.memberHistory().rejoins().stream()
-                .anyMatch(rejoin -> rejoin.trigger() == Trigger.TASKS_CORRUPTED
+                .anyMatch(rejoin -> rejoin.trigger() == RebalanceTrigger.TASKS_CORRUPTED
                         && rejoin.client().id().equals(member.clientId())
                         && ledToIt.test(rejoin.time()));
         boolean wasRebalanced =
@@ -300,7 +300,7 @@ public final class RestoreAssessment {
         // Only if others ran before is it certain that this is no restart.
         boolean joinsOthers = started.stream()
                 .allMatch(own -> application.memberHistory().runs().stream()
-                        .anyMatch(other -> Patience.SIMULTANEOUS.hasPassed(other.start(), own.start())));
+                        .anyMatch(other -> DiagnosisTimeouts.SIMULTANEOUS.hasPassed(other.start(), own.start())));
         return wasRebalanced && joinsOthers ? Reason.NEW_TASK : Reason.NO_STATE;
     }
 
@@ -318,7 +318,7 @@ public final class RestoreAssessment {
 
     private Part part(Read read, List<String> tasks, Reason reason) {
         long end = source(read)
-                .map(PartitionFacts::committed)
+                .map(ObservedPartition::committed)
                 .filter(committed -> committed >= 0 && !owner.isGlobal())
                 .map(committed -> Math.min(committed, read.end()))
                 .orElse(read.end());
@@ -335,7 +335,8 @@ public final class RestoreAssessment {
 
     private Restore restore(Role role, Optional<Member> member, List<Part> parts, Instant since, boolean isAllKnown) {
         RestoreSpeed speed = new RestoreSpeed(connections, since);
-        Duration patience = Patience.BLOCKED.orLonger(speed.longestStep().multipliedBy(2));
+        Duration patience =
+                DiagnosisTimeouts.BLOCKED.orLonger(speed.longestStep().multipliedBy(2));
         boolean isStuck = application.observed().since(speed.movedAt()).compareTo(patience) >= 0;
         Instant now = application.time();
         return new Restore(

@@ -8,7 +8,7 @@ import dev.topoxy.monitor.model.restore.ChangelogReader.Owner;
 import dev.topoxy.monitor.model.restore.ChangelogReader.Read;
 import dev.topoxy.monitor.model.restore.RestoreSpeed;
 import dev.topoxy.monitor.model.restore.Restores.Attempt;
-import dev.topoxy.monitor.observe.offset.PartitionFacts;
+import dev.topoxy.monitor.observe.offset.ObservedPartition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * restore. It follows the connections of restore consumers and global consumers instead of members, because an instance
  * that never loads its global tables never joins its group.
  */
-record RestoreAttempts(Application application, Map<Integer, List<PartitionFacts>> inputs) {
+record RestoreAttempts(Application application, Map<Integer, List<ObservedPartition>> inputs) {
 
     /**
      * Returns the attempts, oldest first.
@@ -34,7 +34,7 @@ record RestoreAttempts(Application application, Map<Integer, List<PartitionFacts
      * @param inputs the facts of the application's inputs, by the numbers of their partitions
      */
     static List<Attempt> of(
-            Application application, Map<Integer, List<PartitionFacts>> inputs, List<ChangelogReader> readers) {
+            Application application, Map<Integer, List<ObservedPartition>> inputs, List<ChangelogReader> readers) {
         RestoreAttempts attempts = new RestoreAttempts(application, inputs);
         return readers.stream()
                 .filter(attempts::isStillAwaited)
@@ -82,7 +82,7 @@ record RestoreAttempts(Application application, Map<Integer, List<PartitionFacts
                         .anyMatch(input -> !RestoreAssessment.isFetchedAfter(input, start));
     }
 
-    private static boolean hasFetchedInVain(PartitionFacts input, Instant since) {
+    private static boolean hasFetchedInVain(ObservedPartition input, Instant since) {
         return RestoreAssessment.isFetchedAfter(input, since)
                 && input.fetch().orElseThrow().recordsTo() > input.committed()
                 && input.commit()

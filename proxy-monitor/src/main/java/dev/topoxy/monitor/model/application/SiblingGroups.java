@@ -3,7 +3,7 @@ package dev.topoxy.monitor.model.application;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.group.Member;
-import dev.topoxy.monitor.observe.group.Retention;
+import dev.topoxy.monitor.observe.group.RetentionPeriods;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
@@ -25,7 +25,7 @@ public final class SiblingGroups {
     private final BoundedMap<String, Instant> lastHeartbeats;
 
     public SiblingGroups(HeapShare share, LongSupplier nanoTime) {
-        lastHeartbeats = new BoundedMap<>(share, Retention.BEYOND_OFFSETS, nanoTime);
+        lastHeartbeats = new BoundedMap<>(share, RetentionPeriods.BEYOND_OFFSETS, nanoTime);
     }
 
     /** Returns the id with a star for each generated part, if it has any. */

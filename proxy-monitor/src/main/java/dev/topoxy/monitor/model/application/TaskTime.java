@@ -4,9 +4,9 @@ import dev.topoxy.filters.group.Tasks;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.topology.PartialTopology;
-import dev.topoxy.monitor.model.expectation.Patience;
-import dev.topoxy.monitor.model.offset.Bookmark;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
+import dev.topoxy.monitor.model.offset.PartitionPosition;
 import dev.topoxy.monitor.model.offset.PartitionTime;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
 import java.time.Duration;
@@ -52,7 +52,7 @@ public record TaskTime(String task, List<TopicPartition> partitions, Instant tim
                 .map(PartitionOffsets::name)
                 .collect(Collectors.toSet());
         Map<String, Optional<String>> subtopologies = new HashMap<>();
-        return application.ledger().bookmarks().stream()
+        return application.positionHistory().bookmarks().stream()
                 .filter(each -> each.time().isKnown() && read.contains(each.name()))
                 .collect(Collectors.groupingBy(
                         each -> subtopologies
@@ -93,13 +93,13 @@ public record TaskTime(String task, List<TopicPartition> partitions, Instant tim
                 : Optional.empty();
     }
 
-    private static TaskTime of(Application application, String task, List<Bookmark> partitions) {
+    private static TaskTime of(Application application, String task, List<PartitionPosition> partitions) {
         PartitionTime latest = Collections.max(
                         partitions, Comparator.comparingLong(each -> each.time().millis()))
                 .time();
         Instant time = Instant.ofEpochMilli(Math.min(latest.millis(), MAX_MILLIS));
         Instant now = application.time();
-        Duration patience = patience(application);
+        Duration patience = tolerance(application);
         State state;
         if (latest.jumpAhead(now).isPresent()) {
             state = State.AHEAD;
@@ -108,12 +108,13 @@ public record TaskTime(String task, List<TopicPartition> partitions, Instant tim
         } else {
             state = time.plus(patience).isBefore(latest.since()) ? State.TRAILING : State.CURRENT;
         }
-        return new TaskTime(task, partitions.stream().map(Bookmark::name).toList(), time, latest.since(), state);
+        return new TaskTime(
+                task, partitions.stream().map(PartitionPosition::name).toList(), time, latest.since(), state);
     }
 
     /** Times and writes are only renewed by a commit. */
-    private static Duration patience(Application application) {
-        return Patience.STREAM_TIME.orLonger(
+    private static Duration tolerance(Application application) {
+        return DiagnosisTimeouts.STREAM_TIME.orLonger(
                 application.offsets().commitInterval().multipliedBy(2));
     }
 
@@ -171,7 +172,7 @@ public record TaskTime(String task, List<TopicPartition> partitions, Instant tim
 
         Set<String> written = application
                 .topicUse()
-                .topics(TopicUse.Kind.WRITTEN, application.time().minus(patience(application)));
+                .topics(TopicUse.Kind.WRITTEN, application.time().minus(tolerance(application)));
         return written.stream().allMatch(application::isInternal)
                 && written.stream().anyMatch(topic -> InternalTopics.isChangelog(application.name(), topic));
     }

@@ -9,7 +9,7 @@ import dev.topoxy.monitor.model.restore.Restore;
 import dev.topoxy.monitor.model.restore.Restore.Role;
 import dev.topoxy.monitor.observe.activity.Activity;
 import dev.topoxy.monitor.observe.activity.ThreadWaits;
-import dev.topoxy.monitor.observe.activity.ThreadWaits.Verdict;
+import dev.topoxy.monitor.observe.activity.ThreadWaits.DominantActivity;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -123,16 +123,17 @@ record ThreadAssessment(
         return waits.map(ThreadWaits::connected).orElseGet(() -> state().isAlive());
     }
 
-    Verdict verdict() {
+    DominantActivity verdict() {
         boolean isBehind = partitions.contains(PartitionState.BEHIND) || partitions.contains(PartitionState.BLOCKED);
-        Verdict measured = waits.map(each -> each.judge(isBehind)).orElse(Verdict.of(Activity.UNKNOWN));
+        DominantActivity measured =
+                waits.map(each -> each.judge(isBehind)).orElse(DominantActivity.of(Activity.UNKNOWN));
         if (measured.activity() == Activity.REBALANCING) {
             return measured;
         } else if (restores(Role.ACTIVE, restore -> restore.member().equals(memberId()))) {
-            return Verdict.of(Activity.RESTORING);
+            return DominantActivity.of(Activity.RESTORING);
         } else if (name.equals(GLOBAL_THREAD)
                 && restores(Role.GLOBAL, load -> load.instance().equals(instance))) {
-            return Verdict.of(Activity.LOADING_GLOBAL_TABLE);
+            return DominantActivity.of(Activity.LOADING_GLOBAL_TABLE);
         }
         // Silence only means work if the thread lives, and has something to read.
         if (measured.activity() != Activity.PROCESSING && measured.activity() != Activity.UNKNOWN) {
@@ -141,13 +142,14 @@ record ThreadAssessment(
         // A client that waits for a broker that is down does not even try to connect.
         if (!application.obstacles().outages().isEmpty()
                 && waits.filter(ThreadWaits::isSilent).isPresent()) {
-            return Verdict.of(Activity.UNKNOWN);
+            return DominantActivity.of(Activity.UNKNOWN);
         }
         return switch (state()) {
-            case SILENT -> Verdict.of(Activity.UNKNOWN);
+            case SILENT -> DominantActivity.of(Activity.UNKNOWN);
             case GONE -> measured;
-            case JOINING -> measured.activity() == Activity.UNKNOWN ? Verdict.of(Activity.REBALANCING) : measured;
-            case RUNNING -> member.orElseThrow().hasNothingToRead() ? Verdict.of(whileUnassigned()) : measured;
+            case JOINING ->
+                measured.activity() == Activity.UNKNOWN ? DominantActivity.of(Activity.REBALANCING) : measured;
+            case RUNNING -> member.orElseThrow().hasNothingToRead() ? DominantActivity.of(whileUnassigned()) : measured;
         };
     }
 

@@ -2,16 +2,16 @@ package dev.topoxy.monitor.model.application;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.coordinator.version.ReportedSteps;
 import dev.topoxy.filters.coordinator.version.RunningTopologies;
 import dev.topoxy.filters.coordinator.version.SeenTopology;
 import dev.topoxy.filters.coordinator.version.SeenTopology.Topics;
+import dev.topoxy.filters.coordinator.version.TopologyFromMetrics;
 import dev.topoxy.filters.group.ClassicLayout;
 import dev.topoxy.filters.group.ClassicLayout.Round;
-import dev.topoxy.filters.group.GroupView;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.group.StreamsGroupView;
 import dev.topoxy.filters.group.StreamsGroups;
 import dev.topoxy.filters.group.Tasks;
 import dev.topoxy.filters.topology.InternalTopics;
@@ -26,7 +26,7 @@ import dev.topoxy.monitor.observe.telemetry.LiveMetrics;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
 import dev.topoxy.monitor.observe.traffic.TopicUse.Kind;
 import dev.topoxy.monitor.share.fleet.Fleet;
-import dev.topoxy.monitor.share.fleet.Shared;
+import dev.topoxy.monitor.share.fleet.SharedSection;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -71,7 +71,7 @@ public final class TopologyWatcher implements RunningTopologies {
     private final Function<String, Set<String>> committedTopics;
     private final InstantSource clock;
     private final BoundedMap<String, Run> runs;
-    private final Shared<SeenTopology> elsewhere;
+    private final SharedSection<SeenTopology> elsewhere;
     private final RejectedPushes rejections;
     private volatile DiscoveredGroups discovered = DiscoveredGroups.NONE;
     private volatile LiveMetrics metrics = LiveMetrics.NONE;
@@ -100,7 +100,7 @@ public final class TopologyWatcher implements RunningTopologies {
         this.clock = clock;
         this.runs = new BoundedMap<>(share);
         this.rejections = new RejectedPushes(fleet, streams, clock);
-        this.elsewhere = fleet.share("topology", SeenTopology.class, new Shared.Source<>(this::here));
+        this.elsewhere = fleet.share("topology", SeenTopology.class, new SharedSection.Source<>(this::here));
     }
 
     /** Replaces the applications that are only known from the brokers, and the metrics of clients. */
@@ -209,15 +209,15 @@ public final class TopologyWatcher implements RunningTopologies {
 
     /** Returns nothing while the metrics include those of a former member, which may have run another version. */
     @Override
-    public ReportedSteps steps(String groupId, Set<String> members) {
+    public TopologyFromMetrics topologyFromMetrics(String groupId, Set<String> members) {
         return metrics.current(groupId)
                 .filter(reported -> reported.threads().stream().allMatch(thread -> members.contains(thread.memberId())))
                 .map(TopologyWatcher::stepsIn)
-                .orElse(ReportedSteps.NONE);
+                .orElse(TopologyFromMetrics.NONE);
     }
 
-    private static ReportedSteps stepsIn(ApplicationMetrics metrics) {
-        var steps = new ReportedSteps(new HashSet<>(), new HashMap<>(), new HashMap<>());
+    private static TopologyFromMetrics stepsIn(ApplicationMetrics metrics) {
+        var steps = new TopologyFromMetrics(new HashSet<>(), new HashMap<>(), new HashMap<>());
         metrics.flows().stream().filter(flow -> !flow.task().isEmpty()).forEach(flow -> {
             steps.nodes().add(flow.node());
             if (flow.direction() == ApplicationMetrics.Direction.PRODUCED) {
@@ -234,7 +234,7 @@ public final class TopologyWatcher implements RunningTopologies {
     }
 
     @Override
-    public Optional<GroupView> streamsGroup(String groupId) {
+    public Optional<StreamsGroupView> streamsGroup(String groupId) {
         return streams.view(groupId)
                 .filter(view -> registry.layout(groupId).isEmpty()
                         || !registry.peek(groupId).flatMap(Membership::protocol).equals(Optional.of(Protocol.CLASSIC)));
@@ -252,7 +252,7 @@ public final class TopologyWatcher implements RunningTopologies {
     private Optional<SeenTopology> atProxies(String groupId) {
         List<SeenTopology> parts = new ArrayList<>();
         here(groupId).ifPresent(parts::add);
-        List<Shared.Snapshot<SeenTopology>> others = elsewhere.snapshots(groupId);
+        List<SharedSection.Snapshot<SeenTopology>> others = elsewhere.snapshots(groupId);
         boolean isRunning = !parts.isEmpty() || others.stream().anyMatch(snapshot -> !snapshot.old());
         others.forEach(
                 other -> parts.add(other.old() && isRunning ? other.value().withoutTraffic() : other.value()));
@@ -291,7 +291,7 @@ public final class TopologyWatcher implements RunningTopologies {
                 new Topics(inputs, List.of(), List.of(), group.changelogs()));
     }
 
-    private SeenTopology ofStreams(GroupView group) {
+    private SeenTopology ofStreams(StreamsGroupView group) {
         String groupId = group.groupId();
         Instant since = group.topology()
                 .map(topology -> run(groupId, topology.id().toString(), Optional.empty()).since)

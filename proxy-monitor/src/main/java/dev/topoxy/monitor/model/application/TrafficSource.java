@@ -4,9 +4,9 @@ import dev.topoxy.monitor.observe.group.Membership;
 import dev.topoxy.monitor.observe.traffic.GroupErrors;
 import dev.topoxy.monitor.observe.traffic.RejectedClient;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
-import dev.topoxy.monitor.observe.traffic.Traffic;
+import dev.topoxy.monitor.observe.traffic.TrafficTracker;
 import dev.topoxy.monitor.share.fleet.Fleet;
-import dev.topoxy.monitor.share.fleet.Shared;
+import dev.topoxy.monitor.share.fleet.SharedSection;
 import java.util.List;
 
 /**
@@ -15,26 +15,28 @@ import java.util.List;
  */
 public final class TrafficSource {
 
-    private final Traffic traffic;
+    private final TrafficTracker traffic;
     private final Fleet fleet;
-    private final Shared<TopicUse> topics;
-    private final Shared<GroupErrors> errors;
+    private final SharedSection<TopicUse> topics;
+    private final SharedSection<GroupErrors> errors;
 
     /** Shares what this proxy sees with a fleet. */
-    public TrafficSource(Traffic traffic, Fleet fleet) {
+    public TrafficSource(TrafficTracker traffic, Fleet fleet) {
         this.traffic = traffic;
         this.fleet = fleet;
         topics = fleet.share(
-                "topics", TopicUse.class, new Shared.Source<>(traffic::groupIds, traffic::isActive, traffic::topicUse));
-        errors = fleet.share("errors", GroupErrors.class, new Shared.Source<>(traffic::errors));
+                "topics",
+                TopicUse.class,
+                new SharedSection.Source<>(traffic::groupIds, traffic::isActive, traffic::topicUse));
+        errors = fleet.share("errors", GroupErrors.class, new SharedSection.Source<>(traffic::errors));
     }
 
     public TopicUse topicUse(String groupId) {
-        return TopicUse.of(Shared.both(traffic.topicUse(groupId), topics.all(groupId)));
+        return TopicUse.of(SharedSection.both(traffic.topicUse(groupId), topics.all(groupId)));
     }
 
     public GroupErrors errors(String groupId) {
-        return GroupErrors.of(Shared.both(traffic.errors(groupId), errors.all(groupId)));
+        return GroupErrors.of(SharedSection.both(traffic.errors(groupId), errors.all(groupId)));
     }
 
     /** Returns the latest clients that brokers have kept out at this proxy, and that belong to no known application. */

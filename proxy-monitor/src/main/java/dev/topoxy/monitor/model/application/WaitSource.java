@@ -2,7 +2,7 @@ package dev.topoxy.monitor.model.application;
 
 import dev.topoxy.monitor.model.restore.GroupReaders;
 import dev.topoxy.monitor.observe.activity.GroupWaits;
-import dev.topoxy.monitor.observe.broker.Obstacles;
+import dev.topoxy.monitor.observe.broker.BrokerObstacles;
 import java.util.List;
 
 /**
@@ -14,7 +14,7 @@ public interface WaitSource {
     /** Returns what the connections of an application have spent the last seconds on. */
     GroupWaits waits(String groupId);
 
-    Obstacles obstacles(String groupId);
+    BrokerObstacles obstacles(String groupId);
 
     GroupReaders readers(String groupId);
 

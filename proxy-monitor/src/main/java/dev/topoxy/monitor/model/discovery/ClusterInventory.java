@@ -5,7 +5,7 @@ import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.monitor.observe.group.Membership;
 import dev.topoxy.monitor.observe.offset.BrokerQueries;
-import dev.topoxy.monitor.observe.offset.GroupFacts;
+import dev.topoxy.monitor.observe.offset.ObservedOffsets;
 import dev.topoxy.monitor.observe.offset.PolledOffsets;
 import java.io.IOException;
 import java.util.HashSet;
@@ -33,12 +33,12 @@ public final class ClusterInventory {
     private static final int PARTITIONS_PER_BATCH = 2_000;
 
     private final GroupScan scan;
-    private final Set<Gap> gaps;
+    private final Set<DiscoveryGap> gaps;
     private final Map<String, DiscoveredGroup> groups = new TreeMap<>();
     private final Map<String, Integer> partitions;
 
     /** An application with its offsets. */
-    public record Item(String id, DiscoveredGroup group, GroupFacts offsets) {}
+    public record Item(String id, DiscoveredGroup group, ObservedOffsets offsets) {}
 
     /**
      * Finds the applications.
@@ -61,12 +61,12 @@ public final class ClusterInventory {
                 .collect(Collectors.toSet()));
 
         // The rights tell whether an empty list is true.
-        gaps.remove(Gap.NO_GROUPS);
+        gaps.remove(DiscoveryGap.NO_GROUPS);
         if (wanted.isEmpty() && !cluster.listsAllGroups()) {
-            gaps.add(Gap.HIDDEN_GROUPS);
+            gaps.add(DiscoveryGap.HIDDEN_GROUPS);
         }
         if (mayHideTopics(cluster, wanted)) {
-            gaps.add(Gap.HIDDEN_TOPICS);
+            gaps.add(DiscoveryGap.HIDDEN_TOPICS);
         }
     }
 
@@ -89,7 +89,7 @@ public final class ClusterInventory {
 
     /** Returns why applications or their topics may be missing, each with its fix. */
     public List<String> gaps() {
-        return gaps.stream().sorted().map(Gap::text).toList();
+        return gaps.stream().sorted().map(DiscoveryGap::text).toList();
     }
 
     /** Asks for the offsets of all applications, and passes them on in batches. */

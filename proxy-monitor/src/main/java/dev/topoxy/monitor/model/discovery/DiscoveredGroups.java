@@ -1,6 +1,6 @@
 package dev.topoxy.monitor.model.discovery;
 
-import dev.topoxy.monitor.observe.offset.GroupFacts;
+import dev.topoxy.monitor.observe.offset.ObservedOffsets;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,8 +20,8 @@ public interface DiscoveredGroups {
         return Optional.empty();
     }
 
-    default GroupFacts offsets(String groupId) {
-        return GroupFacts.NONE;
+    default ObservedOffsets offsets(String groupId) {
+        return ObservedOffsets.NONE;
     }
 
     /** Returns why applications may be missing, each with its fix. Names no group. */

@@ -10,7 +10,7 @@ import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.observe.group.Membership;
 import dev.topoxy.monitor.observe.offset.BrokerQueries;
-import dev.topoxy.monitor.observe.offset.GroupFacts;
+import dev.topoxy.monitor.observe.offset.ObservedOffsets;
 import dev.topoxy.monitor.observe.offset.QueryBudget;
 import dev.topoxy.monitor.share.fleet.Fleet;
 import java.io.IOException;
@@ -51,12 +51,12 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
     private final String cluster;
     private final Fleet fleet;
     private final Supplier<Brokers> connector;
-    private final Gap whenUnreachable;
+    private final DiscoveryGap whenUnreachable;
     private final GroupScan scan;
     private final QueryBudget budget;
     private final TaskQueue queue;
 
-    private volatile Set<Gap> gaps = Set.of(Gap.STARTING);
+    private volatile Set<DiscoveryGap> gaps = Set.of(DiscoveryGap.STARTING);
 
     private @Nullable Brokers brokers;
     private List<Node> nodes = List.of();
@@ -79,7 +79,7 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
         this.fleet = fleet;
         this.budget = queries.budget();
         this.connector = () -> connector.open(maxResponseBytes);
-        this.whenUnreachable = connector.hasCredentials() ? Gap.UNREACHABLE : Gap.NO_CREDENTIALS;
+        this.whenUnreachable = connector.hasCredentials() ? DiscoveryGap.UNREACHABLE : DiscoveryGap.NO_CREDENTIALS;
         this.scan = new GroupScan(queries, fleet::membership, share.part(MonitorHeapParts.DISCOVERY), runner.clock());
         this.queue = runner.newQueue("discovery-" + cluster);
     }
@@ -119,7 +119,7 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
             disconnect();
             failures++;
             if (!queue.isClosed()) {
-                report(Set.of(isOfLogin(e) ? Gap.LOGIN_FAILED : whenUnreachable), " Cause: " + e);
+                report(Set.of(isOfLogin(e) ? DiscoveryGap.LOGIN_FAILED : whenUnreachable), " Cause: " + e);
             }
         }
     }
@@ -131,9 +131,9 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
                 .anyMatch(cause -> cause instanceof AuthenticationException || cause instanceof LoginException);
     }
 
-    private void report(Set<Gap> next, String cause) {
+    private void report(Set<DiscoveryGap> next, String cause) {
         next.stream()
-                .filter(gap -> gap != Gap.NO_GROUPS && !gaps.contains(gap))
+                .filter(gap -> gap != DiscoveryGap.NO_GROUPS && !gaps.contains(gap))
                 .forEach(gap -> log.warn("Cluster {}: {}{}", cluster, gap.text(), cause));
         gaps = Set.copyOf(next);
     }
@@ -170,13 +170,13 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
     }
 
     @Override
-    public GroupFacts offsets(String groupId) {
+    public ObservedOffsets offsets(String groupId) {
         return scan.offsets().find(groupId);
     }
 
     @Override
     public List<String> gaps() {
-        return gaps.stream().sorted().map(Gap::text).toList();
+        return gaps.stream().sorted().map(DiscoveryGap::text).toList();
     }
 
     /** Stops asking. Closes the connections and releases the heap share in the background. */

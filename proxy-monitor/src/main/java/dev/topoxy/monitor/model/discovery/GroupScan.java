@@ -52,7 +52,7 @@ final class GroupScan {
     private final Function<String, Membership> proxied;
     private final ModelClock clock;
 
-    private final EnumSet<Gap> listingGaps = EnumSet.noneOf(Gap.class);
+    private final EnumSet<DiscoveryGap> listingGaps = EnumSet.noneOf(DiscoveryGap.class);
     private long groupsDueAt;
     private long topicsDueAt;
     private long topicsListedAt;
@@ -98,7 +98,7 @@ final class GroupScan {
     }
 
     /** Runs a round, and returns what may be missing from the results. Blocks. */
-    Set<Gap> run(ClusterQueries cluster) {
+    Set<DiscoveryGap> run(ClusterQueries cluster) {
         if (clock.nanoTime() - groupsDueAt >= 0) {
             listGroups(cluster);
         }
@@ -109,13 +109,13 @@ final class GroupScan {
         }
         described.forEach(this::measure);
         poll(cluster, described);
-        Set<Gap> gaps = EnumSet.copyOf(listingGaps);
-        all().forEach(group -> Gap.of(group.result()).ifPresent(gaps::add));
+        Set<DiscoveryGap> gaps = EnumSet.copyOf(listingGaps);
+        all().forEach(group -> DiscoveryGap.of(group.result()).ifPresent(gaps::add));
         if (!hasTopics) {
-            gaps.add(Gap.NO_TOPICS);
+            gaps.add(DiscoveryGap.NO_TOPICS);
         }
         if (!hasPartitions) {
-            gaps.add(Gap.UNANSWERED);
+            gaps.add(DiscoveryGap.UNANSWERED);
         }
         return gaps;
     }
@@ -126,10 +126,10 @@ final class GroupScan {
      * @param matters the groups of which it is a gap that they could not be described
      * @return what may be missing from the results
      */
-    Set<Gap> runOnce(ClusterQueries cluster, Predicate<String> matters) {
+    Set<DiscoveryGap> runOnce(ClusterQueries cluster, Predicate<String> matters) {
         listGroups(cluster);
         describeAll(cluster, all().toList());
-        if (listingGaps.contains(Gap.UNANSWERED) || all().anyMatch(GroupScan::isUnanswered)) {
+        if (listingGaps.contains(DiscoveryGap.UNANSWERED) || all().anyMatch(GroupScan::isUnanswered)) {
             listGroups(cluster);
             describeAll(
                     cluster,
@@ -137,12 +137,14 @@ final class GroupScan {
                             .toList());
         }
         listTopics(cluster);
-        Set<Gap> gaps = EnumSet.copyOf(listingGaps);
+        Set<DiscoveryGap> gaps = EnumSet.copyOf(listingGaps);
         all().filter(group -> matters.test(group.id()))
-                .flatMap(group -> isUnanswered(group) ? Stream.of(Gap.UNANSWERED) : Gap.of(group.result()).stream())
+                .flatMap(group -> isUnanswered(group)
+                        ? Stream.of(DiscoveryGap.UNANSWERED)
+                        : DiscoveryGap.of(group.result()).stream())
                 .forEach(gaps::add);
         if (!hasTopics) {
-            gaps.add(Gap.NO_TOPICS);
+            gaps.add(DiscoveryGap.NO_TOPICS);
         }
         return gaps;
     }
@@ -170,14 +172,14 @@ final class GroupScan {
                     listed(id, listing, now);
                 });
             } catch (IOException e) {
-                listingGaps.add(Gap.UNANSWERED);
+                listingGaps.add(DiscoveryGap.UNANSWERED);
             }
         }
         // A group of a broker that does not respond may still exist.
-        if (!listingGaps.contains(Gap.UNANSWERED)) {
+        if (!listingGaps.contains(DiscoveryGap.UNANSWERED)) {
             gone.forEach(this::remove);
             if (visible == 0) {
-                listingGaps.add(Gap.NO_GROUPS);
+                listingGaps.add(DiscoveryGap.NO_GROUPS);
             }
         }
     }
@@ -187,7 +189,7 @@ final class GroupScan {
         if (known != null) {
             known.listed(listing, now);
         } else if (id.length() <= MAX_ID_CHARS && !groups.tryPut(id, new ListedGroup(id, listing, now))) {
-            listingGaps.add(Gap.NO_MEMORY);
+            listingGaps.add(DiscoveryGap.NO_MEMORY);
         }
     }
 
@@ -199,7 +201,7 @@ final class GroupScan {
     /** Charges the heap share for what was learned about a group, without evicting others. */
     private void measure(ListedGroup group) {
         if (!groups.tryPut(group.id(), group)) {
-            listingGaps.add(Gap.NO_MEMORY);
+            listingGaps.add(DiscoveryGap.NO_MEMORY);
             remove(group.id());
         }
     }

@@ -6,7 +6,7 @@ import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.Roster;
-import dev.topoxy.filters.group.classic.ClassicDescription;
+import dev.topoxy.filters.group.classic.ClassicGroupDescription;
 import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.monitor.observe.group.Membership;
@@ -149,7 +149,7 @@ final class ListedGroup {
      * @return false if it is empty or its stream threads rebalance, so that only its commits can tell what it reads
      */
     boolean described(DescribeGroupsResponseData.DescribedGroup group, Instant time, long now) {
-        Optional<ClassicDescription> stable = ClassicDescription.of(group);
+        Optional<ClassicGroupDescription> stable = ClassicGroupDescription.of(group);
         if (stable.filter(members -> members.kind() != GroupKind.STREAMS).isPresent()) {
             isOther(now);
         } else if (stable.isPresent()) {

@@ -1,6 +1,6 @@
 package dev.topoxy.monitor.model.member;
 
-import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.monitor.model.member.MemberHistory.Client;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,7 +14,7 @@ import java.time.Instant;
  */
 record MemberChange(
         Type type,
-        Trigger trigger,
+        RebalanceTrigger trigger,
         Client client,
         String member,
         Instant time,

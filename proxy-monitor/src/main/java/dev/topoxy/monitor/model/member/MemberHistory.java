@@ -1,7 +1,7 @@
 package dev.topoxy.monitor.model.member;
 
 import dev.topoxy.filters.group.Member;
-import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.group.RebalanceTrigger;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -85,7 +85,7 @@ public record MemberHistory(List<Run> runs, List<Rejoin> rejoins) {
             Instant start,
             Instant joined,
             Instant end,
-            Optional<Trigger> left) {
+            Optional<RebalanceTrigger> left) {
 
         /** A thread that replaces another may join shortly before that one leaves. */
         private static final Duration OVERLAP = Duration.ofSeconds(2);
@@ -110,7 +110,7 @@ public record MemberHistory(List<Run> runs, List<Rejoin> rejoins) {
                     && start.isAfter(earlier.start.plus(SAME_REBALANCE));
         }
 
-        Run until(Instant time, Optional<Trigger> reason) {
+        Run until(Instant time, Optional<RebalanceTrigger> reason) {
             return new Run(client, member, leavesOnClose, start, joined, time, reason);
         }
 
@@ -120,5 +120,5 @@ public record MemberHistory(List<Run> runs, List<Rejoin> rejoins) {
     }
 
     /** A running client has lost its membership or its tasks, or has asked for a probing rebalance. */
-    public record Rejoin(Client client, Trigger trigger, Instant time) {}
+    public record Rejoin(Client client, RebalanceTrigger trigger, Instant time) {}
 }

@@ -1,6 +1,6 @@
 package dev.topoxy.monitor.model.member;
 
-import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.monitor.model.member.MemberHistory.Rejoin;
 import dev.topoxy.monitor.model.member.MemberHistory.Run;
 import java.time.Duration;
@@ -27,7 +27,7 @@ final class MemberHistoryBuilder {
     private MemberHistoryBuilder() {}
 
     /** Returns the history that the facts tell, with the rejoins of proxies that send no facts. */
-    static MemberHistory of(MemberFacts facts, List<Rejoin> more) {
+    static MemberHistory of(MemberChanges facts, List<Rejoin> more) {
         MemberHistoryBuilder history = new MemberHistoryBuilder();
         facts.changes().forEach(history::add);
         return new MemberHistory(
@@ -49,10 +49,10 @@ final class MemberHistoryBuilder {
         Optional<Run> earlier = last(run -> run.member().equals(change.member()));
         if (change.type() != MemberChange.Type.JOINED) {
             left(change, earlier);
-        } else if (change.trigger() == Trigger.RETURNED) {
+        } else if (change.trigger() == RebalanceTrigger.RETURNED) {
             // With the classic protocol, a client returns under a new member id.
             returned(change, earlier.or(() -> last(run -> run.client().isSameAs(change.client()))));
-        } else if (change.trigger() != Trigger.STARTED) {
+        } else if (change.trigger() != RebalanceTrigger.STARTED) {
             rejoins.add(new Rejoin(change.client(), change.trigger(), change.time()));
         } else if (earlier.isPresent()) {
             returned(change, earlier);
@@ -63,17 +63,17 @@ final class MemberHistoryBuilder {
 
     private void returned(MemberChange join, Optional<Run> earlier) {
         earlier.ifPresent(run -> replace(earlier, run.rejoined(join.member(), join.time())));
-        if (earlier.flatMap(Run::left).equals(Optional.of(Trigger.POLL_TIMEOUT))) {
+        if (earlier.flatMap(Run::left).equals(Optional.of(RebalanceTrigger.POLL_TIMEOUT))) {
             return;
         }
         rejoins.add(earlier.filter(run -> wasTooSlow(run, join))
-                .map(run -> new Rejoin(join.client(), Trigger.POLL_TIMEOUT, run.end()))
-                .orElseGet(() -> new Rejoin(join.client(), Trigger.RETURNED, join.time())));
+                .map(run -> new Rejoin(join.client(), RebalanceTrigger.POLL_TIMEOUT, run.end()))
+                .orElseGet(() -> new Rejoin(join.client(), RebalanceTrigger.RETURNED, join.time())));
     }
 
     /** Returns whether a client that has left without a reason, and now returns, has exceeded its time between polls. */
     private static boolean wasTooSlow(Run run, MemberChange join) {
-        return run.left().equals(Optional.of(Trigger.UNKNOWN))
+        return run.left().equals(Optional.of(RebalanceTrigger.UNKNOWN))
                 && run.end().plus(AT_ONCE).isBefore(join.time())
                 // The client's timer started shortly before the coordinator accepted it.
                 && run.joined().plus(join.maxPollInterval().dividedBy(2)).isBefore(run.end());
@@ -86,7 +86,7 @@ final class MemberHistoryBuilder {
         }
         Run run = earlier.orElseGet(() -> Run.of(leave, Instant.EPOCH));
         replace(earlier, run.until(leave.time(), Optional.of(leave.trigger())));
-        if (leave.trigger() == Trigger.POLL_TIMEOUT) {
+        if (leave.trigger() == RebalanceTrigger.POLL_TIMEOUT) {
             rejoins.add(new Rejoin(run.client(), leave.trigger(), leave.time()));
         }
     }

@@ -9,16 +9,16 @@ import dev.topoxy.filters.group.MemberEvent.Join;
 import dev.topoxy.filters.group.MemberEvent.Origin;
 import dev.topoxy.filters.group.MemberEvent.Profile;
 import dev.topoxy.filters.group.Protocol;
-import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.model.member.MemberHistory.Client;
 import dev.topoxy.monitor.model.member.MemberHistory.Rejoin;
 import dev.topoxy.monitor.model.member.MemberHistory.Run;
 import dev.topoxy.monitor.observe.group.Membership;
-import dev.topoxy.monitor.observe.group.Retention;
+import dev.topoxy.monitor.observe.group.RetentionPeriods;
 import dev.topoxy.monitor.share.fleet.Fleet;
-import dev.topoxy.monitor.share.fleet.Shared;
+import dev.topoxy.monitor.share.fleet.SharedSection;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -49,25 +49,25 @@ public final class MemberLog {
      * @param runs for proxies of older releases, which exchange runs and rejoins instead of single joins and leaves
      * @param settled older proxies cannot read a section without it
      */
-    record Section(Optional<MemberFacts> facts, List<Run> runs, List<Rejoin> rejoins, Instant settled) {}
+    record Section(Optional<MemberChanges> facts, List<Run> runs, List<Rejoin> rejoins, Instant settled) {}
 
-    private final BoundedMap<String, MemberFacts> groups;
-    private final Shared<Section> elsewhere;
+    private final BoundedMap<String, MemberChanges> groups;
+    private final SharedSection<Section> elsewhere;
     private final InstantSource clock;
 
     /** Creates a log that listens to the groups of a fleet. */
     public MemberLog(Fleet fleet, HeapShare groupsShare, ModelClock clock) {
-        this.groups =
-                BoundedMap.firstCome(groupsShare.part(MonitorHeapParts.RESTARTS), Retention.RECENT, clock::nanoTime);
+        this.groups = BoundedMap.firstCome(
+                groupsShare.part(MonitorHeapParts.RESTARTS), RetentionPeriods.RECENT, clock::nanoTime);
         this.clock = clock;
-        this.elsewhere = fleet.share("turnover", Section.class, new Shared.Source<>(this::section));
+        this.elsewhere = fleet.share("turnover", Section.class, new SharedSection.Source<>(this::section));
         fleet.groups().subscribe(this::record);
     }
 
-    private MemberFacts facts(String group, List<Section> sections) {
-        Stream<MemberFacts> others =
-                sections.stream().map(section -> section.facts.orElseGet(() -> MemberFacts.ofRuns(section.runs)));
-        return MemberFacts.of(
+    private MemberChanges facts(String group, List<Section> sections) {
+        Stream<MemberChanges> others =
+                sections.stream().map(section -> section.facts.orElseGet(() -> MemberChanges.ofRuns(section.runs)));
+        return MemberChanges.of(
                 Stream.concat(Stream.ofNullable(groups.get(group)), others).toList());
     }
 
@@ -83,12 +83,12 @@ public final class MemberLog {
         if (origin.memberId().length() > MAX_CHARS) {
             return;
         }
-        if (event instanceof MemberEvent.Left left && left.trigger() != Trigger.REMOVED) {
+        if (event instanceof MemberEvent.Left left && left.trigger() != RebalanceTrigger.REMOVED) {
             add(origin, departure(origin, MemberChange.Type.LEFT, left.trigger()));
         } else if (event instanceof MemberEvent.Rejected rejected
                 && rejected.error() == Errors.UNKNOWN_MEMBER_ID
                 && origin.protocol() != Protocol.CLASSIC) {
-            add(origin, departure(origin, MemberChange.Type.FENCED, Trigger.UNKNOWN));
+            add(origin, departure(origin, MemberChange.Type.FENCED, RebalanceTrigger.UNKNOWN));
         } else if (event instanceof MemberEvent.Accepted accepted) {
             accepted.join().filter(MemberLog::matters).ifPresent(join -> add(origin, arrival(origin, join)));
         }
@@ -96,8 +96,8 @@ public final class MemberLog {
 
     private static boolean matters(Join join) {
         return join.trigger().isArrival()
-                || join.trigger() == Trigger.PROBING
-                || join.trigger() == Trigger.TASKS_CORRUPTED;
+                || join.trigger() == RebalanceTrigger.PROBING
+                || join.trigger() == RebalanceTrigger.TASKS_CORRUPTED;
     }
 
     private MemberChange arrival(Origin origin, Join join) {
@@ -114,7 +114,7 @@ public final class MemberLog {
                 join.rebalanceTimeout().orElse(Duration.ZERO));
     }
 
-    private MemberChange departure(Origin origin, MemberChange.Type type, Trigger trigger) {
+    private MemberChange departure(Origin origin, MemberChange.Type type, RebalanceTrigger trigger) {
         return new MemberChange(
                 type,
                 trigger,
@@ -134,7 +134,7 @@ public final class MemberLog {
     }
 
     private boolean mayBeMember(Origin origin) {
-        Stream<MemberFacts> others =
+        Stream<MemberChanges> others =
                 elsewhere.all(origin.groupId()).stream().flatMap(section -> section.facts.stream());
         return Stream.concat(Stream.ofNullable(groups.get(origin.groupId())), others)
                 .flatMap(facts -> facts.lastOf(origin.memberId()).stream())
@@ -143,12 +143,13 @@ public final class MemberLog {
                 .isPresent();
     }
 
-    private static boolean isRedundant(MemberFacts known, MemberChange change) {
-        if (change.trigger() != Trigger.STARTED || known.lastOf(change.member()).isPresent()) {
+    private static boolean isRedundant(MemberChanges known, MemberChange change) {
+        if (change.trigger() != RebalanceTrigger.STARTED
+                || known.lastOf(change.member()).isPresent()) {
             return false;
         }
         long siblings = known.changes().stream()
-                .filter(each -> each.trigger() == Trigger.STARTED
+                .filter(each -> each.trigger() == RebalanceTrigger.STARTED
                         && each.time().plus(TOGETHER).isAfter(change.time()))
                 .filter(each -> each.client().isInProcessOf(change.client())
                         && known.lastOf(each.member()).equals(Optional.of(each)))
@@ -185,18 +186,18 @@ public final class MemberLog {
     }
 
     /** Notes the last heartbeats of the members that have joined lately, and forgets what is too old to be part of a loop. */
-    private void noteHeartbeats(String group, MemberFacts all, Membership membership) {
+    private void noteHeartbeats(String group, MemberChanges all, Membership membership) {
         Set<String> members = all.changes().stream().map(MemberChange::member).collect(Collectors.toSet());
         Map<String, Instant> seen = membership.members().stream()
                 .collect(Collectors.toMap(Member::id, Member::lastSeen, (one, other) -> one));
         Instant now = clock.instant();
         Predicate<Instant> isKept =
-                time -> time.isAfter(now.minus(Retention.RECENT)) && !time.isAfter(now.plus(TOGETHER));
+                time -> time.isAfter(now.minus(RetentionPeriods.RECENT)) && !time.isAfter(now.plus(TOGETHER));
         change(group, known -> {
             Map<String, Instant> lastSeen = new HashMap<>(known.lastSeen());
             lastSeen.putAll(seen);
             lastSeen.keySet().retainAll(members);
-            return new MemberFacts(
+            return new MemberChanges(
                     known.changes().stream()
                             .filter(each -> isKept.test(each.time()))
                             .toList(),
@@ -204,10 +205,10 @@ public final class MemberLog {
         });
     }
 
-    private void change(String group, UnaryOperator<MemberFacts> change) {
+    private void change(String group, UnaryOperator<MemberChanges> change) {
         groups.compute(group, known -> {
-            MemberFacts next = change.apply(Objects.requireNonNullElse(known, MemberFacts.NONE));
-            return next.equals(MemberFacts.NONE) ? null : next;
+            MemberChanges next = change.apply(Objects.requireNonNullElse(known, MemberChanges.NONE));
+            return next.equals(MemberChanges.NONE) ? null : next;
         });
     }
 }

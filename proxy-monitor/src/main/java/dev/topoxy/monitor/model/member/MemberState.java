@@ -1,7 +1,7 @@
 package dev.topoxy.monitor.model.member;
 
 import dev.topoxy.filters.group.Member;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.share.fleet.ObservedPeriod;
 import java.time.Duration;
 
@@ -20,13 +20,15 @@ public enum MemberState {
     public static MemberState of(Member member, ObservedPeriod observed) {
         if (member.joiningSince().isPresent()) {
             Duration waited = observed.since(member.joiningSince().get());
-            return Patience.HEARTBEAT.isOverAfter(waited.minus(member.longestJoin())) ? SILENT : JOINING;
+            return DiagnosisTimeouts.HEARTBEAT.isOverAfter(waited.minus(member.longestJoin())) ? SILENT : JOINING;
         }
         // Kafka advises a third of the session timeout at most.
         Duration interval = member.heartbeatInterval()
                 .or(() -> member.sessionTimeout().map(session -> session.dividedBy(3)))
                 .orElse(Duration.ZERO);
-        return observed.since(member.lastSeen()).compareTo(Patience.HEARTBEAT.orLonger(interval.plus(interval))) < 0
+        return observed.since(member.lastSeen())
+                                .compareTo(DiagnosisTimeouts.HEARTBEAT.orLonger(interval.plus(interval)))
+                        < 0
                 ? RUNNING
                 : SILENT;
     }

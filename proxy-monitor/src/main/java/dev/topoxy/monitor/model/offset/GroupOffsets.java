@@ -1,8 +1,8 @@
 package dev.topoxy.monitor.model.offset;
 
-import dev.topoxy.monitor.model.expectation.Patience;
-import dev.topoxy.monitor.observe.offset.GroupFacts.Output;
-import dev.topoxy.monitor.observe.offset.OfPartition;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
+import dev.topoxy.monitor.observe.offset.ObservedOffsets.Output;
+import dev.topoxy.monitor.observe.offset.PartitionScoped;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -82,7 +82,7 @@ public record GroupOffsets(
     public record Stalled(Instant from, Instant to) {}
 
     public GroupOffsets {
-        partitions = partitions.stream().sorted(OfPartition.BY_NAME).toList();
+        partitions = partitions.stream().sorted(PartitionScoped.BY_NAME).toList();
         outputs = List.copyOf(outputs);
     }
 
@@ -240,7 +240,7 @@ public record GroupOffsets(
 
     /** Returns the time without a commit after which a member that has records is blocked. */
     public Duration blockedAfter() {
-        return Patience.BLOCKED.orLonger(commitInterval.multipliedBy(2));
+        return DiagnosisTimeouts.BLOCKED.orLonger(commitInterval.multipliedBy(2));
     }
 
     /** Returns whether all partitions are current, catch up, or have their normal delay. */

@@ -1,7 +1,7 @@
 package dev.topoxy.monitor.model.offset;
 
-import dev.topoxy.monitor.model.expectation.Patience;
-import dev.topoxy.monitor.observe.offset.OfPartition;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
+import dev.topoxy.monitor.observe.offset.PartitionScoped;
 import java.time.Instant;
 
 /**
@@ -25,10 +25,10 @@ public record OffsetBreak(
         long records,
         Instant before,
         Instant at)
-        implements OfPartition {
+        implements PartitionScoped {
 
     public OffsetBreak {
-        OfPartition.check(topic, partition);
+        PartitionScoped.check(topic, partition);
     }
 
     /** Why the offsets broke. */
@@ -65,7 +65,8 @@ public record OffsetBreak(
 
     /** Returns false while the break may still turn out to be a step of a reset. */
     public boolean isSettled(Instant now) {
-        return (cause != Cause.COMMIT_LOST && cause != Cause.RECREATED) || Patience.TRANSIENT.hasPassed(at, now);
+        return (cause != Cause.COMMIT_LOST && cause != Cause.RECREATED)
+                || DiagnosisTimeouts.TRANSIENT.hasPassed(at, now);
     }
 
     /** Returns this break as a step of a reset, if another step was seen since the application last got further. */

@@ -1,9 +1,9 @@
 package dev.topoxy.monitor.model.offset;
 
-import dev.topoxy.monitor.model.expectation.Patience;
-import dev.topoxy.monitor.observe.offset.OfPartition;
-import dev.topoxy.monitor.observe.offset.PartitionFacts.Log;
-import dev.topoxy.monitor.observe.offset.PartitionFacts.Loss;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
+import dev.topoxy.monitor.observe.offset.ObservedPartition.Log;
+import dev.topoxy.monitor.observe.offset.ObservedPartition.Loss;
+import dev.topoxy.monitor.observe.offset.PartitionScoped;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -33,7 +33,7 @@ import java.util.OptionalLong;
  * @param timeliness whether the records wait for longer than is normal for their topic
  * @param blockage present if the partition is blocked
  * @param openTransaction present if it is held
- * @param loss only for older proxies; see {@link Ledger}
+ * @param loss only for older proxies; see {@link PositionHistory}
  */
 public record PartitionOffsets(
         String topic,
@@ -57,10 +57,10 @@ public record PartitionOffsets(
         Optional<Blockage> blockage,
         Optional<OpenTransaction> openTransaction,
         Optional<Loss> loss)
-        implements OfPartition {
+        implements PartitionScoped {
 
     public PartitionOffsets {
-        OfPartition.check(topic, partition);
+        PartitionScoped.check(topic, partition);
     }
 
     /**
@@ -130,7 +130,7 @@ public record PartitionOffsets(
         CATCHING_UP,
         /** They wait for longer, and nothing shows that they are being caught up. */
         LATE,
-        /** They have been late for {@link Patience#WAITING}, which is always a problem. */
+        /** They have been late for {@link DiagnosisTimeouts#WAITING}, which is always a problem. */
         LATE_FOR_LONG,
         /** Their offsets or their age are unknown, or the rhythm of their group. */
         UNKNOWN

@@ -1,7 +1,7 @@
 package dev.topoxy.monitor.model.offset;
 
-import dev.topoxy.monitor.model.expectation.Patience;
-import dev.topoxy.monitor.observe.offset.PartitionFacts.Commit;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
+import dev.topoxy.monitor.observe.offset.ObservedPartition.Commit;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -52,7 +52,8 @@ public record PartitionTime(long millis, Instant since, Optional<Jump> jump) {
         long now = commit.since().toEpochMilli();
         // A clock that is always ahead, at a producer or here, makes no jump.
         long usualLead = advances ? Math.max(0, millis - Math.min(since.toEpochMilli(), now)) : 0;
-        boolean jumps = Patience.STREAM_TIME.isOverAfter(Duration.ofMillis(commit.streamTime() - now - usualLead));
+        boolean jumps =
+                DiagnosisTimeouts.STREAM_TIME.isOverAfter(Duration.ofMillis(commit.streamTime() - now - usualLead));
         Jump next = new Jump(
                 advances ? previous : Math.min(start, commit.offset()),
                 commit.offset(),
@@ -68,6 +69,6 @@ public record PartitionTime(long millis, Instant since, Optional<Jump> jump) {
     /** Returns the jump whose timestamp is still in the future. One that nobody saw shows in a time that stands. */
     public Optional<Jump> jumpAhead(Instant now) {
         return jump.filter(last -> last.millis > now.toEpochMilli())
-                .filter(last -> last.wasSeen || Patience.STREAM_TIME.hasPassed(since, now));
+                .filter(last -> last.wasSeen || DiagnosisTimeouts.STREAM_TIME.hasPassed(since, now));
     }
 }

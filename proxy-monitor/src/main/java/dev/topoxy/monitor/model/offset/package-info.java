@@ -1,6 +1,6 @@
 /**
  * Immutable results about the offsets of a group: its lag and state in each partition ({@link GroupOffsets}), and where
- * it has skipped or repeated records ({@link Ledger}). The package {@code progress} computes them.
+ * it has skipped or repeated records ({@link PositionHistory}). The package {@code progress} computes them.
  */
 @NullMarked
 package dev.topoxy.monitor.model.offset;

@@ -5,21 +5,21 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
-import dev.topoxy.monitor.model.offset.Ledger;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
-import dev.topoxy.monitor.observe.group.Retention;
-import dev.topoxy.monitor.observe.offset.GroupFacts;
+import dev.topoxy.monitor.model.offset.PositionHistory;
+import dev.topoxy.monitor.observe.group.RetentionPeriods;
+import dev.topoxy.monitor.observe.offset.ClockReading;
+import dev.topoxy.monitor.observe.offset.ObservedOffsets;
+import dev.topoxy.monitor.observe.offset.ObservedPartition;
 import dev.topoxy.monitor.observe.offset.OffsetFeature;
 import dev.topoxy.monitor.observe.offset.OffsetQuestions;
 import dev.topoxy.monitor.observe.offset.OffsetTracker;
-import dev.topoxy.monitor.observe.offset.PartitionFacts;
-import dev.topoxy.monitor.observe.offset.Uptime;
 import dev.topoxy.monitor.share.checkpoint.Checkpoints;
 import dev.topoxy.monitor.share.fleet.Fleet;
 import dev.topoxy.monitor.share.fleet.Mode;
-import dev.topoxy.monitor.share.fleet.Shared;
+import dev.topoxy.monitor.share.fleet.SharedSection;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -46,12 +46,12 @@ public final class ClusterOffsets {
     private final OffsetTracker tracker;
     private final Fleet fleet;
     private final Mode mode;
-    private final Shared<GroupFacts> shared;
-    private final Shared<GroupOffsets> sharedByOlder;
+    private final SharedSection<ObservedOffsets> shared;
+    private final SharedSection<GroupOffsets> sharedByOlder;
     private final BoundedMap<String, GroupProgress> progress;
-    private final Ledgers ledgers;
+    private final PositionHistories positionHistories;
 
-    private final GroupRecall recall;
+    private final ProgressRecovery recall;
     private final int maxPartitions;
     private Map<String, OffsetQuestions> questions = new HashMap<>();
     private volatile Function<String, Optional<GroupOffsets>> exported = group -> Optional.empty();
@@ -67,15 +67,15 @@ public final class ClusterOffsets {
         this.fleet = fleet;
         this.mode = mode;
         HeapShare share = groups.part(MonitorHeapParts.PROGRESS);
-        this.progress = BoundedMap.firstCome(share, Retention.RECENT, clock::nanoTime);
-        this.ledgers = new Ledgers(groups.part(MonitorHeapParts.LEDGERS), clock);
+        this.progress = BoundedMap.firstCome(share, RetentionPeriods.RECENT, clock::nanoTime);
+        this.positionHistories = new PositionHistories(groups.part(MonitorHeapParts.POSITION_HISTORIES), clock);
 
-        this.recall = new GroupRecall(tracker, fleet, mode, share, clock);
+        this.recall = new ProgressRecovery(tracker, fleet, mode, share, clock);
         this.maxPartitions = (int) Math.min(Integer.MAX_VALUE, share.capacity() / SHARE_BYTES_PER_PARTITION);
         shared = fleet.share(
                 "offset-facts",
-                GroupFacts.class,
-                new Shared.Source<>(tracker::groupIds, tracker::hasOffsets, tracker::find));
+                ObservedOffsets.class,
+                new SharedSection.Source<>(tracker::groupIds, tracker::hasOffsets, tracker::find));
         sharedByOlder = fleet.shareWithOlder(
                 "offsets",
                 GroupOffsets.class,
@@ -94,8 +94,8 @@ public final class ClusterOffsets {
         return tracker.shortage(group).or(() -> progress.shortage(group));
     }
 
-    public Ledger ledger(String group) {
-        return ledgers.find(group).orElse(Ledger.EMPTY);
+    public PositionHistory positionHistory(String group) {
+        return positionHistories.find(group).orElse(PositionHistory.EMPTY);
     }
 
     /** Notes that nobody would get to see the stopped groups that only the brokers know, so that they are not asked for them. */
@@ -105,7 +105,7 @@ public final class ClusterOffsets {
 
     /** Keeps across a restart which groups have offsets, since when their records wait, and their positions. */
     public void keepIn(Checkpoints checkpoints) {
-        ledgers.keepIn(checkpoints);
+        positionHistories.keepIn(checkpoints);
         checkpoints.register("progress", SavedProgress.class, this::toSave, recall::restore);
     }
 
@@ -126,8 +126,8 @@ public final class ClusterOffsets {
     }
 
     /** Returns the offsets of a discovered application that is looked at only once, so that it has no rates. */
-    public static GroupOffsets withoutHistory(Application known, GroupFacts polled) {
-        Uptime now = new Uptime(0, known.time());
+    public static GroupOffsets withoutHistory(Application known, ObservedOffsets polled) {
+        ClockReading now = new ClockReading(0, known.time());
         return new GroupProgress(now.millis())
                 .update(new GroupSituation(known, polled, now), Mode.VIEWER, Integer.MAX_VALUE)
                 .offsets();
@@ -152,18 +152,18 @@ public final class ClusterOffsets {
     public boolean isUnknownToOthers(String group) {
         return !fleet.awaitsFirstSummaries()
                 && fleet.whyGroupsAreMissing().isEmpty()
-                && shared.snapshots(group).stream().allMatch(Shared.Snapshot::old)
-                && sharedByOlder.snapshots(group).stream().allMatch(Shared.Snapshot::old);
+                && shared.snapshots(group).stream().allMatch(SharedSection.Snapshot::old)
+                && sharedByOlder.snapshots(group).stream().allMatch(SharedSection.Snapshot::old);
     }
 
     /** Returns what all proxies have seen of the partitions of a group. */
     public OffsetSources sources(String group) {
-        List<GroupFacts> others = new ArrayList<>();
-        List<GroupFacts> gone = new ArrayList<>();
+        List<ObservedOffsets> others = new ArrayList<>();
+        List<ObservedOffsets> gone = new ArrayList<>();
         shared.snapshots(group).forEach(each -> (each.old() ? gone : others).add(each.value()));
         sharedByOlder
                 .snapshots(group)
-                .forEach(each -> (each.old() ? gone : others).add(ReleasedOffsets.factsOf(each.value())));
+                .forEach(each -> (each.old() ? gone : others).add(OlderProxyOffsets.factsOf(each.value())));
         tracker.deletedAt(group)
                 .ifPresent(time -> List.of(others, gone).forEach(all -> all.replaceAll(each -> each.seenAfter(time))));
         return new OffsetSources(tracker.find(group).orElseGet(tracker::nothingSeen), others, gone);
@@ -187,7 +187,7 @@ public final class ClusterOffsets {
      * @param known all else that is known about it
      * @param polled its facts if it was discovered, so that no proxy has any
      */
-    public GroupOffsets update(Application known, OffsetSources sources, Optional<GroupFacts> polled) {
+    public GroupOffsets update(Application known, OffsetSources sources, Optional<ObservedOffsets> polled) {
         if (polled.isPresent()) {
             return advance(known, polled.get()).offsets();
         }
@@ -203,7 +203,7 @@ public final class ClusterOffsets {
         return result.offsets();
     }
 
-    private GroupProgress.Result advance(Application known, GroupFacts facts) {
+    private GroupProgress.Result advance(Application known, ObservedOffsets facts) {
         GroupSituation group = new GroupSituation(known, facts, tracker.now());
         GroupProgress last = progress.use(known.name());
         GroupProgress next = last == null ? new GroupProgress(group.now().millis()) : last;
@@ -217,7 +217,7 @@ public final class ClusterOffsets {
         } else if (last == null || next.size() != before) {
             progress.put(known.name(), next);
         }
-        ledgers.update(group, result.offsets());
+        positionHistories.update(group, result.offsets());
         return result;
     }
 
@@ -226,15 +226,16 @@ public final class ClusterOffsets {
         Set<TopicPartition> read =
                 offsets.partitions().stream().map(PartitionOffsets::name).collect(Collectors.toSet());
         // They must outlast the older facts of other proxies, which would bring such a partition back.
-        Instant unusedSince =
-                tracker.now().wall().minus(sources.hasOthers() ? Retention.RECENT : Patience.OFFSETS.duration());
+        Instant unusedSince = tracker.now()
+                .wall()
+                .minus(sources.hasOthers() ? RetentionPeriods.RECENT : DiagnosisTimeouts.OFFSETS.duration());
         tracker.forget(
                 group,
                 sources.own().stream()
                         .filter(each -> read.contains(each.name())
                                 ? sources.isSuperseded(each)
                                 : each.lastSeen().isBefore(unusedSince))
-                        .map(PartitionFacts::name)
+                        .map(ObservedPartition::name)
                         .collect(Collectors.toSet()));
     }
 
@@ -249,7 +250,7 @@ public final class ClusterOffsets {
 
     /** Starts to ask the brokers for what the updates since the last call have found missing. Does not block. */
     public void askBrokers() {
-        tracker.takeToolDeletions(ledgers::deletedByTool);
+        tracker.takeToolDeletions(positionHistories::deletedByTool);
         Map<String, OffsetQuestions> open = questions;
         questions = new HashMap<>();
         feature.tick(fleet::hasMembers, open);

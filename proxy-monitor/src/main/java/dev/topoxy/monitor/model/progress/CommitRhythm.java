@@ -1,7 +1,7 @@
 package dev.topoxy.monitor.model.progress;
 
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -20,10 +20,10 @@ record CommitRhythm(Duration usualWait, boolean isKnown, Duration waitWhileFetch
     static CommitRhythm of(UsualDuration waits, UsualDuration waitsWhileFetching) {
         Duration longest = waitsWhileFetching.longest();
         return new CommitRhythm(
-                waits.isKnown() ? waits.usual() : Patience.COMMIT.orLonger(waits.longest()),
+                waits.isKnown() ? waits.usual() : DiagnosisTimeouts.COMMIT.orLonger(waits.longest()),
                 waits.isKnown(),
                 // A consumer may leave its last records uncommitted until more arrive, which can take hours.
-                Collections.min(List.of(longest, Patience.BUSY.duration())));
+                Collections.min(List.of(longest, DiagnosisTimeouts.BUSY.duration())));
     }
 
     /** Returns whether the group keeps fetching between commits that are too far apart to show its rate. */
@@ -33,7 +33,7 @@ record CommitRhythm(Duration usualWait, boolean isKnown, Duration waitWhileFetch
 
     /** Returns the time within which a commit is due. Sparse input makes an interval look shorter than it is. */
     Duration interval() {
-        return Patience.COMMIT.orLonger(usualWait);
+        return DiagnosisTimeouts.COMMIT.orLonger(usualWait);
     }
 
     /** Returns the time after a commit from which the next one is late. */
@@ -45,14 +45,14 @@ record CommitRhythm(Duration usualWait, boolean isKnown, Duration waitWhileFetch
      * Returns the time without a commit after which a member is blocked. Some commit only every few minutes. A wait is
      * only measured at each diagnosis, so the time between two of those is added.
      *
-     * @param keepsFetching whether the partition was fetched within {@link Patience#OFFSETS}
+     * @param keepsFetching whether the partition was fetched within {@link DiagnosisTimeouts#OFFSETS}
      */
     Duration blockedAfter(boolean keepsFetching) {
         if (keepsFetching && !isKnown) {
-            return Patience.BUSY.orLonger(usualWait.plus(usualWait));
+            return DiagnosisTimeouts.BUSY.orLonger(usualWait.plus(usualWait));
         }
         Duration wait = keepsFetching ? Collections.max(List.of(usualWait, waitWhileFetching)) : usualWait;
-        return Patience.BLOCKED.orLonger(wait.plus(wait).plus(Application.INTERVAL));
+        return DiagnosisTimeouts.BLOCKED.orLonger(wait.plus(wait).plus(Application.INTERVAL));
     }
 
     /** Returns the milliseconds over which rates are averaged, which cover two commits of most groups. */

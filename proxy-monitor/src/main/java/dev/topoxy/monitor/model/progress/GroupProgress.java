@@ -2,15 +2,15 @@ package dev.topoxy.monitor.model.progress;
 
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.model.progress.PartitionProgress.Condition;
 import dev.topoxy.monitor.model.progress.PartitionProgress.Move;
-import dev.topoxy.monitor.observe.offset.GroupFacts;
+import dev.topoxy.monitor.observe.offset.ClockReading;
+import dev.topoxy.monitor.observe.offset.ObservedOffsets;
+import dev.topoxy.monitor.observe.offset.ObservedPartition;
 import dev.topoxy.monitor.observe.offset.OffsetQuestions;
-import dev.topoxy.monitor.observe.offset.PartitionFacts;
-import dev.topoxy.monitor.observe.offset.Uptime;
 import dev.topoxy.monitor.share.fleet.Mode;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,7 +37,7 @@ final class GroupProgress {
     private final long createdAt;
     private final Map<TopicPartition, PartitionProgress> partitions = new HashMap<>();
     private final Map<String, List<String>> companions = new HashMap<>();
-    private final Habits habits = new Habits();
+    private final LearnedBaselines baselines = new LearnedBaselines();
     private JobSchedule schedule = JobSchedule.NONE;
 
     /** What waited before this proxy started, until the offsets of its partition are known. */
@@ -47,9 +47,9 @@ final class GroupProgress {
     private boolean isShareGroup;
     private boolean commits;
     private boolean committedBeforeStart;
-    private long stalledFrom = Uptime.NEVER;
-    private long stalledTo = Uptime.NEVER;
-    private long resetAt = Uptime.NEVER;
+    private long stalledFrom = ClockReading.NEVER;
+    private long stalledTo = ClockReading.NEVER;
+    private long resetAt = ClockReading.NEVER;
 
     /**
      * The result of an update.
@@ -83,14 +83,14 @@ final class GroupProgress {
     }
 
     /** Adds what an earlier run of this proxy has learned. */
-    synchronized void restore(SavedProgress saved, Uptime now) {
+    synchronized void restore(SavedProgress saved, ClockReading now) {
         addPast(saved.waiting());
         saved.companions().forEach(companions::putIfAbsent);
         committedBeforeStart = saved.commits();
         saved.normalDelays()
-                .forEach(
-                        (topic, normal) -> habits.restore(new Habit(Habit.Kind.DELAY, topic, normal, now.wall()), now));
-        saved.habits().forEach(habit -> habits.restore(habit, now));
+                .forEach((topic, normal) -> baselines.restore(
+                        new LearnedBaseline(LearnedBaseline.Kind.DELAY, topic, normal, now.wall()), now));
+        saved.habits().forEach(baseline -> baselines.restore(baseline, now));
         saved.job().ifPresent(job -> schedule = job.schedule(now));
     }
 
@@ -102,7 +102,7 @@ final class GroupProgress {
     }
 
     /** Returns what a checkpoint must keep, or empty if no offset is known. */
-    synchronized Optional<SavedProgress> toSave(Uptime now) {
+    synchronized Optional<SavedProgress> toSave(ClockReading now) {
         Map<TopicPartition, WaitingRecords> waiting = new HashMap<>(earlier);
         partitions.forEach(
                 (name, progress) -> WaitingRecords.of(name, progress, now).ifPresent(each -> waiting.put(name, each)));
@@ -114,7 +114,7 @@ final class GroupProgress {
                         List.copyOf(waiting.values()),
                         companions,
                         Map.of(),
-                        habits.list(now),
+                        baselines.list(now),
                         SavedProgress.Job.of(schedule, now)))
                 : Optional.empty();
     }
@@ -122,8 +122,9 @@ final class GroupProgress {
     /** Adds the latest observations, and assesses each partition. */
     synchronized Result update(GroupSituation seen, Mode mode, int maxPartitions) {
         Duration followedFor = Duration.ofMillis(seen.now().millis() - createdAt);
-        GroupSituation group =
-                committedBeforeStart && !Patience.BEFORE_START.isOverAfter(followedFor) ? seen.withCommits() : seen;
+        GroupSituation group = committedBeforeStart && !DiagnosisTimeouts.BEFORE_START.isOverAfter(followedFor)
+                ? seen.withCommits()
+                : seen;
         commits = group.commits();
         hasHadMembers = group.hasHadMembers();
         isShareGroup = group.isShareGroup();
@@ -140,28 +141,28 @@ final class GroupProgress {
                 .keySet()
                 .retainAll(read.stream().map(each -> each.name().topic()).collect(Collectors.toSet()));
 
-        habits.expire(group.now().millis());
-        CommitRhythm rhythm = habits.rhythm();
+        baselines.expire(group.now().millis());
+        CommitRhythm rhythm = baselines.rhythm();
         List<Wait> waits = new ArrayList<>();
         List<PartitionFigures> figures = read.stream()
                 .map(each -> update(each, group, rhythm, waits::add))
                 .toList();
         waits.stream()
                 .reduce(Wait::max)
-                .ifPresent(wait -> habits.committed(
+                .ifPresent(wait -> baselines.committed(
                         wait.whileReading, wait.whileFetching, wait.wasBlocked, group.observedUntil()));
         // A Streams application is meant to run all the time, unless its operator says otherwise.
         schedule = group.isStreams()
                 ? JobSchedule.NONE
                 : schedule.after(
-                        read.stream().mapToLong(ReadPartition::readAt).max().orElse(Uptime.NEVER),
+                        read.stream().mapToLong(ReadPartition::readAt).max().orElse(ClockReading.NEVER),
                         group.observedUntil(),
                         // What had waited at the start of the first run is unknown.
                         start -> group.hasEndedCleanly()
                                 && (start <= createdAt
                                         || figures.stream().allMatch(each -> each.isProcessedUntil(start))));
 
-        boolean mayWait = earlier.isEmpty() && !Patience.OFFSETS.isOverAfter(followedFor);
+        boolean mayWait = earlier.isEmpty() && !DiagnosisTimeouts.OFFSETS.isOverAfter(followedFor);
         return new Result(
                 snapshot(figures, group, rhythm, read.size() < selected.size()),
                 sources -> new MissingOffsets(group, rhythm, sources).questions(figures, mayWait),
@@ -176,7 +177,8 @@ final class GroupProgress {
             // A group that keeps up has passed the first records with its next commit.
             boolean isOverdue = each.minimumBacklog()
                     .filter(backlog -> backlog.overdue() > 0
-                            && Patience.COMMIT.isOverAfter(backlog.age().minus(Application.INTERVAL)))
+                            && DiagnosisTimeouts.COMMIT.isOverAfter(
+                                    backlog.age().minus(Application.INTERVAL)))
                     .isPresent();
             if (isOverdue && progress.isAmongFirstRecords() && !progress.isDated()) {
                 progress.markDated();
@@ -190,22 +192,23 @@ final class GroupProgress {
     private PartitionFigures update(
             ReadPartition partition, GroupSituation group, CommitRhythm rhythm, Consumer<Wait> waits) {
         PartitionProgress progress = partitions.computeIfAbsent(partition.name(), first -> new PartitionProgress());
-        Position position = Position.of(partition.facts(), group.commits());
+        ProcessedOffset position = ProcessedOffset.of(partition.facts(), group.commits());
         long waitingSince = progress.since(Condition.WAITING);
         long unprocessedSince = progress.since(Condition.WAITING, Condition.READING);
         long fetchedSince = progress.since(Condition.WAITING, Condition.FETCHED);
         long uncommittedSince = progress.since(Condition.BEFORE_FIRST_COMMIT);
         // The first wait after a restart is only seen in part, and must not shorten a long rhythm.
-        boolean isSeenInPart =
-                Patience.BLOCKED.isOverAfter(rhythm.usualWait()) && progress.advancedAt() == Uptime.NEVER;
+        boolean isSeenInPart = DiagnosisTimeouts.BLOCKED.isOverAfter(rhythm.usualWait())
+                && progress.advancedAt() == ClockReading.NEVER;
         Move move = progress.move(partition, position, group);
-        if (uncommittedSince != Uptime.NEVER
+        if (uncommittedSince != ClockReading.NEVER
                 && group.lastCommitOfReader(partition.facts()).isPresent()) {
             // Until now, its fetches have counted as progress.
             waits.accept(new Wait(Math.max(0, group.observedUntil() - uncommittedSince), 0, false));
         }
         if (move == Move.ADVANCED) {
-            long patience = rhythm.blockedAfter(fetchedSince != Uptime.NEVER).toMillis();
+            long patience =
+                    rhythm.blockedAfter(fetchedSince != ClockReading.NEVER).toMillis();
             if (position.isCommit() && group.application().observed().isComplete()) {
                 long unprocessed = untilMove(progress, unprocessedSince);
                 long fetched = untilMove(progress, fetchedSince);
@@ -213,7 +216,8 @@ final class GroupProgress {
                     waits.accept(new Wait(unprocessed, fetched, unprocessed >= patience));
                 }
             }
-            Duration waited = Duration.ofMillis(waitingSince == Uptime.NEVER ? 0 : progress.movedAt() - waitingSince);
+            Duration waited =
+                    Duration.ofMillis(waitingSince == ClockReading.NEVER ? 0 : progress.movedAt() - waitingSince);
             if (waited.compareTo(rhythm.interval()) > 0) {
                 stalledFrom = waitingSince < stalledTo ? Math.min(stalledFrom, waitingSince) : waitingSince;
                 stalledTo = Math.max(stalledTo, progress.movedAt());
@@ -231,18 +235,18 @@ final class GroupProgress {
         // The next sample of the log forgets when the processed records have arrived.
         OptionalLong delay =
                 move == Move.ADVANCED && position.isCommit() ? progress.waitOfLastRecord() : OptionalLong.empty();
-        PartitionFigures figures = new PartitionFigures(partition, position, progress, group, rhythm, habits);
+        PartitionFigures figures = new PartitionFigures(partition, position, progress, group, rhythm, baselines);
         String topic = partition.facts().topic();
         PartitionConditions.note(figures, position, move, group);
         if (delay.isPresent()
                 && figures.trend().filter(PartitionOffsets.Trend::grows).isEmpty()) {
-            habits.processed(topic, delay.getAsLong(), progress.movedAt());
+            baselines.processed(topic, delay.getAsLong(), progress.movedAt());
         }
         partition
                 .facts()
                 .fetch()
                 .flatMap(progress::takeCommittedTransaction)
-                .ifPresent(ended -> habits.transactionCommitted(topic, ended.from(), ended.to()));
+                .ifPresent(ended -> baselines.transactionCommitted(topic, ended.from(), ended.to()));
         if (figures.isKnown()) {
             Optional.ofNullable(earlier.remove(partition.name())).ifPresent(waiting -> waiting.extend(progress, group));
         }
@@ -251,7 +255,7 @@ final class GroupProgress {
 
     /** Returns for how long a condition had held before a move, while the member made no progress elsewhere either. */
     private static long untilMove(PartitionProgress progress, long since) {
-        return since == Uptime.NEVER
+        return since == ClockReading.NEVER
                 ? 0
                 : Math.max(0, progress.movedAt() - Math.max(since, progress.memberAdvancedAt()));
     }
@@ -282,12 +286,14 @@ final class GroupProgress {
         return judged;
     }
 
-    private List<String> learned(Uptime now) {
+    private List<String> learned(ClockReading now) {
         Optional<String> job = schedule.usualPause()
                 .map(pause -> "It is a job that pauses for about " + HumanReadable.duration(pause) + ".");
         return Stream.concat(
                         job.stream(),
-                        habits.list(now).stream().filter(Habit::isUnusual).map(Habit::sentence))
+                        baselines.list(now).stream()
+                                .filter(LearnedBaseline::isUnusual)
+                                .map(LearnedBaseline::sentence))
                 .toList();
     }
 
@@ -296,10 +302,11 @@ final class GroupProgress {
 
         boolean runsElsewhere = runsElsewhere(all, group, rhythm);
         List<PartitionAssessment> judged = assess(all, group, rhythm, runsElsewhere);
-        GroupFacts facts = group.facts();
-        Uptime now = group.now();
-        Optional<String> whyIncomplete =
-                isCut ? Optional.of(GroupFacts.TOO_MANY) : facts.whyUnknown().filter(any -> facts.incomplete());
+        ObservedOffsets facts = group.facts();
+        ClockReading now = group.now();
+        Optional<String> whyIncomplete = isCut
+                ? Optional.of(ObservedOffsets.TOO_MANY)
+                : facts.whyUnknown().filter(any -> facts.incomplete());
         return new GroupOffsets(
                 judged.stream().map(PartitionAssessment::snapshot).toList(),
                 facts.outputs(),
@@ -331,7 +338,7 @@ final class GroupProgress {
         }
         Optional<Instant> lastFetch = all.stream()
                 .flatMap(each -> each.partition().facts().fetch().stream())
-                .map(PartitionFacts.Fetch::at)
+                .map(ObservedPartition.Fetch::at)
                 .max(Comparator.naturalOrder());
         return Optional.of(new GroupOffsets.WithoutMembers(lastFetch, rhythm.blockedAfter(true)));
     }

@@ -5,14 +5,14 @@ import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.member.MemberState;
 import dev.topoxy.monitor.model.restore.Restore;
 import dev.topoxy.monitor.observe.group.Membership;
-import dev.topoxy.monitor.observe.offset.GroupFacts;
-import dev.topoxy.monitor.observe.offset.PartitionFacts;
-import dev.topoxy.monitor.observe.offset.PartitionFacts.Request;
-import dev.topoxy.monitor.observe.offset.Uptime;
+import dev.topoxy.monitor.observe.offset.ClockReading;
+import dev.topoxy.monitor.observe.offset.ObservedOffsets;
+import dev.topoxy.monitor.observe.offset.ObservedPartition;
+import dev.topoxy.monitor.observe.offset.ObservedPartition.Request;
 import dev.topoxy.monitor.share.fleet.ObservedPeriod;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,8 +28,8 @@ import java.util.stream.Collectors;
  */
 final class GroupSituation {
     private final Application application;
-    private final GroupFacts facts;
-    private final Uptime now;
+    private final ObservedOffsets facts;
+    private final ClockReading now;
     private final boolean hasHadMembers;
     private final boolean commits;
     private final Set<MemberState> memberStates;
@@ -41,11 +41,11 @@ final class GroupSituation {
      * @param application all that is known besides the offsets
      * @param facts the merged facts of all proxies
      */
-    GroupSituation(Application application, GroupFacts facts, Uptime now) {
+    GroupSituation(Application application, ObservedOffsets facts, ClockReading now) {
         this(application, facts, now, false);
     }
 
-    private GroupSituation(Application application, GroupFacts facts, Uptime now, boolean isKnownToCommit) {
+    private GroupSituation(Application application, ObservedOffsets facts, ClockReading now, boolean isKnownToCommit) {
         this.application = application;
         this.facts = facts;
         this.now = now;
@@ -72,11 +72,11 @@ final class GroupSituation {
         return application;
     }
 
-    GroupFacts facts() {
+    ObservedOffsets facts() {
         return facts;
     }
 
-    Uptime now() {
+    ClockReading now() {
         return now;
     }
 
@@ -88,12 +88,14 @@ final class GroupSituation {
 
     /** Returns for how long something has been observed, or zero if it has not begun. */
     Duration observedSince(long time) {
-        return time == Uptime.NEVER ? Duration.ZERO : application.observed().since(now.toInstant(time));
+        return time == ClockReading.NEVER
+                ? Duration.ZERO
+                : application.observed().since(now.toInstant(time));
     }
 
     /** Returns whether an offset that was confirmed at a time still counts as known. */
     boolean isCurrent(long confirmedAt) {
-        return !Patience.OFFSETS.isOverAfter(Duration.ofMillis(observedUntil() - confirmedAt));
+        return !DiagnosisTimeouts.OFFSETS.isOverAfter(Duration.ofMillis(observedUntil() - confirmedAt));
     }
 
     /** Returns why missing offsets cannot be learned. */
@@ -147,7 +149,7 @@ final class GroupSituation {
     }
 
     /** Returns since when a changelog with the number of a partition is being read for an active task of its member. */
-    Optional<Instant> restoreOf(PartitionFacts partition, Optional<String> member) {
+    Optional<Instant> restoreOf(ObservedPartition partition, Optional<String> member) {
         return restores.stream()
                 .filter(restore -> member.isEmpty() || restore.member().equals(member))
                 .filter(restore ->
@@ -157,7 +159,7 @@ final class GroupSituation {
     }
 
     /** Returns the last commit that a reader of the partition has sent through a proxy. Tools send no member id. */
-    Optional<Instant> lastCommitOfReader(PartitionFacts partition) {
+    Optional<Instant> lastCommitOfReader(ObservedPartition partition) {
         return partition
                 .committer()
                 .filter(each -> !each.sender().isEmpty() || !hasHadMembers)
@@ -165,17 +167,17 @@ final class GroupSituation {
     }
 
     /** Returns whether the committed offset of a partition comes from a reader that uses a proxy. */
-    boolean isCommitOfReader(PartitionFacts partition) {
+    boolean isCommitOfReader(ObservedPartition partition) {
         return isShareGroup() || isPresentCommit(partition, lastCommitOfReader(partition));
     }
 
     /** Returns whether the committed offset of a partition comes from a tool that uses a proxy. */
-    boolean isCommitOfTool(PartitionFacts partition) {
+    boolean isCommitOfTool(ObservedPartition partition) {
         return !isCommitOfReader(partition)
                 && isPresentCommit(partition, partition.committer().map(Request::at));
     }
 
-    private static boolean isPresentCommit(PartitionFacts partition, Optional<Instant> sentAt) {
+    private static boolean isPresentCommit(ObservedPartition partition, Optional<Instant> sentAt) {
         return partition
                 .commit()
                 .flatMap(commit -> sentAt.filter(time -> !time.isBefore(commit.since())))
@@ -183,7 +185,7 @@ final class GroupSituation {
     }
 
     /** Returns the last time at which the group fetched, committed or looked up a partition through a proxy. */
-    long readAt(PartitionFacts partition) {
+    long readAt(ObservedPartition partition) {
         return Math.max(
                 now.toMillis(partition.lastClient().map(Request::at)), now.toMillis(lastCommitOfReader(partition)));
     }

@@ -1,7 +1,7 @@
 package dev.topoxy.monitor.model.progress;
 
-import dev.topoxy.monitor.model.expectation.Patience;
-import dev.topoxy.monitor.observe.offset.Uptime;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
+import dev.topoxy.monitor.observe.offset.ClockReading;
 import java.time.Duration;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  */
 record JobSchedule(long startedAt, long seenAt, boolean hasFinished, List<Cycle> cycles) {
 
-    static final JobSchedule NONE = new JobSchedule(Uptime.NEVER, Uptime.NEVER, false, List.of());
+    static final JobSchedule NONE = new JobSchedule(ClockReading.NEVER, ClockReading.NEVER, false, List.of());
 
     private static final int CYCLES = 3;
 
@@ -38,10 +38,10 @@ record JobSchedule(long startedAt, long seenAt, boolean hasFinished, List<Cycle>
      * @param hasFinishedRun returns whether the run that began at a time has finished
      */
     JobSchedule after(long signOfLife, long now, LongPredicate hasFinishedRun) {
-        if (signOfLife == Uptime.NEVER || (signOfLife <= seenAt && isPause(now - seenAt))) {
+        if (signOfLife == ClockReading.NEVER || (signOfLife <= seenAt && isPause(now - seenAt))) {
             return this;
         }
-        if (seenAt != Uptime.NEVER && !isPause(signOfLife - seenAt)) {
+        if (seenAt != ClockReading.NEVER && !isPause(signOfLife - seenAt)) {
             return new JobSchedule(startedAt, Math.max(seenAt, signOfLife), hasFinishedRun.test(startedAt), cycles);
         }
         List<Cycle> finished = hasFinished
@@ -53,7 +53,7 @@ record JobSchedule(long startedAt, long seenAt, boolean hasFinished, List<Cycle>
     }
 
     private static boolean isPause(long millis) {
-        return Patience.RESTART.isOverAfter(Duration.ofMillis(millis));
+        return DiagnosisTimeouts.RESTART.isOverAfter(Duration.ofMillis(millis));
     }
 
     /** Returns the pause that is to be expected if the latest run is over, or empty if the group is no job. */

@@ -1,12 +1,12 @@
 package dev.topoxy.monitor.model.progress;
 
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Timeliness;
-import dev.topoxy.monitor.observe.offset.Uptime;
+import dev.topoxy.monitor.observe.offset.ClockReading;
 import java.time.Duration;
 
 /**
- * Counts for how long the records of a partition have been late, up to the alarm at {@link Patience#WAITING}. The count
+ * Counts for how long the records of a partition have been late, up to the alarm at {@link DiagnosisTimeouts#WAITING}. The count
  * falls while the consumer catches up, and only returns to zero when no record is late. So neither a rebalance nor a
  * moment of progress prevents the alarm.
  *
@@ -17,9 +17,9 @@ import java.time.Duration;
  */
 record LateTime(long millis, long countedTo) {
 
-    static final LateTime NONE = new LateTime(0, Uptime.NEVER);
+    static final LateTime NONE = new LateTime(0, ClockReading.NEVER);
 
-    private static final long LIMIT = Patience.WAITING.duration().toMillis();
+    private static final long LIMIT = DiagnosisTimeouts.WAITING.duration().toMillis();
 
     LateTime after(Timeliness timeliness, GroupSituation group) {
         // A pause of this proxy does not count. Missed traffic does, because the brokers have confirmed the offsets.
@@ -37,13 +37,14 @@ record LateTime(long millis, long countedTo) {
 
     /** Gives a reader that has returned the time for two commits, which show whether it catches up. */
     LateTime afterReturn() {
-        return new LateTime(Math.min(millis, LIMIT - Patience.BLOCKED.duration().toMillis()), countedTo);
+        return new LateTime(
+                Math.min(millis, LIMIT - DiagnosisTimeouts.BLOCKED.duration().toMillis()), countedTo);
     }
 
     /** Continues a count from before this proxy started, and leaves the reader the time for a commit. */
     LateTime resumed(Duration earlier) {
-        long kept =
-                Math.min(earlier.toMillis(), LIMIT - Patience.COMMIT.duration().toMillis());
+        long kept = Math.min(
+                earlier.toMillis(), LIMIT - DiagnosisTimeouts.COMMIT.duration().toMillis());
         return new LateTime(Math.max(millis, kept), countedTo);
     }
 

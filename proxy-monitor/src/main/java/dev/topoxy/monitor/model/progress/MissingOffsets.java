@@ -2,11 +2,11 @@ package dev.topoxy.monitor.model.progress;
 
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.observe.group.Membership;
-import dev.topoxy.monitor.observe.offset.GroupFacts;
+import dev.topoxy.monitor.observe.offset.ObservedOffsets;
+import dev.topoxy.monitor.observe.offset.ObservedPartition;
 import dev.topoxy.monitor.observe.offset.OffsetQuestions;
-import dev.topoxy.monitor.observe.offset.PartitionFacts;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -95,12 +95,12 @@ record MissingOffsets(GroupSituation group, CommitRhythm rhythm, OffsetSources s
 
     /** Returns the first offset of a transaction that is about to hold back its partition, unless its id was looked for. */
     private static Optional<Long> unnamedTransaction(PartitionFigures figures) {
-        PartitionFacts facts = figures.partition().facts();
+        ObservedPartition facts = figures.partition().facts();
         return facts.log()
-                .map(PartitionFacts.Log::readableEnd)
+                .map(ObservedPartition.Log::readableEnd)
                 .filter(any -> figures.transactionAge()
-                                .plus(Patience.OFFSETS.duration())
-                                .compareTo(figures.transactionPatience())
+                                .plus(DiagnosisTimeouts.OFFSETS.duration())
+                                .compareTo(figures.transactionAgeLimit())
                         >= 0)
                 .filter(offset -> facts.transaction()
                         .filter(known -> known.offset() == offset)
@@ -109,9 +109,10 @@ record MissingOffsets(GroupSituation group, CommitRhythm rhythm, OffsetSources s
 
     /** The members may use a proxy that shares nothing, or none. */
     private boolean needsMembers() {
-        Instant askedAt = group.facts().members().map(GroupFacts.Members::at).orElse(Instant.EPOCH);
+        Instant askedAt =
+                group.facts().members().map(ObservedOffsets.Members::at).orElse(Instant.EPOCH);
         return group.hasHadMembers()
                 && !group.hasMembers()
-                && Patience.OVERDUE.hasPassed(askedAt, group.now().wall());
+                && DiagnosisTimeouts.OVERDUE.hasPassed(askedAt, group.now().wall());
     }
 }

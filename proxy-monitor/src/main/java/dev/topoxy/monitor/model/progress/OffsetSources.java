@@ -1,8 +1,8 @@
 package dev.topoxy.monitor.model.progress;
 
-import dev.topoxy.monitor.model.expectation.Patience;
-import dev.topoxy.monitor.observe.offset.GroupFacts;
-import dev.topoxy.monitor.observe.offset.PartitionFacts;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
+import dev.topoxy.monitor.observe.offset.ObservedOffsets;
+import dev.topoxy.monitor.observe.offset.ObservedPartition;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -31,29 +31,29 @@ public final class OffsetSources {
                 .thenComparing(Rank::seesCommits)
                 .thenComparingLong(Rank::proxy);
 
-        static Rank of(PartitionFacts partition, GroupFacts proxy) {
+        static Rank of(ObservedPartition partition, ObservedOffsets proxy) {
             return new Rank(
-                    partition.fetch().map(PartitionFacts.Fetch::order).orElse(0L),
+                    partition.fetch().map(ObservedPartition.Fetch::order).orElse(0L),
                     partition.committer().isPresent(),
                     proxy.proxy());
         }
     }
 
-    private final GroupFacts own;
+    private final ObservedOffsets own;
 
-    private final GroupFacts merged;
+    private final ObservedOffsets merged;
     private final boolean hasOthers;
 
     /** Whether this proxy exports the partitions of which none has facts. */
     private final boolean exportsUnseen;
 
     /** The partitions to which another proxy is closer, and those of them for which such a proxy can ask. */
-    private final Map<TopicPartition, PartitionFacts> ofOthers = new HashMap<>();
+    private final Map<TopicPartition, ObservedPartition> ofOthers = new HashMap<>();
 
     private final Set<TopicPartition> askedByOthers = new HashSet<>();
 
     private final Set<TopicPartition> exportedByOthers = new HashSet<>();
-    private final Map<TopicPartition, PartitionFacts> ownPartitions = new HashMap<>();
+    private final Map<TopicPartition, ObservedPartition> ownPartitions = new HashMap<>();
 
     /**
      * Merges the facts.
@@ -61,19 +61,19 @@ public final class OffsetSources {
      * @param others of the proxies that still send summaries
      * @param gone of those that no longer do
      */
-    OffsetSources(GroupFacts own, List<GroupFacts> others, List<GroupFacts> gone) {
+    OffsetSources(ObservedOffsets own, List<ObservedOffsets> others, List<ObservedOffsets> gone) {
         this.own = own;
         hasOthers = !others.isEmpty() || !gone.isEmpty();
 
         exportsUnseen = others.stream()
                 .filter(other -> !other.partitions().isEmpty())
                 .allMatch(other -> !own.partitions().isEmpty() && own.proxy() > other.proxy());
-        merged = GroupFacts.merge(
-                Stream.of(Stream.of(own), others.stream(), gone.stream().map(GroupFacts::withoutProxy))
+        merged = ObservedOffsets.merge(
+                Stream.of(Stream.of(own), others.stream(), gone.stream().map(ObservedOffsets::withoutProxy))
                         .flatMap(parts -> parts)
                         .toList());
         own.partitions().forEach(each -> ownPartitions.put(each.name(), each));
-        for (GroupFacts other : others) {
+        for (ObservedOffsets other : others) {
             other.partitions().stream()
                     .filter(each -> exportsRatherThanThisProxy(each, other))
                     .forEach(each -> exportedByOthers.add(each.name()));
@@ -88,19 +88,19 @@ public final class OffsetSources {
         }
     }
 
-    private boolean outranksThisProxy(PartitionFacts partition, GroupFacts other) {
-        PartitionFacts here = ownPartitions.get(partition.name());
+    private boolean outranksThisProxy(ObservedPartition partition, ObservedOffsets other) {
+        ObservedPartition here = ownPartitions.get(partition.name());
         return here == null || Rank.ORDER.compare(Rank.of(partition, other), Rank.of(here, own)) > 0;
     }
 
     /** The closest proxy would change with each new connection of a client that restarts, faster than the others notice. */
-    private boolean exportsRatherThanThisProxy(PartitionFacts partition, GroupFacts other) {
-        PartitionFacts here = ownPartitions.get(partition.name());
+    private boolean exportsRatherThanThisProxy(ObservedPartition partition, ObservedOffsets other) {
+        ObservedPartition here = ownPartitions.get(partition.name());
         return here == null
                 || (partition.isCarried() == here.isCarried() ? other.proxy() > own.proxy() : partition.isCarried());
     }
 
-    public GroupFacts merged() {
+    public ObservedOffsets merged() {
         return merged;
     }
 
@@ -127,20 +127,20 @@ public final class OffsetSources {
     /** Returns whether the group has read a partition through this proxy. */
     boolean hasCarried(TopicPartition partition) {
         return Optional.ofNullable(ownPartitions.get(partition))
-                .filter(PartitionFacts::isCarried)
+                .filter(ObservedPartition::isCarried)
                 .isPresent();
     }
 
     /** Returns what this proxy itself has seen. */
-    List<PartitionFacts> own() {
+    List<ObservedPartition> own() {
         return own.partitions();
     }
 
     /** Returns whether another running proxy has taken over a partition, and knows all that this one does. */
-    boolean isSuperseded(PartitionFacts here) {
-        PartitionFacts closer = ofOthers.get(here.name());
+    boolean isSuperseded(ObservedPartition here) {
+        ObservedPartition closer = ofOthers.get(here.name());
         Instant confirmedHere =
-                here.commit().map(PartitionFacts.Commit::confirmedAt).orElse(Instant.MIN);
+                here.commit().map(ObservedPartition.Commit::confirmedAt).orElse(Instant.MIN);
         return closer != null
                 && closer.commit()
                         .filter(commit -> commit.confirmedAt().isAfter(confirmedHere))
@@ -148,6 +148,6 @@ public final class OffsetSources {
                         .filter(commit -> here.committer().isEmpty() || commit.offset() != here.committed())
                         .isPresent()
                 && closer.fetch().isPresent()
-                && Patience.RESTART.hasPassed(here.lastSeen(), closer.lastSeen());
+                && DiagnosisTimeouts.RESTART.hasPassed(here.lastSeen(), closer.lastSeen());
     }
 }

@@ -9,9 +9,9 @@ import dev.topoxy.monitor.model.offset.PartitionOffsets.Commit;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.OpenTransaction;
 import dev.topoxy.monitor.model.offset.PartitionState;
 import dev.topoxy.monitor.model.progress.PartitionProgress.Move;
-import dev.topoxy.monitor.observe.offset.PartitionFacts;
-import dev.topoxy.monitor.observe.offset.PartitionFacts.Log;
-import dev.topoxy.monitor.observe.offset.Uptime;
+import dev.topoxy.monitor.observe.offset.ClockReading;
+import dev.topoxy.monitor.observe.offset.ObservedPartition;
+import dev.topoxy.monitor.observe.offset.ObservedPartition.Log;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -19,7 +19,7 @@ import java.util.OptionalDouble;
 
 /**
  * Decides the {@link PartitionState} of a group in one partition, such as current, behind or blocked. No other code
- * decides that. {@link PartitionFacts} has what the proxies have observed, {@link PartitionProgress} remembers how that
+ * decides that. {@link ObservedPartition} has what the proxies have observed, {@link PartitionProgress} remembers how that
  * has changed, and {@link PartitionFigures} computes the lag and the rates from both.
  */
 final class PartitionAssessment {
@@ -33,7 +33,7 @@ final class PartitionAssessment {
             "Records are overdue, and no member that uses a proxy is known to read them.";
 
     private final PartitionFigures figures;
-    private final PartitionFacts facts;
+    private final ObservedPartition facts;
     private final GroupSituation group;
     private final CommitRhythm rhythm;
     private final Optional<Backlog> backlog;
@@ -114,7 +114,7 @@ final class PartitionAssessment {
     private boolean isHeld() {
         return backlog.isPresent()
                 && figures.hasFetchedAll()
-                && figures.transactionAge().compareTo(figures.transactionPatience()) >= 0;
+                && figures.transactionAge().compareTo(figures.transactionAgeLimit()) >= 0;
     }
 
     private boolean isRead() {
@@ -145,7 +145,7 @@ final class PartitionAssessment {
     PartitionOffsets snapshot() {
         PartitionState state = state();
         PartitionProgress progress = figures.progress();
-        Uptime now = group.now();
+        ClockReading now = group.now();
         Optional<Instant> unknownSince = backlog.isEmpty() && figures.isKnown()
                 ? now.toOptional(Math.min(figures.endKnownAt(), figures.commitKnownAt()))
                 : Optional.empty();
@@ -158,7 +158,7 @@ final class PartitionAssessment {
                 state == PartitionState.UNKNOWN || backlog.isEmpty() ? Optional.of(whyUnknown()) : Optional.empty(),
                 figures.partition().member().map(Member::id),
                 now.toOptional(progress.readAt()).orElse(Instant.EPOCH),
-                facts.fetch().map(PartitionFacts.Fetch::at),
+                facts.fetch().map(ObservedPartition.Fetch::at),
                 progress.isReadElsewhere(),
                 facts.committed() >= 0 ? facts.commit().map(this::commit) : Optional.empty(),
                 facts.log(),
@@ -177,12 +177,12 @@ final class PartitionAssessment {
                 facts.loss());
     }
 
-    private Commit commit(PartitionFacts.Commit commit) {
+    private Commit commit(ObservedPartition.Commit commit) {
         return new Commit(
                 commit.offset(),
                 commit.since(),
                 figures.progress().lastMove() == Move.ADVANCED,
-                facts.committer().map(PartitionFacts.Request::at).filter(commit.since()::isBefore));
+                facts.committer().map(ObservedPartition.Request::at).filter(commit.since()::isBefore));
     }
 
     private OpenTransaction openTransaction(Log log) {
@@ -191,6 +191,6 @@ final class PartitionAssessment {
                 figures.transactionAge(),
                 facts.transaction()
                         .filter(each -> each.offset() == log.readableEnd())
-                        .flatMap(PartitionFacts.Transaction::transactionalId));
+                        .flatMap(ObservedPartition.Transaction::transactionalId));
     }
 }

@@ -1,10 +1,10 @@
 package dev.topoxy.monitor.model.progress;
 
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.member.MemberState;
 import dev.topoxy.monitor.model.progress.PartitionProgress.Condition;
 import dev.topoxy.monitor.model.progress.PartitionProgress.Move;
-import dev.topoxy.monitor.observe.offset.PartitionFacts;
+import dev.topoxy.monitor.observe.offset.ObservedPartition;
 import java.time.Duration;
 
 /**
@@ -16,10 +16,10 @@ final class PartitionConditions {
     private PartitionConditions() {}
 
     /** Completes the progress after a move. The order matters, because figures depend on the earlier conditions. */
-    static void note(PartitionFigures figures, Position position, Move move, GroupSituation group) {
+    static void note(PartitionFigures figures, ProcessedOffset position, Move move, GroupSituation group) {
         PartitionProgress progress = figures.progress();
-        PartitionFacts facts = figures.partition().facts();
-        long confirmedAt = group.now().toMillis(facts.commit().map(PartitionFacts.Commit::confirmedAt));
+        ObservedPartition facts = figures.partition().facts();
+        long confirmedAt = group.now().toMillis(facts.commit().map(ObservedPartition.Commit::confirmedAt));
         long offeredAt = group.now().toMillis(facts.offeredAt());
         progress.note(Condition.COMMIT_UNDECIDED, offeredAt > confirmedAt, offeredAt);
         progress.notBefore(Condition.COMMIT_UNDECIDED, confirmedAt);
@@ -29,7 +29,7 @@ final class PartitionConditions {
         progress.note(Condition.WAITING, isWaiting, figures.endKnownAt());
         if (move == Move.ADVANCED || move == Move.JUMPED) {
             long currentFrom =
-                    figures.endKnownAt() - Patience.OFFSETS.duration().toMillis();
+                    figures.endKnownAt() - DiagnosisTimeouts.OFFSETS.duration().toMillis();
             progress.notBefore(Condition.WAITING, Math.max(progress.movedAt(), currentFrom));
         }
 
@@ -43,8 +43,8 @@ final class PartitionConditions {
         boolean isRead = ((figures.hasLiveMember() && figures.hasBegunToRead()) || figures.isReadWithoutMember())
                 && !figures.isRestoring();
         progress.note(Condition.READING, isRead && !figures.memberIs(MemberState.JOINING) && !figures.isIdle(), now);
-        boolean isOverdue =
-                group.isCurrent(figures.commitKnownAt()) && figures.behind(Duration.ZERO) > Position.LIKELY_MARKERS;
+        boolean isOverdue = group.isCurrent(figures.commitKnownAt())
+                && figures.behind(Duration.ZERO) > ProcessedOffset.LIKELY_MARKERS;
         progress.note(Condition.OVERDUE, isRead && isOverdue, now);
     }
 }

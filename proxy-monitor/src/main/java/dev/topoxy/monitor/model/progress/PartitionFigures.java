@@ -2,14 +2,14 @@ package dev.topoxy.monitor.model.progress;
 
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.member.MemberState;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Backlog;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Trend;
 import dev.topoxy.monitor.model.progress.PartitionProgress.Condition;
+import dev.topoxy.monitor.observe.offset.ClockReading;
+import dev.topoxy.monitor.observe.offset.ObservedPartition;
 import dev.topoxy.monitor.observe.offset.OffsetCurve;
-import dev.topoxy.monitor.observe.offset.PartitionFacts;
-import dev.topoxy.monitor.observe.offset.Uptime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -31,28 +31,28 @@ final class PartitionFigures {
     private static final int BEYOND_CHANCE = 8;
 
     private final ReadPartition partition;
-    private final PartitionFacts facts;
-    private final Position position;
+    private final ObservedPartition facts;
+    private final ProcessedOffset position;
     private final PartitionProgress progress;
     private final GroupSituation group;
     private final CommitRhythm rhythm;
-    private final Habits habits;
+    private final LearnedBaselines baselines;
     private final MemberState memberState;
 
     PartitionFigures(
             ReadPartition partition,
-            Position position,
+            ProcessedOffset position,
             PartitionProgress progress,
             GroupSituation group,
             CommitRhythm rhythm,
-            Habits habits) {
+            LearnedBaselines baselines) {
         this.partition = partition;
         this.facts = partition.facts();
         this.position = position;
         this.progress = progress;
         this.group = group;
         this.rhythm = rhythm;
-        this.habits = habits;
+        this.baselines = baselines;
         memberState = partition.member().map(group.application()::stateOf).orElse(MemberState.GONE);
     }
 
@@ -106,7 +106,7 @@ final class PartitionFigures {
     /** Returns false if a consumer was seen to get the partition, and has neither fetched nor committed it since. */
     boolean hasBegunToRead() {
         long usedAt =
-                Math.max(group.now().toMillis(facts.fetch().map(PartitionFacts.Fetch::at)), progress.advancedAt());
+                Math.max(group.now().toMillis(facts.fetch().map(ObservedPartition.Fetch::at)), progress.advancedAt());
         return facts.lookup()
                 .filter(lookup -> !lookup.sender().isEmpty() && group.now().toMillis(lookup.at()) > usedAt)
                 .isEmpty();
@@ -117,7 +117,7 @@ final class PartitionFigures {
         // The last fetch of an earlier run may be seen with the first one of the restore, as after a pause.
         Predicate<Instant> isReadSince = start -> hasBegunToRead()
                 && facts.fetch()
-                        .filter(fetch -> fetch.at().isAfter(start.plus(PartitionFacts.SAME_TIME)))
+                        .filter(fetch -> fetch.at().isAfter(start.plus(ObservedPartition.SAME_TIME)))
                         .isPresent();
         return group.isHeldUpByRestore(member)
                 || group.restoreOf(facts, member).filter(isReadSince.negate()).isPresent();
@@ -128,7 +128,7 @@ final class PartitionFigures {
         OffsetCurve ends = progress.ends();
         return partition.isFetched(group)
                 && hasFetchedAll()
-                && ends.perSecond(Patience.OFFSETS.duration().toMillis(), ends.lastTime())
+                && ends.perSecond(DiagnosisTimeouts.OFFSETS.duration().toMillis(), ends.lastTime())
                                 .orElse(0)
                         == 0;
     }
@@ -137,7 +137,7 @@ final class PartitionFigures {
     boolean hasFetchedAll() {
         return Math.max(
                         progress.offset(),
-                        facts.fetch().map(PartitionFacts.Fetch::offset).orElse(-1L))
+                        facts.fetch().map(ObservedPartition.Fetch::offset).orElse(-1L))
                 >= readableEnd();
     }
 
@@ -146,7 +146,7 @@ final class PartitionFigures {
     }
 
     long readableEnd() {
-        return facts.log().map(PartitionFacts.Log::readableEnd).orElse(-1L);
+        return facts.log().map(ObservedPartition.Log::readableEnd).orElse(-1L);
     }
 
     private long recordsBefore(long end) {
@@ -155,11 +155,11 @@ final class PartitionFigures {
 
     /** Returns the records that wait, as far as the end is known. There may be more. */
     long records() {
-        return recordsBefore(facts.log().map(PartitionFacts.Log::end).orElse(-1L));
+        return recordsBefore(facts.log().map(ObservedPartition.Log::end).orElse(-1L));
     }
 
     long endKnownAt() {
-        return group.now().toMillis(facts.log().map(PartitionFacts.Log::knownAt));
+        return group.now().toMillis(facts.log().map(ObservedPartition.Log::knownAt));
     }
 
     /** Returns the last time at which no commit can have been missed. Those of a live member pass a proxy. */
@@ -169,10 +169,10 @@ final class PartitionFigures {
         }
         if (facts.commit().isEmpty() && !group.commits() && position.emptyFrom() >= 0) {
             // Its fetches would only show its progress if it never committed.
-            return Uptime.NEVER;
+            return ClockReading.NEVER;
         }
-        long confirmedAt = group.now().toMillis(facts.commit().map(PartitionFacts.Commit::confirmedAt));
-        long fetchedAt = group.now().toMillis(facts.fetch().map(PartitionFacts.Fetch::at));
+        long confirmedAt = group.now().toMillis(facts.commit().map(ObservedPartition.Commit::confirmedAt));
+        long fetchedAt = group.now().toMillis(facts.fetch().map(ObservedPartition.Fetch::at));
         if (group.application().hasRecentGap()) {
             return group.commits() ? confirmedAt : fetchedAt;
         }
@@ -195,7 +195,7 @@ final class PartitionFigures {
     /** Returns for how long records have waited without any progress of the group. */
     Duration stalled() {
         long since = progress.since(Condition.WAITING);
-        return Duration.ofMillis(since == Uptime.NEVER ? 0 : Math.max(0, group.observedUntil() - since));
+        return Duration.ofMillis(since == ClockReading.NEVER ? 0 : Math.max(0, group.observedUntil() - since));
     }
 
     /** Returns for how long one running member could have processed the waiting records, and has not. */
@@ -206,16 +206,16 @@ final class PartitionFigures {
     /** Returns for how long the transaction at the last stable offset has been open. */
     Duration transactionAge() {
         long since = progress.since(Condition.TRANSACTION_OPEN);
-        return Duration.ofMillis(since == Uptime.NEVER ? 0 : Math.max(0, endKnownAt() - since));
+        return Duration.ofMillis(since == ClockReading.NEVER ? 0 : Math.max(0, endKnownAt() - since));
     }
 
     /** Returns the age from which an open transaction holds back the partition. */
-    Duration transactionPatience() {
-        return habits.transactionPatience(facts.topic());
+    Duration transactionAgeLimit() {
+        return baselines.transactionAgeLimit(facts.topic());
     }
 
     Optional<Duration> normalDelay() {
-        return habits.normalDelay(facts.topic(), group.application().norm());
+        return baselines.normalDelay(facts.topic(), group.application().declaredLimits());
     }
 
     /** Returns for how long its member has committed in none of its partitions. */
@@ -242,20 +242,20 @@ final class PartitionFigures {
         if (!fetchesShowProgress()) {
             return overdue(delay);
         }
-        long atLastCommit = progress.advancedAt() == Uptime.NEVER
+        long atLastCommit = progress.advancedAt() == ClockReading.NEVER
                 ? 0
                 : arrivedBefore(progress.advancedAt(), delay, progress.offset());
         return Math.max(atLastCommit, unfetched(delay));
     }
 
     private long unfetched(Duration delay) {
-        long fetchedTo = facts.fetch().map(PartitionFacts.Fetch::offset).orElse(-1L);
+        long fetchedTo = facts.fetch().map(ObservedPartition.Fetch::offset).orElse(-1L);
         return arrivedBefore(group.observedUntil(), delay, Math.max(progress.offset(), fetchedTo));
     }
 
     /** Returns the records from an offset on that were overdue at a time, if they may wait for a delay. */
     private long arrivedBefore(long time, Duration delay, long from) {
-        long arrivedBy = time - Patience.OVERDUE.duration().plus(delay).toMillis();
+        long arrivedBy = time - DiagnosisTimeouts.OVERDUE.duration().plus(delay).toMillis();
         return progress.offset() < 0
                 ? 0
                 : position.records(
@@ -274,7 +274,7 @@ final class PartitionFigures {
 
     /** Returns whether all records are processed that had arrived by a time. */
     boolean isProcessedUntil(long time) {
-        return arrivedBefore(time, Duration.ZERO, progress.offset()) <= Position.LIKELY_MARKERS;
+        return arrivedBefore(time, Duration.ZERO, progress.offset()) <= ProcessedOffset.LIKELY_MARKERS;
     }
 
     /** Returns whether records have arrived in a partition that a running group has never fetched or committed. */
@@ -282,7 +282,8 @@ final class PartitionFigures {
         return group.commits()
                 && group.hasLiveMembers()
                 && facts.commit().isPresent()
-                && progress.ends().at(commitDue() - delay.toMillis()) - progress.firstEnd() > Position.LIKELY_MARKERS;
+                && progress.ends().at(commitDue() - delay.toMillis()) - progress.firstEnd()
+                        > ProcessedOffset.LIKELY_MARKERS;
     }
 
     /** Returns whether no delay is known yet, and the backlog has kept its size while the group was seen to advance. */
@@ -291,29 +292,29 @@ final class PartitionFigures {
             return false;
         }
         // The end at the last commit takes the sawtooth out of the growth.
-        long end = progress.advancedAt() == Uptime.NEVER || fetchesShowProgress()
+        long end = progress.advancedAt() == ClockReading.NEVER || fetchesShowProgress()
                 ? readableEnd()
                 : (long) progress.ends().at(progress.advancedAt());
         long arrived = Math.max(0, end - progress.baseEnd());
         long processed = Math.max(0, progress.offset() - progress.baseOffset());
         double perSecond = Math.max(
-                growthPerSecond(Patience.WAITING.duration().toMillis()).orElse(0),
+                growthPerSecond(DiagnosisTimeouts.WAITING.duration().toMillis()).orElse(0),
                 progressPerSecond().orElse(0));
         return arrived - processed <= BEYOND_CHANCE * Math.sqrt((double) (arrived + processed))
                 && (perSecond == 0 ? ageMillis() / 1e3 : records() / perSecond)
-                        < Patience.USUAL_DELAY.duration().toSeconds();
+                        < DiagnosisTimeouts.USUAL_DELAY.duration().toSeconds();
     }
 
     /** Returns whether the group has stood before records since they were first seen, and so perhaps for much longer. */
     boolean mayHaveWaitedLong() {
         return (position.isCommit() || progress.holds(Condition.TRANSACTION_OPEN))
-                && progress.advancedAt() == Uptime.NEVER
-                && recordsBefore(progress.firstEnd()) > Position.LIKELY_MARKERS;
+                && progress.advancedAt() == ClockReading.NEVER
+                && recordsBefore(progress.firstEnd()) > ProcessedOffset.LIKELY_MARKERS;
     }
 
     /** Returns whether few offsets wait, nobody has fetched them, and markers may follow what was fetched. */
     private boolean mayBeMarkers() {
-        return records() <= Position.LIKELY_MARKERS
+        return records() <= ProcessedOffset.LIKELY_MARKERS
                 && facts.fetch()
                         .map(fetch -> fetch.expectsMarker() && fetch.recordsTo() <= progress.offset())
                         .orElse(true);
@@ -431,7 +432,7 @@ final class PartitionFigures {
 
     /** Short transactions can spend every other offset on a marker. */
     private OptionalDouble inRecords(OptionalDouble offsets) {
-        double share = facts.fetch().map(PartitionFacts.Fetch::recordShare).orElse(1.0);
+        double share = facts.fetch().map(ObservedPartition.Fetch::recordShare).orElse(1.0);
         return offsets.isPresent() ? OptionalDouble.of(offsets.getAsDouble() * share) : offsets;
     }
 
@@ -440,8 +441,8 @@ final class PartitionFigures {
      * leaves out the one burst that the group is working off.
      */
     private OptionalDouble averageInputPerSecond() {
-        return growthPerSecond(
-                Math.min(Patience.WAITING.duration().toMillis(), Math.max(SHORTEST_TREND_MS, ageMillis() / 3)));
+        return growthPerSecond(Math.min(
+                DiagnosisTimeouts.WAITING.duration().toMillis(), Math.max(SHORTEST_TREND_MS, ageMillis() / 3)));
     }
 
     /** Returns how the backlog has changed during this wait, which may begin now. */

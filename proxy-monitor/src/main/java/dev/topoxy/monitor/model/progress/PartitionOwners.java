@@ -2,10 +2,10 @@ package dev.topoxy.monitor.model.progress;
 
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Tasks;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.member.MemberState;
-import dev.topoxy.monitor.observe.offset.PartitionFacts;
-import dev.topoxy.monitor.observe.offset.PartitionFacts.Request;
+import dev.topoxy.monitor.observe.offset.ObservedPartition;
+import dev.topoxy.monitor.observe.offset.ObservedPartition.Request;
 import dev.topoxy.monitor.share.fleet.ObservedPeriod;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -77,7 +77,7 @@ final class PartitionOwners {
      *
      * @param previous the id of the member that had it last
      */
-    Optional<Member> find(PartitionFacts facts, String previous) {
+    Optional<Member> find(ObservedPartition facts, String previous) {
         Member owner = byPartition.get(facts.name());
         if (owner != null || byId.isEmpty()) {
             return Optional.ofNullable(owner);
@@ -85,7 +85,7 @@ final class PartitionOwners {
         Request client = facts.lastClient().orElse(new Request("", Instant.EPOCH));
         String committer = facts.committer().map(Request::sender).orElse("");
         // The next version of an application has the same client ids, but may read other topics.
-        boolean isRecent = !Patience.RESTART.hasPassed(client.at(), observed.to());
+        boolean isRecent = !DiagnosisTimeouts.RESTART.hasPassed(client.at(), observed.to());
         List<Member> named = new ArrayList<>();
         for (String id : List.of(previous, committer, isRecent ? client.sender() : "")) {
             named.addAll(id.isEmpty() ? List.of() : byId.getOrDefault(id, List.of()));
@@ -99,12 +99,12 @@ final class PartitionOwners {
     }
 
     /** Returns the only member with a task for the number of a partition. That task may read other topics instead. */
-    Optional<Member> guess(PartitionFacts facts) {
+    Optional<Member> guess(ObservedPartition facts) {
         Set<Member> candidates = withTaskFor(facts);
         return candidates.size() == 1 ? candidates.stream().findAny() : Optional.empty();
     }
 
-    private Set<Member> withTaskFor(PartitionFacts facts) {
+    private Set<Member> withTaskFor(ObservedPartition facts) {
         return byTaskNumber.getOrDefault(String.valueOf(facts.partition()), Set.of());
     }
 }

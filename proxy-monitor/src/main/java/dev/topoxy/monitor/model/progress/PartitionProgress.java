@@ -1,10 +1,10 @@
 package dev.topoxy.monitor.model.progress;
 
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Timeliness;
+import dev.topoxy.monitor.observe.offset.ClockReading;
+import dev.topoxy.monitor.observe.offset.ObservedPartition;
 import dev.topoxy.monitor.observe.offset.OffsetCurve;
-import dev.topoxy.monitor.observe.offset.PartitionFacts;
-import dev.topoxy.monitor.observe.offset.Uptime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;
@@ -41,7 +41,7 @@ final class PartitionProgress {
 
     private String memberId = "";
     private boolean isMemberGuessed;
-    private long readAt = Uptime.NEVER;
+    private long readAt = ClockReading.NEVER;
 
     private long processedTo = -1;
     private boolean knowsCommit;
@@ -57,10 +57,10 @@ final class PartitionProgress {
     private long baseOffset = -1;
     private long baseEnd = -1;
     private Move lastMove = Move.NONE;
-    private long movedAt = Uptime.NEVER;
-    private long advancedAt = Uptime.NEVER;
-    private long memberAdvancedAt = Uptime.NEVER;
-    private long changedElsewhereAt = Uptime.NEVER;
+    private long movedAt = ClockReading.NEVER;
+    private long advancedAt = ClockReading.NEVER;
+    private long memberAdvancedAt = ClockReading.NEVER;
+    private long changedElsewhereAt = ClockReading.NEVER;
 
     private final Map<Condition, Long> since = new EnumMap<>(Condition.class);
     private LateTime lateTime = LateTime.NONE;
@@ -89,14 +89,15 @@ final class PartitionProgress {
     }
 
     /** Takes the member and the position from the latest facts, and returns how the group has moved. */
-    Move move(ReadPartition partition, Position position, GroupSituation group) {
+    Move move(ReadPartition partition, ProcessedOffset position, GroupSituation group) {
         if (!partition.memberId().equals(memberId)) {
             since.remove(Condition.READING);
             measureAnew();
         }
         memberId = partition.memberId();
         isMemberGuessed = partition.isGuessed();
-        if (readAt != Uptime.NEVER && Patience.BLOCKED.isOverAfter(Duration.ofMillis(partition.readAt() - readAt))) {
+        if (readAt != ClockReading.NEVER
+                && DiagnosisTimeouts.BLOCKED.isOverAfter(Duration.ofMillis(partition.readAt() - readAt))) {
             returned();
         }
         readAt = partition.readAt();
@@ -107,10 +108,10 @@ final class PartitionProgress {
         return move;
     }
 
-    private Move moveTo(ReadPartition partition, Position position, GroupSituation group) {
-        PartitionFacts facts = partition.facts();
+    private Move moveTo(ReadPartition partition, ProcessedOffset position, GroupSituation group) {
+        ObservedPartition facts = partition.facts();
         Optional<Instant> committed =
-                facts.commit().map(PartitionFacts.Commit::since).filter(any -> position.isCommit());
+                facts.commit().map(ObservedPartition.Commit::since).filter(any -> position.isCommit());
         boolean byReader = position.isCommit() && group.isCommitOfReader(facts);
         boolean byTool = position.isCommit() && group.isCommitOfTool(facts);
         boolean isForward = position.processedTo() > processedTo;
@@ -150,7 +151,7 @@ final class PartitionProgress {
     }
 
     /** What a consumer has skipped stays skipped when later records arrive, until it fetches that again. */
-    private void skipUnreadable(PartitionFacts facts, Position position, Move move) {
+    private void skipUnreadable(ObservedPartition facts, ProcessedOffset position, Move move) {
         long start = facts.log().map(log -> log.start().orElse(-1)).orElse(-1L);
         boolean staysSkipped = move == Move.NONE && position.emptyTo() >= offset && position.seek() == seek;
         seek = position.seek();
@@ -204,7 +205,7 @@ final class PartitionProgress {
     }
 
     /** Adds the latest bounds of the log, and the position of the group if it is exact. */
-    void sample(PartitionFacts.Log log, boolean isWaiting, Move move, GroupSituation group) {
+    void sample(ObservedPartition.Log log, boolean isWaiting, Move move, GroupSituation group) {
         if (firstEnd < 0 && isWaiting && move == Move.NONE) {
             // A slow reader may have committed long before the end became known.
             positions.add(movedAt, offset);
@@ -220,7 +221,8 @@ final class PartitionProgress {
         // Between two commits, the real position is unknown.
         if (move == Move.ADVANCED) {
             positions.add(Math.max(advancedAt, positions.lastTime()), offset);
-        } else if (offset >= 0 && (positions.lastTime() == Uptime.NEVER || (!isWaiting && group.isCurrent(knownAt)))) {
+        } else if (offset >= 0
+                && (positions.lastTime() == ClockReading.NEVER || (!isWaiting && group.isCurrent(knownAt)))) {
             positions.add(group.observedUntil(), offset);
         }
         positions.forgetBefore(positions.lastTime() - WINDOW_MS);
@@ -228,7 +230,7 @@ final class PartitionProgress {
         if (log.readableEnd() != lastStable && holds(Condition.TRANSACTION_OPEN)) {
             long openedAt = since(Condition.TRANSACTION_OPEN);
             // Short transactions of other producers must not displace the long ones.
-            if (Patience.COMMIT.isOverAfter(Duration.ofMillis(knownAt - openedAt))) {
+            if (DiagnosisTimeouts.COMMIT.isOverAfter(Duration.ofMillis(knownAt - openedAt))) {
                 endedTransaction = new EndedTransaction(lastStable, openedAt, knownAt);
             }
             since.remove(Condition.TRANSACTION_OPEN);
@@ -269,13 +271,13 @@ final class PartitionProgress {
         return since.containsKey(condition);
     }
 
-    /** Returns since when all of these conditions have held, or {@link Uptime#NEVER}. */
+    /** Returns since when all of these conditions have held, or {@link ClockReading#NEVER}. */
     long since(Condition... conditions) {
         long latest = Long.MIN_VALUE;
         for (Condition each : conditions) {
             Long start = since.get(each);
             if (start == null) {
-                return Uptime.NEVER;
+                return ClockReading.NEVER;
             }
             latest = Math.max(latest, start);
         }
@@ -303,7 +305,7 @@ final class PartitionProgress {
 
     /** Returns how long the last processed record had waited, if the log was being watched when it arrived. */
     OptionalLong waitOfLastRecord() {
-        boolean isEndCurrent = !Patience.OFFSETS.isOverAfter(Duration.ofMillis(movedAt - ends.lastTime()));
+        boolean isEndCurrent = !DiagnosisTimeouts.OFFSETS.isOverAfter(Duration.ofMillis(movedAt - ends.lastTime()));
         return firstEnd >= 0 && processedTo > firstEnd && (isEndCurrent || processedTo <= ends.at(movedAt))
                 ? OptionalLong.of(Math.max(0, movedAt - ends.timeAbove(processedTo - 1, movedAt)))
                 : OptionalLong.empty();
@@ -321,7 +323,7 @@ final class PartitionProgress {
 
     /** Returns whether the group has not got past the records that were there when the log was first seen. */
     boolean isAmongFirstRecords() {
-        return offset >= 0 && firstEnd - offset > Position.LIKELY_MARKERS;
+        return offset >= 0 && firstEnd - offset > ProcessedOffset.LIKELY_MARKERS;
     }
 
     /** Returns whether the age of those first records is known, or has been asked for. */
@@ -379,7 +381,7 @@ final class PartitionProgress {
     }
 
     /** Returns the last long transaction once, when a fetch shows that it was not aborted. */
-    Optional<EndedTransaction> takeCommittedTransaction(PartitionFacts.Fetch fetch) {
+    Optional<EndedTransaction> takeCommittedTransaction(ObservedPartition.Fetch fetch) {
         EndedTransaction ended = endedTransaction;
         if (ended == null || fetch.offset() <= ended.offset) {
             return Optional.empty();

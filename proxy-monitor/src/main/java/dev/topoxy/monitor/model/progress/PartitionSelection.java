@@ -3,9 +3,9 @@ package dev.topoxy.monitor.model.progress;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.support.LegalTopicNames;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Patience;
-import dev.topoxy.monitor.observe.offset.PartitionFacts;
-import dev.topoxy.monitor.observe.offset.Uptime;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
+import dev.topoxy.monitor.observe.offset.ClockReading;
+import dev.topoxy.monitor.observe.offset.ObservedPartition;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
 import dev.topoxy.monitor.share.fleet.Mode;
 import java.time.Duration;
@@ -66,18 +66,18 @@ final class PartitionSelection {
     }
 
     private ReadPartition unseen(TopicPartition name) {
-        return withOwner(PartitionFacts.unknown(name));
+        return withOwner(ObservedPartition.unknown(name));
     }
 
-    private ReadPartition withOwner(PartitionFacts facts) {
+    private ReadPartition withOwner(ObservedPartition facts) {
         Optional<PartitionProgress> before = Optional.ofNullable(history.get(facts.name()));
         Optional<Member> owner = owners.find(
                 facts, before.flatMap(PartitionProgress::provenMember).orElse(""));
         long readAt = LongStream.of(
                         group.readAt(facts),
-                        before.map(PartitionProgress::readAt).orElse(Uptime.NEVER),
+                        before.map(PartitionProgress::readAt).orElse(ClockReading.NEVER),
                         owner.map(member -> group.now().toMillis(member.lastSeen()))
-                                .orElse(Uptime.NEVER))
+                                .orElse(ClockReading.NEVER))
                 .max()
                 .orElseThrow();
         Optional<Member> guess = owner.isEmpty() && seesAllInstances ? owners.guess(facts) : Optional.empty();
@@ -107,7 +107,7 @@ final class PartitionSelection {
     }
 
     private static long readAt(Collection<ReadPartition> partitions) {
-        return partitions.stream().mapToLong(ReadPartition::readAt).max().orElse(Uptime.NEVER);
+        return partitions.stream().mapToLong(ReadPartition::readAt).max().orElse(ClockReading.NEVER);
     }
 
     /** Returns whether a present member has asked for a topic, and no later join can have been missed. */
@@ -141,9 +141,9 @@ final class PartitionSelection {
         long readAt = readAt(partitions);
         boolean runsWithoutThem = !isWanted
                 && group.hasHadMembers()
-                && Patience.RESTART.isOverAfter(Duration.ofMillis(lastReadAt - readAt));
+                && DiagnosisTimeouts.RESTART.isOverAfter(Duration.ofMillis(lastReadAt - readAt));
         // Of a recalled partition, nothing is known until the brokers have answered.
-        boolean isRecalled = isWanted && readAt == Uptime.NEVER;
+        boolean isRecalled = isWanted && readAt == ClockReading.NEVER;
         return !runsWithoutThem
                 && (partitions.stream()
                                 .anyMatch(each -> each.facts()
@@ -161,7 +161,7 @@ final class PartitionSelection {
                                 || each.facts().offeredAt().isPresent()
                                 || each.facts().committer().isPresent())
                 && partitions.stream().noneMatch(each -> each.hasLostItsCommit(group))
-                && unread.compareTo(group.commits() ? UNCOMMITTED : Patience.OFFSETS.duration()) < 0;
+                && unread.compareTo(group.commits() ? UNCOMMITTED : DiagnosisTimeouts.OFFSETS.duration()) < 0;
     }
 
     /** Returns whether the brokers have dropped a committed offset since it was last read. */

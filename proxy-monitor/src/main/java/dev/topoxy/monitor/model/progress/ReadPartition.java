@@ -1,7 +1,7 @@
 package dev.topoxy.monitor.model.progress;
 
 import dev.topoxy.filters.group.Member;
-import dev.topoxy.monitor.observe.offset.PartitionFacts;
+import dev.topoxy.monitor.observe.offset.ObservedPartition;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
@@ -12,7 +12,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param isGuessed whether only the number of a task suggests that member
  * @param readAt the last time on the steady clock at which it was read or had a member
  */
-record ReadPartition(PartitionFacts facts, Optional<Member> member, boolean isGuessed, long readAt) {
+record ReadPartition(ObservedPartition facts, Optional<Member> member, boolean isGuessed, long readAt) {
 
     TopicPartition name() {
         return facts.name();

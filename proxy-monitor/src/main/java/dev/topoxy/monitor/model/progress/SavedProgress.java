@@ -1,7 +1,7 @@
 package dev.topoxy.monitor.model.progress;
 
-import dev.topoxy.monitor.observe.offset.OfPartition;
-import dev.topoxy.monitor.observe.offset.Uptime;
+import dev.topoxy.monitor.observe.offset.ClockReading;
+import dev.topoxy.monitor.observe.offset.PartitionScoped;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -26,7 +26,7 @@ record SavedProgress(
         List<WaitingRecords> waiting,
         Map<String, List<String>> companions,
         Map<String, Duration> normalDelays,
-        List<Habit> habits,
+        List<LearnedBaseline> habits,
         Optional<Job> job) {
 
     /** More would not fit into a checkpoint. The brokers are asked about the others. */
@@ -36,7 +36,7 @@ record SavedProgress(
     record Job(Instant startedAt, Instant seenAt, boolean hasFinished, List<JobSchedule.Cycle> cycles) {
 
         /** Returns empty for a group that has never returned after a pause. */
-        static Optional<Job> of(JobSchedule schedule, Uptime now) {
+        static Optional<Job> of(JobSchedule schedule, ClockReading now) {
             return schedule.cycles().isEmpty()
                     ? Optional.empty()
                     : Optional.of(new Job(
@@ -46,14 +46,14 @@ record SavedProgress(
                             schedule.cycles()));
         }
 
-        JobSchedule schedule(Uptime now) {
+        JobSchedule schedule(ClockReading now) {
             return new JobSchedule(now.toMillis(startedAt), now.toMillis(seenAt), hasFinished, cycles);
         }
     }
 
     SavedProgress {
         waiting = waiting.stream()
-                .sorted(OfPartition.BY_NAME)
+                .sorted(PartitionScoped.BY_NAME)
                 .limit(MAX_PARTITIONS)
                 .toList();
         companions = new TreeMap<>(companions);

@@ -1,6 +1,6 @@
 package dev.topoxy.monitor.model.progress;
 
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Timeliness;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Trend;
 import dev.topoxy.monitor.model.restore.Restore;
@@ -30,7 +30,7 @@ final class TimelinessAssessment {
         pause = group.hasLiveMembers() && !group.application().hasRecentGap()
                 ? Duration.ZERO
                 : group.application()
-                        .norm()
+                        .declaredLimits()
                         .maxStopped()
                         .or(() -> usualPause.map(usual -> usual.plus(usual.dividedBy(4))))
                         .orElse(Duration.ZERO);
@@ -51,7 +51,7 @@ final class TimelinessAssessment {
         boolean catchesUp = followWait(judged, gains);
         // A declared delay is a limit, whatever the trend.
         for (PartitionFigures each :
-                group.application().norm().maxDelay().isEmpty() ? late : List.<PartitionFigures>of()) {
+                group.application().declaredLimits().maxDelay().isEmpty() ? late : List.<PartitionFigures>of()) {
             if (awaitsAdvancingRestore(each)) {
                 judged.put(each, Timeliness.CATCHING_UP);
             } else if (catchesUp) {
@@ -90,7 +90,7 @@ final class TimelinessAssessment {
             return Timeliness.UNKNOWN;
         } else if (!figures.isKnown()) {
             return figures.growsUnread(allowed) ? Timeliness.LATE : Timeliness.UNKNOWN;
-        } else if (figures.transactionAge().minus(allowed).compareTo(figures.transactionPatience()) >= 0) {
+        } else if (figures.transactionAge().minus(allowed).compareTo(figures.transactionAgeLimit()) >= 0) {
             return Timeliness.LATE;
         } else if (figures.ageMillis() < allowed.toMillis()) {
             return figures.isAgeUnknown() ? Timeliness.UNKNOWN : Timeliness.ON_TIME;
@@ -100,7 +100,7 @@ final class TimelinessAssessment {
             // It has fetched them. The first commits only show a part of a long interval.
             Duration margin = rhythm.isRare() ? rhythm.interval().dividedBy(2) : Duration.ZERO;
             return figures.overdue(allowed.plus(margin)) == 0 ? Timeliness.ON_TIME : Timeliness.UNKNOWN;
-        } else if (behind <= Position.LIKELY_MARKERS
+        } else if (behind <= ProcessedOffset.LIKELY_MARKERS
                 && (figures.partition().isFetched(group)
                         ? figures.hasFetchedAll()
                         : group.application().hasRecentGap())) {
@@ -121,7 +121,7 @@ final class TimelinessAssessment {
     /** A restore that nears its end is the first step of catching up. */
     private boolean awaitsAdvancingRestore(PartitionFigures figures) {
         Restore.Role role = figures.isRestoring() ? Restore.Role.ACTIVE : Restore.Role.GLOBAL;
-        return !Patience.BUSY.isOverAfter(figures.stalled())
+        return !DiagnosisTimeouts.BUSY.isOverAfter(figures.stalled())
                 && group.application().restores().of(role).stream()
                         .anyMatch(restore -> restore.timeLeft().isPresent());
     }

@@ -1,12 +1,12 @@
 package dev.topoxy.monitor.model.progress;
 
 import dev.topoxy.filters.group.Member;
-import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.member.MemberHistory.Run;
 import dev.topoxy.monitor.model.member.MemberState;
-import dev.topoxy.monitor.observe.group.Retention;
+import dev.topoxy.monitor.observe.group.RetentionPeriods;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +39,7 @@ record TopicCompanions(Application application, Map<String, List<String>> byTopi
             Instant newest = readers.stream()
                     .map(this::start)
                     .reduce(
-                            application.time().minus(Retention.RECENT),
+                            application.time().minus(RetentionPeriods.RECENT),
                             (one, other) -> one.isAfter(other) ? one : other);
             byTopic.put(topic, ids(member -> !isSuccessor(member, topic, newest)));
         } else if (!ids(member -> application.stateOf(member) == MemberState.RUNNING)
@@ -73,7 +73,7 @@ record TopicCompanions(Application application, Map<String, List<String>> byTopi
     /** Returns whether a member has started after the readers of a topic, and is idle or may have taken over other topics. */
     private boolean isSuccessor(Member member, String topic, Instant newestReader) {
         Instant start = start(member);
-        return Patience.SIMULTANEOUS.hasPassed(newestReader, start)
+        return DiagnosisTimeouts.SIMULTANEOUS.hasPassed(newestReader, start)
                 && (member.hasNothingToRead()
                         || application.membership().rebalances().stream()
                                 .flatMap(rebalance -> rebalance.interruptions().stream())
@@ -87,7 +87,7 @@ record TopicCompanions(Application application, Map<String, List<String>> byTopi
     private boolean hasRejoined(Member member, Instant readAt) {
         return start(member).isBefore(readAt)
                 && application.memberHistory().rejoins().stream()
-                        .filter(rejoin -> rejoin.trigger() != Trigger.PROBING
+                        .filter(rejoin -> rejoin.trigger() != RebalanceTrigger.PROBING
                                 && rejoin.time().isAfter(readAt))
                         .anyMatch(rejoin -> rejoin.client().id().equals(member.clientId()));
     }

@@ -1,6 +1,6 @@
 package dev.topoxy.monitor.model.progress;
 
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import java.time.Duration;
 
 /**
@@ -25,7 +25,8 @@ record UsualDelay(long latest, long shortest, long confirmedAt) {
 
     /** Returns what is usual after a record was processed that had waited for some time. */
     UsualDelay after(long waited, long now) {
-        boolean confirms = waited <= Patience.OVERDUE.orLonger(normal()).toMillis();
+        boolean confirms =
+                waited <= DiagnosisTimeouts.OVERDUE.orLonger(normal()).toMillis();
         return new UsualDelay(waited, Math.min(shortest, Math.max(latest, waited)), confirms ? now : confirmedAt);
     }
 
@@ -35,7 +36,7 @@ record UsualDelay(long latest, long shortest, long confirmedAt) {
      */
     Duration normal() {
         Duration usual = Duration.ofMillis(shortest == Long.MAX_VALUE ? latest : shortest);
-        return Patience.OVERDUE.isOverAfter(usual) && !Patience.USUAL_DELAY.isOverAfter(usual)
+        return DiagnosisTimeouts.OVERDUE.isOverAfter(usual) && !DiagnosisTimeouts.USUAL_DELAY.isOverAfter(usual)
                 ? usual.plus(usual.dividedBy(2))
                 : Duration.ZERO;
     }

@@ -1,6 +1,6 @@
 package dev.topoxy.monitor.model.progress;
 
-import dev.topoxy.monitor.observe.offset.Uptime;
+import dev.topoxy.monitor.observe.offset.ClockReading;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  */
 record UsualDuration(List<Long> recent, List<Long> excessive, long confirmedAt) {
 
-    static final UsualDuration UNKNOWN = new UsualDuration(List.of(), List.of(), Uptime.NEVER);
+    static final UsualDuration UNKNOWN = new UsualDuration(List.of(), List.of(), ClockReading.NEVER);
 
     private static final int ENOUGH = 3;
     private static final int KEPT = 8;

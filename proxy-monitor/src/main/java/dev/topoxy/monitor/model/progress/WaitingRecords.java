@@ -1,11 +1,11 @@
 package dev.topoxy.monitor.model.progress;
 
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.progress.PartitionProgress.Condition;
-import dev.topoxy.monitor.observe.offset.Arrivals.Arrival;
-import dev.topoxy.monitor.observe.offset.OfPartition;
+import dev.topoxy.monitor.observe.offset.ClockReading;
 import dev.topoxy.monitor.observe.offset.OffsetCurve.Point;
-import dev.topoxy.monitor.observe.offset.Uptime;
+import dev.topoxy.monitor.observe.offset.PartitionScoped;
+import dev.topoxy.monitor.observe.offset.RecordArrivals.Arrival;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -29,7 +29,7 @@ record WaitingRecords(
         List<End> ends,
         Duration lateFor,
         Optional<CatchUp> catchUp)
-        implements OfPartition {
+        implements PartitionScoped {
 
     record End(Instant time, long offset) {}
 
@@ -46,9 +46,10 @@ record WaitingRecords(
     }
 
     /** Returns what a checkpoint must keep. Records that have only waited briefly would change it all the time. */
-    static Optional<WaitingRecords> of(TopicPartition name, PartitionProgress progress, Uptime now) {
+    static Optional<WaitingRecords> of(TopicPartition name, PartitionProgress progress, ClockReading now) {
         long waited = now.millis() - progress.ends().timeAbove(progress.offset(), now.millis());
-        boolean isLate = !progress.lateFor().isZero() || Patience.BEHIND.isOverAfter(Duration.ofMillis(waited));
+        boolean isLate =
+                !progress.lateFor().isZero() || DiagnosisTimeouts.BEHIND.isOverAfter(Duration.ofMillis(waited));
         if (!progress.holds(Condition.WAITING) || !isLate) {
             return Optional.empty();
         }
@@ -74,7 +75,7 @@ record WaitingRecords(
         }
         progress.markDated();
         progress.catchUp(catchUp.or(progress::catchUp));
-        Uptime now = group.now();
+        ClockReading now = group.now();
         progress.ends()
                 .prepend(ends.stream()
                         .map(end -> new Point(now.toMillis(end.time), end.offset))
@@ -85,7 +86,7 @@ record WaitingRecords(
             progress.wasLateFor(lateFor);
         }
         boolean hasStood = stalledSince.isPresent() || (group.hasHadMembers() && !group.hasMembers());
-        if (hasStood && offset == progress.offset() && progress.advancedAt() == Uptime.NEVER) {
+        if (hasStood && offset == progress.offset() && progress.advancedAt() == ClockReading.NEVER) {
             long arrivedAt = progress.ends().timeAbove(offset, now.millis());
             progress.notAfter(Condition.WAITING, stalledSince.map(now::toMillis).orElse(arrivedAt));
         }

@@ -2,7 +2,7 @@
  * Follows how the offsets of each group change over time. Start at {@link ClusterOffsets}.
  *
  * <p>{@link PartitionAssessment} decides the state of a partition, for example that it is blocked. {@link
- * TimelinessAssessment} decides whether its records wait too long, and {@link Continuity} whether some were skipped or
+ * TimelinessAssessment} decides whether its records wait too long, and {@link OffsetContinuityCheck} whether some were skipped or
  * repeated.
  */
 @NullMarked

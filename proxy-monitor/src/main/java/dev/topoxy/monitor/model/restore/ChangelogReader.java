@@ -1,6 +1,6 @@
 package dev.topoxy.monitor.model.restore;
 
-import dev.topoxy.monitor.observe.offset.OfPartition;
+import dev.topoxy.monitor.observe.offset.PartitionScoped;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -62,7 +62,7 @@ public record ChangelogReader(
             long end,
             Instant since,
             Instant askedAt)
-            implements OfPartition {
+            implements PartitionScoped {
 
         public long remaining() {
             return Math.max(0, end - Math.max(0, position));
@@ -104,7 +104,7 @@ public record ChangelogReader(
                         Read::name, read -> read, BinaryOperator.maxBy(Comparator.comparing(Read::askedAt))))
                 .values()
                 .stream()
-                .sorted(OfPartition.BY_NAME)
+                .sorted(PartitionScoped.BY_NAME)
                 .toList();
     }
 

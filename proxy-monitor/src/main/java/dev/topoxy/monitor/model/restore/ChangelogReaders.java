@@ -8,11 +8,11 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.model.restore.ChangelogReader.Owner;
-import dev.topoxy.monitor.observe.group.Retention;
-import dev.topoxy.monitor.observe.traffic.Traffic;
+import dev.topoxy.monitor.observe.group.RetentionPeriods;
+import dev.topoxy.monitor.observe.traffic.TrafficTracker;
 import dev.topoxy.monitor.share.checkpoint.Checkpoints;
 import dev.topoxy.monitor.share.fleet.Fleet;
-import dev.topoxy.monitor.share.fleet.Shared;
+import dev.topoxy.monitor.share.fleet.SharedSection;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -28,29 +28,32 @@ import java.util.stream.Stream;
  */
 public final class ChangelogReaders implements ObservingFeature {
 
-    private record Group(List<TrackedReader> open, GroupReaders closed) {
+    private record Group(List<TrackedChangelogReader> open, GroupReaders closed) {
         static final Group NONE = new Group(List.of(), GroupReaders.NONE);
     }
 
-    private final Traffic traffic;
+    private final TrafficTracker traffic;
     private final ModelClock clock;
     private final BoundedMap<String, Group> groups;
     private final BoundedMap<String, GroupReaders> beforeRestart;
-    private final Shared<GroupReaders> elsewhere;
+    private final SharedSection<GroupReaders> elsewhere;
 
     /**
      * Creates an object that knows no readers.
      *
      * @param share the share for groups, of which this object fills a part
      */
-    public ChangelogReaders(Traffic traffic, Fleet fleet, Checkpoints checkpoints, HeapShare share, ModelClock clock) {
+    public ChangelogReaders(
+            TrafficTracker traffic, Fleet fleet, Checkpoints checkpoints, HeapShare share, ModelClock clock) {
         this.traffic = traffic;
         this.clock = clock;
         HeapShare part = share.part(MonitorHeapParts.TRAFFIC).part(MonitorHeapParts.RESTORES);
-        groups = BoundedMap.firstCome(part, Retention.GROUP, clock::nanoTime);
-        beforeRestart = new BoundedMap<>(part, Retention.RECENT, clock::nanoTime);
+        groups = BoundedMap.firstCome(part, RetentionPeriods.GROUP, clock::nanoTime);
+        beforeRestart = new BoundedMap<>(part, RetentionPeriods.RECENT, clock::nanoTime);
         elsewhere = fleet.share(
-                "restores", GroupReaders.class, new Shared.Source<>(this::groupIds, this::isLoading, this::here));
+                "restores",
+                GroupReaders.class,
+                new SharedSection.Source<>(this::groupIds, this::isLoading, this::here));
         checkpoints.register(
                 "restores",
                 GroupReaders.class,
@@ -60,7 +63,7 @@ public final class ChangelogReaders implements ObservingFeature {
 
     @Override
     public List<Observer> observers(ClientConnection connection) {
-        return new ReaderObserver(
+        return new ChangelogReaderObserver(
                         this, traffic.names(), connection, traffic.attribution().of(connection))
                 .all();
     }
@@ -69,7 +72,7 @@ public final class ChangelogReaders implements ObservingFeature {
         return clock.millis();
     }
 
-    void opened(String groupId, TrackedReader reader) {
+    void opened(String groupId, TrackedChangelogReader reader) {
         change(
                 groupId,
                 group -> new Group(
@@ -86,10 +89,10 @@ public final class ChangelogReaders implements ObservingFeature {
      *
      * @param isKept false if it has turned out to belong to another group
      */
-    void closed(String groupId, TrackedReader reader, boolean isKept) {
+    void closed(String groupId, TrackedChangelogReader reader, boolean isKept) {
         Instant now = clock.instant();
         GroupReaders last = isKept
-                ? new GroupReaders(List.of(reader.facts(Optional.of(now))), reader.caughtUpAt())
+                ? new GroupReaders(List.of(reader.snapshot(Optional.of(now))), reader.caughtUpAt())
                 : GroupReaders.NONE;
         change(
                 groupId,
@@ -122,15 +125,15 @@ public final class ChangelogReaders implements ObservingFeature {
                 .filter(known -> !known.equals(GroupReaders.NONE));
     }
 
-    private static GroupReaders facts(List<TrackedReader> open) {
+    private static GroupReaders facts(List<TrackedChangelogReader> open) {
         Set<Owner> busy = open.stream()
-                .filter(TrackedReader::hasUnfinished)
-                .map(TrackedReader::owner)
+                .filter(TrackedChangelogReader::hasUnfinished)
+                .map(TrackedChangelogReader::owner)
                 .collect(Collectors.toSet());
         return new GroupReaders(
                 open.stream()
                         .filter(reader -> busy.contains(reader.owner()))
-                        .map(reader -> reader.facts(Optional.empty()))
+                        .map(reader -> reader.snapshot(Optional.empty()))
                         .toList(),
                 open.stream().flatMap(reader -> reader.caughtUpAt().stream()).max(Comparator.naturalOrder()));
     }

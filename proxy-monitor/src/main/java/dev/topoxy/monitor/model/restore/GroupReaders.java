@@ -1,6 +1,6 @@
 package dev.topoxy.monitor.model.restore;
 
-import dev.topoxy.monitor.observe.group.Retention;
+import dev.topoxy.monitor.observe.group.RetentionPeriods;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -52,7 +52,7 @@ public record GroupReaders(List<ChangelogReader> readers, Optional<Instant> caug
     GroupReaders closed(Instant now) {
         List<ChangelogReader> newestFirst = readers.stream()
                 .filter(reader -> reader.closedAt()
-                        .filter(now.minus(Retention.RECENT)::isBefore)
+                        .filter(now.minus(RetentionPeriods.RECENT)::isBefore)
                         .isPresent())
                 .filter(reader -> !reader.unfinished().isEmpty())
                 .sorted(Comparator.comparing(reader -> reader.closedAt().orElseThrow(), Comparator.reverseOrder()))

@@ -11,7 +11,7 @@ import dev.topoxy.monitor.observe.activity.ConnectionMeter.Reading;
 import dev.topoxy.monitor.observe.activity.MeasuredConnection.Owner;
 import dev.topoxy.monitor.observe.activity.ThreadWaits.Share;
 import dev.topoxy.monitor.observe.broker.BrokerTracker;
-import dev.topoxy.monitor.observe.traffic.Attribution;
+import dev.topoxy.monitor.observe.traffic.ClientAttribution;
 import dev.topoxy.monitor.observe.traffic.ClientRole;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,7 +50,7 @@ public final class ActivityTracker implements ObservingFeature {
      */
     private record Measured(GroupWaits waits, List<List<BrokerTime>> samples) {}
 
-    private final Attribution attribution;
+    private final ClientAttribution attribution;
     private final BrokerTracker brokers;
     private final SilentBrokers silentBrokers;
     private final LongSupplier nanoTime;
@@ -67,7 +67,8 @@ public final class ActivityTracker implements ObservingFeature {
      *
      * @param telemetry the share for live metrics, of which this object fills a part
      */
-    public ActivityTracker(Attribution attribution, BrokerTracker brokers, HeapShare telemetry, LongSupplier nanoTime) {
+    public ActivityTracker(
+            ClientAttribution attribution, BrokerTracker brokers, HeapShare telemetry, LongSupplier nanoTime) {
         this.attribution = attribution;
         this.brokers = brokers;
         this.nanoTime = nanoTime;
@@ -119,7 +120,7 @@ public final class ActivityTracker implements ObservingFeature {
             Optional<Duration> failed =
                     owner.broker().flatMap(broker -> brokers.sinceLastFailure(owner.groupId(), broker.id()));
             if (failed.filter(ago -> ago.compareTo(RECONNECT) <= 0).isPresent()) {
-                Wait wait = reading.hasFetched() ? Wait.FETCH : Wait.REQUEST;
+                WaitCause wait = reading.hasFetched() ? WaitCause.FETCH : WaitCause.REQUEST;
                 samples.computeIfAbsent(owner.groupId(), first -> new Sample())
                         .add(owner, new Reading(Map.of(wait, 100), 0, 0, Duration.ZERO, false, false), false);
             } else if (failed.isEmpty() && now - entry.getValue().at > RECONNECT.toNanos()) {
@@ -174,7 +175,9 @@ public final class ActivityTracker implements ObservingFeature {
             List<Share> shares = reading.percents().entrySet().stream()
                     // The broker that reports an error is seldom its cause.
                     .map(each -> new Share(
-                            each.getKey(), each.getValue(), each.getKey() == Wait.RETRY ? OptionalInt.empty() : broker))
+                            each.getKey(),
+                            each.getValue(),
+                            each.getKey() == WaitCause.RETRY ? OptionalInt.empty() : broker))
                     .toList();
             boolean isProducer = role == ClientRole.PRODUCER;
             threads.add(new ThreadWaits(

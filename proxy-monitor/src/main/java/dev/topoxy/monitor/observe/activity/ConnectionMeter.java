@@ -9,12 +9,12 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * Divides the time of one client connection into the causes in {@link Wait}, such as a long poll or an overdue
+ * Divides the time of one client connection into the causes in {@link WaitCause}, such as a long poll or an overdue
  * response. A broker serves the requests of a connection in order, so the oldest unanswered request decides the cause.
  * All times are those of {@code nanoTime}. Not thread-safe.
  *
  * <p>A response is due when the wait that the client has allowed is over. Each moment is counted for one cause only,
- * and throttling comes first. The exception is {@link Wait#REFETCH}, which overlaps with the other causes.
+ * and throttling comes first. The exception is {@link WaitCause#REFETCH}, which overlaps with the other causes.
  *
  * <p>For example, a Fetch allows 500 ms and is answered after 800 ms, and the next Fetch follows 200 ms later. That
  * second is 50 % {@code POLL}, 30 % {@code FETCH} and 20 % {@code BETWEEN_FETCHES}.
@@ -41,7 +41,7 @@ final class ConnectionMeter {
      */
     private static final long MAX_SILENCE = SECONDS.toNanos(5);
 
-    private static final Wait[] WAITS = Wait.values();
+    private static final WaitCause[] WAITS = WaitCause.values();
 
     /**
      * What has happened since the last reading.
@@ -53,7 +53,7 @@ final class ConnectionMeter {
      * @param wasAnswered whether there was any response, even one that came before it was due
      */
     record Reading(
-            Map<Wait, Integer> percents,
+            Map<WaitCause, Integer> percents,
             int responses,
             long responseNanos,
             Duration overdue,
@@ -71,7 +71,7 @@ final class ConnectionMeter {
 
     private long throttledUntil;
     private long refetchesUntil;
-    private Wait silence = Wait.OTHER;
+    private WaitCause silence = WaitCause.OTHER;
     private long silenceUntil;
     private boolean hasFetched;
     private boolean hadFetchedAtReading;
@@ -133,7 +133,7 @@ final class ConnectionMeter {
     }
 
     /** Records that the last response had an error. */
-    void failed(Wait backoff, long now) {
+    void failed(WaitCause backoff, long now) {
         countUntil(now);
         silence = backoff;
         silenceUntil = now + MAX_BACKOFF;
@@ -159,10 +159,10 @@ final class ConnectionMeter {
      */
     Reading read(long periodNanos, long now) {
         countUntil(now);
-        Map<Wait, Integer> percents = new EnumMap<>(Wait.class);
-        for (Wait wait : WAITS) {
+        Map<WaitCause, Integer> percents = new EnumMap<>(WaitCause.class);
+        for (WaitCause wait : WAITS) {
             int percent = (int) Math.min(100, Math.round(100.0 * nanos[wait.ordinal()] / periodNanos));
-            if (percent > 0 && wait != Wait.OTHER) {
+            if (percent > 0 && wait != WaitCause.OTHER) {
                 percents.put(wait, percent);
             }
         }
@@ -181,11 +181,11 @@ final class ConnectionMeter {
     }
 
     private void countUntil(long now) {
-        nanos[Wait.REFETCH.ordinal()] += Math.max(0, Math.min(refetchesUntil - countedUntil, now - countedUntil));
-        count(Wait.QUOTA, throttledUntil, now);
+        nanos[WaitCause.REFETCH.ordinal()] += Math.max(0, Math.min(refetchesUntil - countedUntil, now - countedUntil));
+        count(WaitCause.QUOTA, throttledUntil, now);
         if (open == 0) {
             count(silence, silenceUntil, now);
-            count(Wait.OTHER, now, now);
+            count(WaitCause.OTHER, now, now);
         } else {
             boolean inBackground = kinds[0] == RequestKind.PRODUCE && open < MAX_IN_FLIGHT;
             count(kinds[0].untilDue, inBackground ? sentAt[open - 1] + LINGER : dueAt(), now);
@@ -194,7 +194,7 @@ final class ConnectionMeter {
     }
 
     /** Counts the time that is not counted yet, up to the earlier of two moments. */
-    private void count(Wait wait, long until, long now) {
+    private void count(WaitCause wait, long until, long now) {
         long passed = Math.min(until - countedUntil, now - countedUntil);
         if (passed > 0) {
             nanos[wait.ordinal()] += passed;

@@ -2,7 +2,7 @@ package dev.topoxy.monitor.observe.activity;
 
 import dev.topoxy.core.address.Broker;
 import dev.topoxy.core.filter.ClientConnection;
-import dev.topoxy.monitor.observe.traffic.Attribution;
+import dev.topoxy.monitor.observe.traffic.ClientAttribution;
 import dev.topoxy.monitor.observe.traffic.ClientRole;
 import dev.topoxy.monitor.observe.traffic.Failure;
 import java.util.Objects;
@@ -20,13 +20,13 @@ final class MeasuredConnection {
 
     private final ActivityTracker tracker;
     private final ClientConnection connection;
-    private final Attribution.Link link;
+    private final ClientAttribution.Link link;
 
     private @Nullable ConnectionMeter meter;
     private @Nullable Owner owner;
     private boolean closed;
 
-    MeasuredConnection(ActivityTracker tracker, ClientConnection connection, Attribution.Link link) {
+    MeasuredConnection(ActivityTracker tracker, ClientConnection connection, ClientAttribution.Link link) {
         this.tracker = tracker;
         this.connection = connection;
         this.link = link;

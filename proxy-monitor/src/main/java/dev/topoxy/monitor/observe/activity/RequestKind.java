@@ -4,20 +4,20 @@ import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * The kinds of Kafka requests that a consumer or stream thread may wait for. Each kind says which {@link Wait} the time
+ * The kinds of Kafka requests that a consumer or stream thread may wait for. Each kind says which {@link WaitCause} the time
  * counts as before the response is due, while it is overdue, and after it has arrived. Heartbeats are not listed,
  * because clients send them from a separate thread.
  */
 enum RequestKind {
-    FETCH(Wait.POLL, Wait.FETCH, Wait.BETWEEN_FETCHES, ApiKeys.FETCH, ApiKeys.SHARE_FETCH),
-    PRODUCE(Wait.OTHER, Wait.PRODUCE, Wait.OTHER, ApiKeys.PRODUCE),
+    FETCH(WaitCause.POLL, WaitCause.FETCH, WaitCause.BETWEEN_FETCHES, ApiKeys.FETCH, ApiKeys.SHARE_FETCH),
+    PRODUCE(WaitCause.OTHER, WaitCause.PRODUCE, WaitCause.OTHER, ApiKeys.PRODUCE),
     /** Before the next request, the leader computes the assignment. */
-    JOIN(Wait.JOIN, Wait.JOIN, Wait.JOIN, ApiKeys.JOIN_GROUP),
-    SYNC(Wait.JOIN, Wait.JOIN, Wait.OTHER, ApiKeys.SYNC_GROUP),
+    JOIN(WaitCause.JOIN, WaitCause.JOIN, WaitCause.JOIN, ApiKeys.JOIN_GROUP),
+    SYNC(WaitCause.JOIN, WaitCause.JOIN, WaitCause.OTHER, ApiKeys.SYNC_GROUP),
     OTHER(
-            Wait.OTHER,
-            Wait.REQUEST,
-            Wait.OTHER,
+            WaitCause.OTHER,
+            WaitCause.REQUEST,
+            WaitCause.OTHER,
             ApiKeys.METADATA,
             ApiKeys.FIND_COORDINATOR,
             ApiKeys.LIST_OFFSETS,
@@ -29,14 +29,14 @@ enum RequestKind {
             ApiKeys.TXN_OFFSET_COMMIT,
             ApiKeys.END_TXN);
 
-    final Wait untilDue;
-    final Wait whileDue;
-    final Wait afterResponse;
+    final WaitCause untilDue;
+    final WaitCause whileDue;
+    final WaitCause afterResponse;
 
     @SuppressWarnings("ImmutableEnumChecker") // List.of
     final List<ApiKeys> apis;
 
-    RequestKind(Wait untilDue, Wait whileDue, Wait afterResponse, ApiKeys... apis) {
+    RequestKind(WaitCause untilDue, WaitCause whileDue, WaitCause afterResponse, ApiKeys... apis) {
         this.untilDue = untilDue;
         this.whileDue = whileDue;
         this.afterResponse = afterResponse;

@@ -69,7 +69,7 @@ class RequestObserver implements FieldObserver {
     private final Api api;
 
     /** How the client will back off after the errors in the current response; null if there are none. */
-    private @Nullable Wait backoff;
+    private @Nullable WaitCause backoff;
 
     RequestObserver(Api api, MeasuredConnection connection) {
         this.api = api;
@@ -98,7 +98,7 @@ class RequestObserver implements FieldObserver {
         if (api.maxWait != null) {
             return MILLISECONDS.toNanos(Math.max(0, exchange.number(api.maxWait)));
         }
-        return api.kind.untilDue == Wait.JOIN ? NEVER_DUE : 0;
+        return api.kind.untilDue == WaitCause.JOIN ? NEVER_DUE : 0;
     }
 
     @Override
@@ -129,8 +129,8 @@ class RequestObserver implements FieldObserver {
     private void findErrors(Exchange exchange) {
         for (Field field : api.errors) {
             long code = exchange.number(field);
-            if (code != 0 && backoff != Wait.RETRY) {
-                backoff = isUpToBrokers(Errors.forCode((short) code)) ? Wait.RETRY : Wait.REJECTED;
+            if (code != 0 && backoff != WaitCause.RETRY) {
+                backoff = isUpToBrokers(Errors.forCode((short) code)) ? WaitCause.RETRY : WaitCause.REJECTED;
             }
         }
     }

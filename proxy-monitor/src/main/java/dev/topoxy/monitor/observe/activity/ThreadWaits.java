@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How one stream thread or consumer has spent the last few seconds, as percentages of time for each {@link Wait} on its
+ * How one stream thread or consumer has spent the last few seconds, as percentages of time for each {@link WaitCause} on its
  * connections. {@link #judge} derives the thread's main activity from them. Proxies exchange this record, so do not
  * rename its components.
  *
@@ -32,12 +32,12 @@ public record ThreadWaits(
             .thenComparingInt(share -> share.broker.orElse(-1));
 
     /** A part of the time, and the broker that has taken most of it. */
-    record Share(Wait cause, int percent, OptionalInt broker) {}
+    record Share(WaitCause cause, int percent, OptionalInt broker) {}
 
     /** A main activity, and the broker that it names. */
-    public record Verdict(Activity activity, OptionalInt broker) {
-        public static Verdict of(Activity activity) {
-            return new Verdict(activity, OptionalInt.empty());
+    public record DominantActivity(Activity activity, OptionalInt broker) {
+        public static DominantActivity of(Activity activity) {
+            return new DominantActivity(activity, OptionalInt.empty());
         }
     }
 
@@ -80,47 +80,49 @@ public record ThreadWaits(
      * @param isBehind whether records in its partitions are overdue. It is then not idle, even if its library fetches
      *     ahead.
      */
-    public Verdict judge(boolean isBehind) {
-        int held = percent(Wait.FETCH, Wait.RETRY, Wait.QUOTA, Wait.JOIN);
+    public DominantActivity judge(boolean isBehind) {
+        int held = percent(WaitCause.FETCH, WaitCause.RETRY, WaitCause.QUOTA, WaitCause.JOIN);
         // A fetch may wait at one broker while the thread works on the records of another, or waits for them.
-        int idle = isBehind ? 0 : Math.min(percent(Wait.POLL), 100 - percent(Wait.BETWEEN_FETCHES));
+        int idle = isBehind ? 0 : Math.min(percent(WaitCause.POLL), 100 - percent(WaitCause.BETWEEN_FETCHES));
         idle = Math.min(idle, 100 - held);
         // A thread that keeps polling does not wait for its writes and commits.
-        int blocked = Math.min(percent(Wait.PRODUCE, Wait.REQUEST), 100 - idle);
+        int blocked = Math.min(percent(WaitCause.PRODUCE, WaitCause.REQUEST), 100 - idle);
         int own = Math.max(0, 100 - idle - held - blocked);
 
-        int broker = percent(Wait.FETCH, Wait.RETRY) + blocked;
-        int most = Math.max(Math.max(idle, own), Math.max(broker, Math.max(percent(Wait.QUOTA), percent(Wait.JOIN))));
+        int broker = percent(WaitCause.FETCH, WaitCause.RETRY) + blocked;
+        int most = Math.max(
+                Math.max(idle, own), Math.max(broker, Math.max(percent(WaitCause.QUOTA), percent(WaitCause.JOIN))));
         // A client that is throttled or joins can still use its other connections.
-        if (percent(Wait.JOIN) >= Math.min(most, HALF)) {
-            return Verdict.of(Activity.REBALANCING);
-        } else if (percent(Wait.QUOTA) >= Math.min(most, HALF)) {
-            return new Verdict(Activity.THROTTLED, brokerOf(Wait.QUOTA));
+        if (percent(WaitCause.JOIN) >= Math.min(most, HALF)) {
+            return DominantActivity.of(Activity.REBALANCING);
+        } else if (percent(WaitCause.QUOTA) >= Math.min(most, HALF)) {
+            return new DominantActivity(Activity.THROTTLED, brokerOf(WaitCause.QUOTA));
         } else if (broker == most) {
-            return new Verdict(
-                    Activity.WAITING_FOR_BROKER, brokerOf(Wait.FETCH, Wait.RETRY, Wait.PRODUCE, Wait.REQUEST));
-        } else if (!fetches || percent(Wait.REJECTED) >= HALF) {
-            return Verdict.of(Activity.UNKNOWN);
-        } else if (percent(Wait.REFETCH) >= HALF) {
-            return Verdict.of(Activity.REFETCHING);
+            return new DominantActivity(
+                    Activity.WAITING_FOR_BROKER,
+                    brokerOf(WaitCause.FETCH, WaitCause.RETRY, WaitCause.PRODUCE, WaitCause.REQUEST));
+        } else if (!fetches || percent(WaitCause.REJECTED) >= HALF) {
+            return DominantActivity.of(Activity.UNKNOWN);
+        } else if (percent(WaitCause.REFETCH) >= HALF) {
+            return DominantActivity.of(Activity.REFETCHING);
         }
-        return Verdict.of(idle == most ? Activity.IDLE : Activity.PROCESSING);
+        return DominantActivity.of(idle == most ? Activity.IDLE : Activity.PROCESSING);
     }
 
     /** Returns whether it has neither asked for records nor got any. */
     public boolean isSilent() {
-        return percent(Wait.POLL, Wait.FETCH, Wait.BETWEEN_FETCHES) == 0;
+        return percent(WaitCause.POLL, WaitCause.FETCH, WaitCause.BETWEEN_FETCHES) == 0;
     }
 
-    private Stream<Share> of(Wait... causes) {
+    private Stream<Share> of(WaitCause... causes) {
         return shares.stream().filter(share -> List.of(causes).contains(share.cause));
     }
 
-    private int percent(Wait... causes) {
+    private int percent(WaitCause... causes) {
         return sum(of(causes));
     }
 
-    private OptionalInt brokerOf(Wait... causes) {
+    private OptionalInt brokerOf(WaitCause... causes) {
         return of(causes).max(BY_SIZE).map(Share::broker).orElse(OptionalInt.empty());
     }
 

@@ -7,8 +7,8 @@ import dev.topoxy.core.filter.ObservingFeature;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.support.ModelClock;
-import dev.topoxy.monitor.observe.traffic.Attribution;
-import dev.topoxy.monitor.observe.traffic.Traffic;
+import dev.topoxy.monitor.observe.traffic.ClientAttribution;
+import dev.topoxy.monitor.observe.traffic.TrafficTracker;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ public final class BrokerTracker implements ObservingFeature {
 
     private record Referral(String groupId, int broker) {}
 
-    private final Traffic traffic;
+    private final TrafficTracker traffic;
     private final ModelClock clock;
     private final StallLog stalls;
 
@@ -67,7 +67,7 @@ public final class BrokerTracker implements ObservingFeature {
     /** The outages of brokers that are not down, for observers that take no lock. */
     private volatile Set<Integer> unreachable = Set.of();
 
-    public BrokerTracker(Traffic traffic, HeapShare share, ModelClock clock) {
+    public BrokerTracker(TrafficTracker traffic, HeapShare share, ModelClock clock) {
         this.traffic = traffic;
         this.clock = clock;
         stalls = new StallLog(clock::nanoTime);
@@ -78,7 +78,7 @@ public final class BrokerTracker implements ObservingFeature {
     @Override
     public List<Observer> observers(ClientConnection connection) {
         connection.broker().ifPresentOrElse(this::responded, this::endBlackout);
-        Attribution.Link client = traffic.attribution().of(connection);
+        ClientAttribution.Link client = traffic.attribution().of(connection);
         List<Observer> observers = new ArrayList<>(List.of(new MetadataObserver(this, connection)));
         ReferralObserver.Fields.ALL.forEach(
                 fields -> observers.add(new ReferralObserver(fields, this, connection, client)));
@@ -215,17 +215,17 @@ public final class BrokerTracker implements ObservingFeature {
     }
 
     /** Returns what keeps an application from its brokers at this proxy, or empty if there has been nothing. */
-    public Optional<Obstacles> obstacles(String groupId) {
+    public Optional<BrokerObstacles> obstacles(String groupId) {
         Instant now = clock.instant();
         Instant active = traffic.lastActive(groupId).orElse(Instant.EPOCH);
-        Stalls suffered = isWithin(RETRY, active, now) ? stalls.lastMinute() : Stalls.NONE;
+        ProxyStalls suffered = isWithin(RETRY, active, now) ? stalls.lastMinute() : ProxyStalls.NONE;
         synchronized (this) {
             List<Outage> relevant = outages.values().stream()
                     .filter(outage ->
                             outage.down() || (isWithin(RETRY, outage.last(), now) && needs(groupId, active, outage)))
                     .toList();
-            return Optional.of(new Obstacles(relevant, lastReturn, suffered))
-                    .filter(found -> !found.equals(Obstacles.NONE));
+            return Optional.of(new BrokerObstacles(relevant, lastReturn, suffered))
+                    .filter(found -> !found.equals(BrokerObstacles.NONE));
         }
     }
 

@@ -5,7 +5,7 @@ import dev.topoxy.core.filter.Exchange;
 import dev.topoxy.core.filter.FieldObserver;
 import dev.topoxy.core.wire.Field;
 import dev.topoxy.core.wire.FieldSelection;
-import dev.topoxy.monitor.observe.traffic.Attribution;
+import dev.topoxy.monitor.observe.traffic.ClientAttribution;
 import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * but the client then asks another broker for its partition leaders or its coordinator. So during an outage, this
  * observer reads which brokers the Metadata and FindCoordinator responses refer the client to.
  */
-record ReferralObserver(Fields fields, BrokerTracker tracker, ClientConnection connection, Attribution.Link client)
+record ReferralObserver(
+        Fields fields, BrokerTracker tracker, ClientConnection connection, ClientAttribution.Link client)
         implements FieldObserver {
 
     /** The group or transactional id whose coordinator was asked for. */

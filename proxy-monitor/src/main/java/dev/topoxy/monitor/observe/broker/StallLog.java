@@ -34,15 +34,15 @@ final class StallLog {
         stalls.add(new Stall(from, now));
     }
 
-    synchronized Stalls lastMinute() {
+    synchronized ProxyStalls lastMinute() {
         long start = nanoTime.getAsLong() - WINDOW_NANOS;
         LongSummaryStatistics lengths = stalls.stream()
                 .mapToLong(stall -> Math.min(stall.to - stall.from, stall.to - start))
                 .filter(length -> length > 0)
                 .summaryStatistics();
         return lengths.getCount() == 0
-                ? Stalls.NONE
-                : new Stalls(
+                ? ProxyStalls.NONE
+                : new ProxyStalls(
                         (int) lengths.getCount(),
                         Duration.ofNanos(lengths.getSum()),
                         Duration.ofNanos(lengths.getMax()));

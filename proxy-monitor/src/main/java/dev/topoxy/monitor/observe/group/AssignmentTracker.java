@@ -7,7 +7,7 @@ import dev.topoxy.filters.group.MemberEvent.Work;
 import dev.topoxy.filters.group.Partitions;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.Rebalance.Cause;
-import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.monitor.observe.group.MemberTable.TrackedMember;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,7 +39,7 @@ final class AssignmentTracker {
     }
 
     /** Records a new member. */
-    void arrived(TrackedMember tracked, Protocol protocol, Trigger trigger, Instant now) {
+    void arrived(TrackedMember tracked, Protocol protocol, RebalanceTrigger trigger, Instant now) {
         Optional<String> instanceId = tracked.member().instanceId();
         // A static member takes the place of its predecessor.
         List<TrackedMember> replaced = protocol == Protocol.CLASSIC && instanceId.isPresent()
@@ -47,7 +47,7 @@ final class AssignmentTracker {
                         && other.member().instanceId().equals(instanceId))
                 : List.of();
         replaced.forEach(table::remove);
-        log(Cause.JOINED, replaced.isEmpty() ? trigger : Trigger.RETURNED, tracked, now);
+        log(Cause.JOINED, replaced.isEmpty() ? trigger : RebalanceTrigger.RETURNED, tracked, now);
         replaced.forEach(
                 old -> rebalances.stopped(exclusive(old.member()), old.session().lastSeen(), now));
     }
@@ -115,16 +115,21 @@ final class AssignmentTracker {
     }
 
     void timedOut(TrackedMember tracked, Instant now) {
-        remove(tracked, Cause.TIMED_OUT, Trigger.UNKNOWN, tracked.session().lastSeen(), now);
+        remove(
+                tracked,
+                Cause.TIMED_OUT,
+                RebalanceTrigger.UNKNOWN,
+                tracked.session().lastSeen(),
+                now);
     }
 
-    void remove(TrackedMember tracked, Cause cause, Trigger trigger, Instant workedUntil, Instant now) {
+    void remove(TrackedMember tracked, Cause cause, RebalanceTrigger trigger, Instant workedUntil, Instant now) {
         log(cause, trigger, tracked, now);
         table.remove(tracked);
         rebalances.stopped(exclusive(tracked.member()), workedUntil, now);
     }
 
-    void log(Cause cause, Trigger trigger, TrackedMember tracked, Instant now) {
+    void log(Cause cause, RebalanceTrigger trigger, TrackedMember tracked, Instant now) {
         rebalances.changed(cause, trigger, tracked.id(), table.instanceOf(tracked), now);
     }
 

@@ -17,8 +17,8 @@ import dev.topoxy.filters.group.MemberEvent.Rejected;
 import dev.topoxy.filters.group.MemberEvent.Work;
 import dev.topoxy.filters.group.Partitions;
 import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.filters.group.Roster;
-import dev.topoxy.filters.group.Trigger;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -185,14 +185,14 @@ public record ConsumerGroups(GroupRegistry groups, Function<Uuid, Optional<Strin
         if (error != Errors.NONE.code()) {
             return Optional.of(new Rejected(origin, Errors.forCode(error)));
         }
-        return sentEpoch < 0 ? Optional.of(new Left(origin, Trigger.UNKNOWN)) : Optional.empty();
+        return sentEpoch < 0 ? Optional.of(new Left(origin, RebalanceTrigger.UNKNOWN)) : Optional.empty();
     }
 
     private static Join join(
             @Nullable String instanceId, @Nullable List<String> topics, Optional<Duration> rebalanceTimeout) {
         return new Join(
                 GroupKind.CONSUMER,
-                Trigger.STARTED,
+                RebalanceTrigger.STARTED,
                 Profile.ofConsumer(Optional.ofNullable(instanceId), Objects.requireNonNullElse(topics, List.of())),
                 Optional.empty(),
                 Optional.empty(),

@@ -12,8 +12,8 @@ import dev.topoxy.filters.group.MemberEvent.Work;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.Rebalance.Cause;
 import dev.topoxy.filters.group.Rebalance.Reason;
+import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.filters.group.Roster;
-import dev.topoxy.filters.group.Trigger;
 import dev.topoxy.monitor.observe.group.MemberTable.TrackedMember;
 import java.time.Duration;
 import java.time.Instant;
@@ -168,14 +168,14 @@ public final class GroupMembers {
     }
 
     /** Records that a member of a classic group has asked to join again. */
-    synchronized void rejoining(String memberId, Trigger trigger, Instant now) {
+    synchronized void rejoining(String memberId, RebalanceTrigger trigger, Instant now) {
         TrackedMember tracked = table.get(memberId);
         if (tracked != null) {
             rejoining(tracked, trigger, now);
         }
     }
 
-    private void rejoining(TrackedMember tracked, Trigger trigger, Instant now) {
+    private void rejoining(TrackedMember tracked, RebalanceTrigger trigger, Instant now) {
         if (trigger.startsRebalance()) {
             assignments.log(Cause.ASSIGNMENT, trigger, tracked, now);
         }
@@ -236,7 +236,7 @@ public final class GroupMembers {
     }
 
     /** Records that a member has left the group. */
-    public synchronized void left(String memberId, Trigger trigger, Instant now) {
+    public synchronized void left(String memberId, RebalanceTrigger trigger, Instant now) {
         pending.remove(memberId);
         TrackedMember tracked = table.get(memberId);
         if (tracked != null) {
@@ -244,7 +244,7 @@ public final class GroupMembers {
                     tracked,
                     Cause.LEFT,
                     trigger,
-                    trigger == Trigger.REMOVED ? tracked.session().lastSeen() : now,
+                    trigger == RebalanceTrigger.REMOVED ? tracked.session().lastSeen() : now,
                     now);
         }
     }
@@ -264,7 +264,7 @@ public final class GroupMembers {
      * @param remaining the members at all proxies, which have taken over its work
      */
     public synchronized void removedElsewhere(Member member, List<Member> remaining, Instant now) {
-        rebalances.changed(Cause.TIMED_OUT, Trigger.UNKNOWN, member.id(), member.instance(), now);
+        rebalances.changed(Cause.TIMED_OUT, RebalanceTrigger.UNKNOWN, member.id(), member.instance(), now);
         rebalances.stopped(assignments.exclusive(member), member.lastSeen(), now);
         endInterruptions(remaining);
     }

@@ -52,8 +52,8 @@ public final class GroupRegistry implements ObservingFeature {
     private final InstantSource clock;
     private final List<Consumer<MemberEvent>> listeners = new CopyOnWriteArrayList<>();
     private final Memberships memberships;
-    private final PauseDetector pauses;
-    private final Gaps gaps;
+    private final ProcessPauseDetector pauses;
+    private final ObservationGaps gaps;
 
     /**
      * Creates an empty registry.
@@ -63,8 +63,8 @@ public final class GroupRegistry implements ObservingFeature {
      * @param clock the clock for members and rebalances
      */
     public GroupRegistry(HeapShare share, LongSupplier nanoTime, InstantSource clock) {
-        this.pauses = new PauseDetector(clock);
-        this.gaps = new Gaps(share);
+        this.pauses = new ProcessPauseDetector(clock);
+        this.gaps = new ObservationGaps(share);
         this.memberships = new Memberships(share, nanoTime, clock, pauses);
         this.accepted = new AcceptedMembers(share, nanoTime);
         this.maxPartialTopologyBytes = share.capacity() / PARTIAL_TOPOLOGY_SHARE_DIVISOR;
@@ -144,16 +144,16 @@ public final class GroupRegistry implements ObservingFeature {
         memberships.sweep(now());
     }
 
-    public PauseDetector pauses() {
+    public ProcessPauseDetector pauses() {
         return pauses;
     }
 
-    public Gaps gaps() {
+    public ObservationGaps gaps() {
         return gaps;
     }
 
     /** Returns the group's epoch if the caller must ask the broker for its members. Only one caller at a time gets it. */
-    OptionalInt startCounting(String groupId) {
+    OptionalInt startDescribing(String groupId) {
         return members(groupId).map(members -> members.startDescribing(now())).orElse(OptionalInt.empty());
     }
 

@@ -111,11 +111,12 @@ final class Memberships {
     private final BoundedMap<String, Entry> others;
     private final LongSupplier nanoTime;
     private final InstantSource clock;
-    private final PauseDetector pauses;
+    private final ProcessPauseDetector pauses;
 
-    Memberships(HeapShare share, LongSupplier nanoTime, InstantSource clock, PauseDetector pauses) {
-        this.applications = BoundedMap.firstCome(share, Retention.GROUP, nanoTime);
-        this.others = BoundedMap.firstCome(share.part(MonitorHeapParts.PLAIN_CONSUMERS), Retention.GROUP, nanoTime);
+    Memberships(HeapShare share, LongSupplier nanoTime, InstantSource clock, ProcessPauseDetector pauses) {
+        this.applications = BoundedMap.firstCome(share, RetentionPeriods.GROUP, nanoTime);
+        this.others =
+                BoundedMap.firstCome(share.part(MonitorHeapParts.PLAIN_CONSUMERS), RetentionPeriods.GROUP, nanoTime);
         this.nanoTime = nanoTime;
         this.clock = clock;
         this.pauses = pauses;

@@ -5,8 +5,8 @@ import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.group.Rebalance.Cause;
 import dev.topoxy.filters.group.Rebalance.Interruption;
 import dev.topoxy.filters.group.Rebalance.Reason;
+import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.filters.group.Tasks;
-import dev.topoxy.filters.group.Trigger;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -87,7 +87,7 @@ final class RebalanceLog {
         private final int number;
         private final Instant time;
         private final Cause cause;
-        private final Trigger trigger;
+        private final RebalanceTrigger trigger;
         private final MeasuredMap<String, String> instanceByMember = new MeasuredMap<>();
         private final MeasuredMap<String, Stop> stops = new MeasuredMap<>();
         private Instant changed;
@@ -95,7 +95,7 @@ final class RebalanceLog {
         /** The rounds of the classic protocol since the last of its members was added. */
         private int rounds;
 
-        private Entry(int number, Cause cause, Trigger trigger, Instant time) {
+        private Entry(int number, Cause cause, RebalanceTrigger trigger, Instant time) {
             this.trigger = trigger;
             this.number = number;
             this.time = time;
@@ -103,7 +103,7 @@ final class RebalanceLog {
             this.changed = time;
         }
 
-        private boolean continuesWith(Cause next, Trigger reason, Instant now) {
+        private boolean continuesWith(Cause next, RebalanceTrigger reason, Instant now) {
             // A member asks for a rebalance when it sends its join. The others may take minutes to send theirs.
             return cause == next
                     && trigger == reason
@@ -138,7 +138,7 @@ final class RebalanceLog {
     }
 
     /** Records that a member joined, left or asked for a rebalance. */
-    void changed(Cause cause, Trigger trigger, String memberId, String instance, Instant now) {
+    void changed(Cause cause, RebalanceTrigger trigger, String memberId, String instance, Instant now) {
         Entry newest = newestFirst.peekFirst();
         if (newest == null || !newest.continuesWith(cause, trigger, now)) {
             newest = add(cause, trigger, now);
@@ -159,7 +159,7 @@ final class RebalanceLog {
     void round(Instant since, Instant now) {
         Entry newest = newestFirst.peekFirst();
         if (newest == null || isOver(newest, SETTLED, since) || (newest.rounds >= COOPERATIVE_ROUNDS && !isWaiting())) {
-            newest = add(Cause.ASSIGNMENT, Trigger.UNKNOWN, now);
+            newest = add(Cause.ASSIGNMENT, RebalanceTrigger.UNKNOWN, now);
         }
         newest.rounds++;
         newest.changed = now;
@@ -169,7 +169,7 @@ final class RebalanceLog {
         return entry.changed.plus(time).isBefore(now);
     }
 
-    private Entry add(Cause cause, Trigger trigger, Instant now) {
+    private Entry add(Cause cause, RebalanceTrigger trigger, Instant now) {
         Entry added = new Entry(++last, cause, trigger, now);
         newestFirst.addFirst(added);
         int tasks = 0;
@@ -194,7 +194,7 @@ final class RebalanceLog {
         }
         Entry newest = newestFirst.peekFirst();
         if (newest == null || isOver(newest, SETTLED, now)) {
-            newest = add(Cause.ASSIGNMENT, Trigger.UNKNOWN, now);
+            newest = add(Cause.ASSIGNMENT, RebalanceTrigger.UNKNOWN, now);
         }
         newest.changed = now;
         Stop stop = new Stop(from, Optional.empty(), Reason.MOVED);
@@ -281,7 +281,7 @@ final class RebalanceLog {
         Instant changed = Instant.EPOCH;
         for (Rebalance next : oldestFirst) {
             Rebalance newest = newestFirst.peekFirst();
-            boolean movesTasks = next.cause() == Cause.ASSIGNMENT && next.trigger() == Trigger.UNKNOWN;
+            boolean movesTasks = next.cause() == Cause.ASSIGNMENT && next.trigger() == RebalanceTrigger.UNKNOWN;
             Instant over = changed.plus(movesTasks ? SETTLED : SAME_CAUSE);
             if (newest != null && (movesTasks || isSameCause(newest, next)) && !over.isBefore(next.time())) {
                 newestFirst.removeFirst();
@@ -298,8 +298,8 @@ final class RebalanceLog {
         // Older proxies send no triggers.
         return one.cause() == other.cause()
                 && (one.trigger() == other.trigger()
-                        || one.trigger() == Trigger.UNKNOWN
-                        || other.trigger() == Trigger.UNKNOWN);
+                        || one.trigger() == RebalanceTrigger.UNKNOWN
+                        || other.trigger() == RebalanceTrigger.UNKNOWN);
     }
 
     List<Rebalance> newestFirst() {

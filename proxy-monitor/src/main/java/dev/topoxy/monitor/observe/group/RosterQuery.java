@@ -40,7 +40,7 @@ public final class RosterQuery {
         if (groups.nanoTime() - notBefore < 0) {
             return;
         }
-        groups.startCounting(groupId).ifPresent(epoch -> {
+        groups.startDescribing(groupId).ifPresent(epoch -> {
             postpone(PAUSE);
             var unused = describe.apply(epoch).exceptionally(failure -> {
                 log.debug("Cannot describe group {}", LogText.quoted(groupId), failure);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param offset negative if there is none
  * @param streamTime see {@link StreamTime}
  */
-record CommittedOffset(String topic, int partition, long offset, long streamTime) implements OfPartition {
+record CommittedOffset(String topic, int partition, long offset, long streamTime) implements PartitionScoped {
 
     static CommittedOffset of(String topic, int partition, long offset, @Nullable String metadata) {
         return new CommittedOffset(topic, partition, offset, StreamTime.of(metadata));

@@ -3,10 +3,10 @@ package dev.topoxy.monitor.observe.offset;
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Exchange;
 import dev.topoxy.core.filter.FieldObserver;
-import dev.topoxy.core.wire.Batches;
+import dev.topoxy.core.wire.FetchedBatchSummary;
 import dev.topoxy.core.wire.Field;
 import dev.topoxy.core.wire.FieldSelection;
-import dev.topoxy.monitor.observe.traffic.Attribution;
+import dev.topoxy.monitor.observe.traffic.ClientAttribution;
 import dev.topoxy.monitor.observe.traffic.ClientRole;
 import dev.topoxy.monitor.observe.traffic.TopicNames;
 import org.apache.kafka.common.IsolationLevel;
@@ -53,11 +53,11 @@ final class FetchObserver implements FieldObserver {
     private final TopicNames names;
     private final EarlyFetches early;
     private final ClientConnection connection;
-    private final Attribution.Link link;
-    private final ReaderGroups groups;
+    private final ClientAttribution.Link link;
+    private final CandidateGroups groups;
 
     private FetchSession session = new FetchSession();
-    private long firstFetchAt = Uptime.NEVER;
+    private long firstFetchAt = ClockReading.NEVER;
     private boolean hasEarlyFetches;
 
     /** Whether the topics of the early fetches are ids instead of names. */
@@ -79,13 +79,13 @@ final class FetchObserver implements FieldObserver {
             TopicNames names,
             EarlyFetches early,
             ClientConnection connection,
-            Attribution.Link link) {
+            ClientAttribution.Link link) {
         this.tracker = tracker;
         this.names = names;
         this.early = early;
         this.connection = connection;
         this.link = link;
-        this.groups = new ReaderGroups(tracker, link);
+        this.groups = new CandidateGroups(tracker, link);
     }
 
     @Override
@@ -99,7 +99,7 @@ final class FetchObserver implements FieldObserver {
             return false;
         }
         now = tracker.millis();
-        firstFetchAt = firstFetchAt == Uptime.NEVER ? now : firstFetchAt;
+        firstFetchAt = firstFetchAt == ClockReading.NEVER ? now : firstFetchAt;
         return groups.refresh(now) || isEarly();
     }
 
@@ -121,7 +121,7 @@ final class FetchObserver implements FieldObserver {
     }
 
     private void startRequest(Exchange exchange) {
-        if (exchange.number(EPOCH) <= 0 && session.answeredAt() != Uptime.NEVER) {
+        if (exchange.number(EPOCH) <= 0 && session.answeredAt() != ClockReading.NEVER) {
             session = new FetchSession();
         }
         hasEarlyFetches = hasEarlyFetches && early.handOver(connection.id(), this::handOver);
@@ -144,7 +144,7 @@ final class FetchObserver implements FieldObserver {
     }
 
     private @Nullable TrackedOffsets groupReading(@Nullable String topic) {
-        ReaderGroups.Candidate candidate = topic == null ? null : groups.reading(topic);
+        CandidateGroups.Candidate candidate = topic == null ? null : groups.reading(topic);
         return candidate == null ? null : candidate.get();
     }
 
@@ -218,7 +218,7 @@ final class FetchObserver implements FieldObserver {
         return exchange.number(ISOLATION) == IsolationLevel.READ_COMMITTED.id();
     }
 
-    private void fetched(TrackedOffsets group, TrackedPartition partition, Batches batches) {
+    private void fetched(TrackedOffsets group, TrackedPartition partition, FetchedBatchSummary batches) {
         if (!partition.fetch().hasOffset()) {
             // The request has been missed. A response without batches is for a fetch at the end.
             long from = batches.from() < 0 ? partition.readableEnd() : batches.from();

@@ -7,7 +7,7 @@ package dev.topoxy.monitor.observe.offset;
  */
 final class FetchSession {
 
-    private volatile long answeredAt = Uptime.NEVER;
+    private volatile long answeredAt = ClockReading.NEVER;
 
     long answeredAt() {
         return answeredAt;

@@ -1,9 +1,9 @@
 package dev.topoxy.monitor.observe.offset;
 
 import dev.topoxy.filters.support.FeatureLoggers;
-import dev.topoxy.monitor.observe.offset.ArrivalSearch.Place;
-import dev.topoxy.monitor.observe.offset.Arrivals.Arrival;
 import dev.topoxy.monitor.observe.offset.BrokerQueries.Stamp;
+import dev.topoxy.monitor.observe.offset.RecordArrivals.Arrival;
+import dev.topoxy.monitor.observe.offset.RecordTimestampSearch.Place;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -75,7 +75,7 @@ final class ListedGroups {
                 }
             }
         });
-        Map<String, List<Arrival>> exact = Arrivals.search(brokers, recent, QueryBudget.Priority.OTHER, now);
+        Map<String, List<Arrival>> exact = RecordArrivals.search(brokers, recent, QueryBudget.Priority.OTHER, now);
         exact.values().removeIf(List::isEmpty);
         chosen.putAll(exact);
         return chosen;

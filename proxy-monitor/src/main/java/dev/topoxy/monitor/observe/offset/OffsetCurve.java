@@ -93,9 +93,9 @@ public final class OffsetCurve {
         size = 0;
     }
 
-    /** Returns the time of the last point, or {@link Uptime#NEVER}. */
+    /** Returns the time of the last point, or {@link ClockReading#NEVER}. */
     public long lastTime() {
-        return size == 0 ? Uptime.NEVER : times[size - 1];
+        return size == 0 ? ClockReading.NEVER : times[size - 1];
     }
 
     /** Returns the offset at a time, or 0 without points. The line is level before the first and after the last one. */

@@ -10,8 +10,8 @@ import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.monitor.limit.MonitorHeapParts;
-import dev.topoxy.monitor.observe.traffic.Attribution;
-import dev.topoxy.monitor.observe.traffic.Traffic;
+import dev.topoxy.monitor.observe.traffic.ClientAttribution;
+import dev.topoxy.monitor.observe.traffic.TrafficTracker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ public final class OffsetFeature implements ObservingFeature, AutoCloseable {
 
     private final String cluster;
 
-    private final Traffic traffic;
+    private final TrafficTracker traffic;
     private final OffsetTracker tracker;
     private final PendingCommits pending;
     private final EarlyFetches early;
@@ -38,7 +38,8 @@ public final class OffsetFeature implements ObservingFeature, AutoCloseable {
     private final BrokerQueries queries;
     private final TaskQueue asker;
 
-    public OffsetFeature(String cluster, Traffic traffic, BrokerQueries queries, HeapShare share, TaskRunner runner) {
+    public OffsetFeature(
+            String cluster, TrafficTracker traffic, BrokerQueries queries, HeapShare share, TaskRunner runner) {
 
         this.cluster = cluster;
 
@@ -60,7 +61,7 @@ public final class OffsetFeature implements ObservingFeature, AutoCloseable {
 
     @Override
     public List<Observer> observers(ClientConnection client) {
-        Attribution.Link link = traffic.attribution().of(client);
+        ClientAttribution.Link link = traffic.attribution().of(client);
         List<Observer> observers =
                 new ArrayList<>(new OffsetObservers(tracker, pending, queries::sawClient, traffic, client, link).all());
         observers.add(new FetchObserver(tracker, traffic.names(), early, client, link));

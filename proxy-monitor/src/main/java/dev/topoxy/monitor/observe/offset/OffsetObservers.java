@@ -7,9 +7,9 @@ import dev.topoxy.filters.support.LegalTopicNames;
 import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.monitor.observe.offset.PendingCommits.Committer;
 import dev.topoxy.monitor.observe.offset.PendingCommits.Producer;
-import dev.topoxy.monitor.observe.traffic.Attribution;
+import dev.topoxy.monitor.observe.traffic.ClientAttribution;
 import dev.topoxy.monitor.observe.traffic.ClientRole;
-import dev.topoxy.monitor.observe.traffic.Traffic;
+import dev.topoxy.monitor.observe.traffic.TrafficTracker;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -53,9 +53,9 @@ record OffsetObservers(
         OffsetTracker tracker,
         PendingCommits pending,
         Consumer<SecurityProtocol> protocols,
-        Traffic traffic,
+        TrafficTracker traffic,
         ClientConnection connection,
-        Attribution.Link link) {
+        ClientAttribution.Link link) {
 
     private static final short OK = Errors.NONE.code();
 

@@ -3,7 +3,7 @@ package dev.topoxy.monitor.observe.offset;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.monitor.limit.MonitorHeapParts;
-import dev.topoxy.monitor.observe.group.Retention;
+import dev.topoxy.monitor.observe.group.RetentionPeriods;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -44,7 +44,7 @@ public final class OffsetTracker {
 
     private final StoppedGroups stopped;
     private final HeapShare share;
-    private final Arrivals arrivals;
+    private final RecordArrivals arrivals;
     private final int maxPartitions;
     private final Supplier<Optional<String>> whyNoQueries;
     private final LongSupplier nanoTime;
@@ -60,13 +60,13 @@ public final class OffsetTracker {
      */
     public OffsetTracker(
             HeapShare share, Supplier<Optional<String>> whyNoQueries, LongSupplier nanoTime, InstantSource clock) {
-        this.groups = BoundedMap.firstCome(share, Retention.GROUP, nanoTime);
+        this.groups = BoundedMap.firstCome(share, RetentionPeriods.GROUP, nanoTime);
         this.deletions = BoundedMap.firstCome(share, DELETION_KNOWN, nanoTime);
         this.toolDeletions = BoundedMap.firstCome(share, DELETION_KNOWN, nanoTime);
         this.maxPartitions = (int) Math.min(Integer.MAX_VALUE, share.capacity() / SHARE_BYTES_PER_PARTITION);
         this.share = share;
         this.stopped = new StoppedGroups(this, maxPartitions);
-        this.arrivals = new Arrivals(share, nanoTime);
+        this.arrivals = new RecordArrivals(share, nanoTime);
         this.whyNoQueries = whyNoQueries;
         this.nanoTime = nanoTime;
         this.clock = clock;
@@ -93,14 +93,14 @@ public final class OffsetTracker {
     }
 
     /** Returns what this proxy itself has seen of a group. */
-    public Optional<GroupFacts> find(String groupId) {
+    public Optional<ObservedOffsets> find(String groupId) {
         Optional<String> why = whyNoQueries.get();
-        return read(groupId, group -> group.facts(id, why, now()));
+        return read(groupId, group -> group.snapshot(id, why, now()));
     }
 
     /** Returns the empty snapshot for a group that this proxy has not seen. */
-    public GroupFacts nothingSeen() {
-        return new GroupFacts(
+    public ObservedOffsets nothingSeen() {
+        return new ObservedOffsets(
                 id, List.of(), List.of(), List.of(), false, false, false, Optional.empty(), false, whyNoQueries.get());
     }
 
@@ -134,7 +134,7 @@ public final class OffsetTracker {
         return stopped;
     }
 
-    public Arrivals arrivals() {
+    public RecordArrivals arrivals() {
         return arrivals;
     }
 
@@ -178,7 +178,7 @@ public final class OffsetTracker {
                     partition.commit().named(each, now);
                     reader.ifPresent(clientId -> group.lookedUp(partition, clientId, now));
                     if (reader.isPresent() && each.offset() < 0) {
-                        partition.trail().foundNoCommit(now);
+                        partition.reads().foundNoCommit(now);
                     }
                 }
             }
@@ -288,7 +288,7 @@ public final class OffsetTracker {
     }
 
     /** Returns the present on the steady clock of this tracker, and on the wall clock. */
-    public Uptime now() {
-        return new Uptime(millis(), clock.instant().truncatedTo(ChronoUnit.MILLIS));
+    public ClockReading now() {
+        return new ClockReading(millis(), clock.instant().truncatedTo(ChronoUnit.MILLIS));
     }
 }

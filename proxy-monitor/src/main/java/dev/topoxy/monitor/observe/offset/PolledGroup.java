@@ -17,7 +17,7 @@ final class PolledGroup {
     private final Map<TopicPartition, TrackedPartition> partitions = new HashMap<>();
 
     private Optional<String> whyIncomplete = Optional.empty();
-    private long polledAt = Uptime.NEVER;
+    private long polledAt = ClockReading.NEVER;
 
     synchronized long polledAt() {
         return polledAt;
@@ -37,7 +37,7 @@ final class PolledGroup {
             PolledOffsets.Reading reading,
             Map<TopicPartition, Optional<OffsetAndMetadata>> commits,
             Map<TopicPartition, Long> ends,
-            Uptime now) {
+            ClockReading now) {
         partitions.keySet().retainAll(reading.partitions().keySet());
         Set<TopicPartition> standing = new HashSet<>();
         reading.partitions().forEach((name, member) -> {
@@ -63,7 +63,7 @@ final class PolledGroup {
     }
 
     /** Ends a poll with the starts of some partitions. */
-    synchronized void finish(Map<TopicPartition, Long> starts, Uptime now) {
+    synchronized void finish(Map<TopicPartition, Long> starts, ClockReading now) {
         polledAt = now.millis();
         partitions.forEach((name, partition) -> partition.startsAt(starts.getOrDefault(name, -1L)));
     }
@@ -73,10 +73,10 @@ final class PolledGroup {
      *
      * @param whyNoQueries why the brokers cannot be asked at all
      */
-    synchronized GroupFacts facts(Optional<String> whyNoQueries, Uptime now) {
-        return new GroupFacts(
+    synchronized ObservedOffsets snapshot(Optional<String> whyNoQueries, ClockReading now) {
+        return new ObservedOffsets(
                 0,
-                partitions.values().stream().map(each -> each.facts(now)).toList(),
+                partitions.values().stream().map(each -> each.snapshot(now)).toList(),
                 List.of(),
                 List.of(),
                 false,

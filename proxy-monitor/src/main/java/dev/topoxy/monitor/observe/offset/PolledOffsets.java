@@ -61,10 +61,10 @@ public final class PolledOffsets {
     }
 
     /** Returns the offsets of a group, or why they are unknown. */
-    public GroupFacts find(String groupId) {
+    public ObservedOffsets find(String groupId) {
         return Optional.ofNullable(groups.get(groupId))
-                .map(group -> group.facts(brokers.whyUnavailable(), now()))
-                .orElse(GroupFacts.NONE);
+                .map(group -> group.snapshot(brokers.whyUnavailable(), now()))
+                .orElse(ObservedOffsets.NONE);
     }
 
     public void remove(String groupId) {
@@ -117,7 +117,7 @@ public final class PolledOffsets {
                 .flatMap(answered -> answered.keySet().stream())
                 .collect(Collectors.toSet());
         Answers<TopicPartition, Long> ends = brokers.offsets(all, Bound.END);
-        Uptime now = now();
+        ClockReading now = now();
         Map<String, PolledGroup> polled = new HashMap<>();
         Set<TopicPartition> standing = new HashSet<>();
         for (Reading reading : readings) {
@@ -142,7 +142,7 @@ public final class PolledOffsets {
     private List<Reading> choose(Collection<String> due, Function<String, Reading> readingOf) {
         List<String> longestFirst = new ArrayList<>(due);
         longestFirst.sort(Comparator.comparingLong(id ->
-                Optional.ofNullable(groups.get(id)).map(PolledGroup::polledAt).orElse(Uptime.NEVER)));
+                Optional.ofNullable(groups.get(id)).map(PolledGroup::polledAt).orElse(ClockReading.NEVER)));
         List<Reading> chosen = new ArrayList<>();
         for (int partitions = 0; chosen.size() < due.size() && partitions < MAX_PARTITIONS_PER_POLL; ) {
             Reading next = readingOf.apply(longestFirst.get(chosen.size()));
@@ -153,7 +153,7 @@ public final class PolledOffsets {
     }
 
     /** Keeps only the reason why the offsets of a group are missing. */
-    private void giveUp(String groupId, Uptime now) {
+    private void giveUp(String groupId, ClockReading now) {
         PolledGroup empty = new PolledGroup();
         empty.isIncomplete(Optional.of(TOO_MANY));
         empty.finish(Map.of(), now);
@@ -161,8 +161,8 @@ public final class PolledOffsets {
         groups.tryPut(groupId, empty);
     }
 
-    private Uptime now() {
-        return new Uptime(
+    private ClockReading now() {
+        return new ClockReading(
                 TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - startNanos),
                 clock.instant().truncatedTo(ChronoUnit.MILLIS));
     }

@@ -5,7 +5,7 @@ import dev.topoxy.core.filter.FieldObserver;
 import dev.topoxy.core.wire.Field;
 import dev.topoxy.core.wire.FieldSelection;
 import dev.topoxy.filters.topology.InternalTopics;
-import dev.topoxy.monitor.observe.traffic.Attribution;
+import dev.topoxy.monitor.observe.traffic.ClientAttribution;
 import dev.topoxy.monitor.observe.traffic.ClientRole;
 import dev.topoxy.monitor.observe.traffic.TopicNames;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -28,15 +28,15 @@ final class ProduceObserver implements FieldObserver {
 
     private final OffsetTracker tracker;
     private final TopicNames names;
-    private final Attribution.Link link;
-    private final ReaderGroups groups;
+    private final ClientAttribution.Link link;
+    private final CandidateGroups groups;
     private long now;
 
-    ProduceObserver(OffsetTracker tracker, TopicNames names, Attribution.Link link) {
+    ProduceObserver(OffsetTracker tracker, TopicNames names, ClientAttribution.Link link) {
         this.tracker = tracker;
         this.names = names;
         this.link = link;
-        this.groups = new ReaderGroups(tracker, link);
+        this.groups = new CandidateGroups(tracker, link);
     }
 
     @Override
@@ -61,7 +61,7 @@ final class ProduceObserver implements FieldObserver {
 
     @Override
     public void elementEnded(Field array, Exchange exchange) {
-        ReaderGroups.Candidate candidate = groups.only();
+        CandidateGroups.Candidate candidate = groups.only();
         TrackedOffsets group = candidate == null ? null : candidate.get();
         String topic = names.nameIn(exchange, TOPIC, TOPIC_ID);
         if (candidate != null

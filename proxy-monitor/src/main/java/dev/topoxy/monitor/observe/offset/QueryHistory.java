@@ -23,10 +23,10 @@ final class QueryHistory {
     /** By topic, until the question is repeated. */
     private final Map<String, Refusal> refusals = new TreeMap<>();
 
-    private long askedAt = Uptime.NEVER;
+    private long askedAt = ClockReading.NEVER;
     private boolean listed;
     private boolean hadMembers;
-    private long membersKnownAt = Uptime.NEVER;
+    private long membersKnownAt = ClockReading.NEVER;
 
     long askedAt() {
         return askedAt;
@@ -52,8 +52,8 @@ final class QueryHistory {
         membersKnownAt = now;
     }
 
-    Optional<GroupFacts.Members> members(Uptime now) {
-        return now.toOptional(membersKnownAt).map(time -> new GroupFacts.Members(hadMembers, time));
+    Optional<ObservedOffsets.Members> members(ClockReading now) {
+        return now.toOptional(membersKnownAt).map(time -> new ObservedOffsets.Members(hadMembers, time));
     }
 
     /** Returns whether enough time has passed since the brokers failed to answer for a topic, or for {@link #GROUP}. */

@@ -57,7 +57,7 @@ final class QueryRound {
                                     group.isOnlyListed(),
                                     group.queries().askedAt(),
                                     questions.allowedBy(group.queries(), now)))
-                    .orElse(new Turn(id, false, Uptime.NEVER, questions));
+                    .orElse(new Turn(id, false, ClockReading.NEVER, questions));
             boolean isDropped = turn.isOnlyListed
                     && tracker.read(id, TrackedOffsets::isEmpty).orElse(true);
             if (turn.questions.size() > 0 && !isDropped) {
@@ -110,7 +110,7 @@ final class QueryRound {
             }
         });
         long askedAt = tracker.millis();
-        var answers = new GroupPositions(tracker, brokers).ask(asked, this::isShareGroup);
+        var answers = new GroupOffsetQueries(tracker, brokers).ask(asked, this::isShareGroup);
         answers.errors()
                 .forEach((id, error) -> tracker.changeIfKnown(id, group -> fail(group, QueryHistory.GROUP, error)));
         groups.keySet().removeAll(answers.errors().keySet());

@@ -1,9 +1,9 @@
 package dev.topoxy.monitor.observe.offset;
 
 import dev.topoxy.monitor.observe.group.GroupRegistry;
-import dev.topoxy.monitor.observe.offset.ArrivalSearch.Place;
-import dev.topoxy.monitor.observe.offset.Arrivals.Arrival;
 import dev.topoxy.monitor.observe.offset.BrokerQueries.Bound;
+import dev.topoxy.monitor.observe.offset.RecordArrivals.Arrival;
+import dev.topoxy.monitor.observe.offset.RecordTimestampSearch.Place;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -142,7 +142,7 @@ public final class StoppedGroups {
                 everything.put(each.getKey(), Set.of());
             }
         }
-        var answers = new GroupPositions(tracker, brokers).ask(everything, this::isShareGroup);
+        var answers = new GroupOffsetQueries(tracker, brokers).ask(everything, this::isShareGroup);
         answers.errors().forEach((id, error) -> {
             if (!(error instanceof RetriableException)) {
                 pending.remove(id);
@@ -189,8 +189,9 @@ public final class StoppedGroups {
                 own.put(id, waiting(offsets, ends));
             }
         });
-        Uptime now = tracker.now();
-        Map<String, List<Arrival>> chosen = Arrivals.search(brokers, own, QueryBudget.Priority.PROXIED, now.wall());
+        ClockReading now = tracker.now();
+        Map<String, List<Arrival>> chosen =
+                RecordArrivals.search(brokers, own, QueryBudget.Priority.PROXIED, now.wall());
         chosen.putAll(listed.choose(brokers, others, now.toInstant(0), now.wall()));
         return chosen;
     }
@@ -200,7 +201,7 @@ public final class StoppedGroups {
         ToLongFunction<Place> lag = place -> ends.getOrDefault(place.partition(), -1L) - place.offset();
         return offsets.entrySet().stream()
                 .map(each -> new Place(each.getKey(), each.getValue().offset()))
-                .filter(place -> lag.applyAsLong(place) > PartitionFacts.LIKELY_MARKERS)
+                .filter(place -> lag.applyAsLong(place) > ObservedPartition.LIKELY_MARKERS)
                 .sorted(Comparator.comparingLong(lag).reversed())
                 .toList();
     }
@@ -211,7 +212,7 @@ public final class StoppedGroups {
             return;
         }
         tracker.arrivals().add(id, waiting);
-        Uptime now = tracker.now();
+        ClockReading now = tracker.now();
         tracker.change(id, group -> {
             offsets.forEach((name, offset) -> group.change(name, partition -> {
                 partition.lookedUp("", now.toMillis(candidate.lastSeen));

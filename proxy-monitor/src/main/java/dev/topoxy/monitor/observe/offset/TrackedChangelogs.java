@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * offsets a state store was restored from it. It holds a limited number of partitions. Not thread-safe.
  */
 final class TrackedChangelogs {
-    private final Map<String, IntObjectHashMap<TrackedTrail>> topics = new HashMap<>();
+    private final Map<String, IntObjectHashMap<TrackedReads>> topics = new HashMap<>();
     private final int capacity;
     private int size;
 
@@ -28,11 +28,11 @@ final class TrackedChangelogs {
 
     /** Returns a partition, which is added if necessary and possible. Allocates nothing for one that is known. */
     @Nullable
-    TrackedTrail add(String topic, int partition) {
-        IntObjectHashMap<TrackedTrail> partitions = topics.get(topic);
-        TrackedTrail trail = partitions == null ? null : partitions.get(partition);
+    TrackedReads add(String topic, int partition) {
+        IntObjectHashMap<TrackedReads> partitions = topics.get(topic);
+        TrackedReads trail = partitions == null ? null : partitions.get(partition);
         if (trail == null && size < capacity && partition >= 0 && LegalTopicNames.isLegal(topic)) {
-            trail = new TrackedTrail();
+            trail = new TrackedReads();
             topics.computeIfAbsent(topic, first -> new IntObjectHashMap<>()).put(partition, trail);
             size++;
         }
@@ -44,21 +44,21 @@ final class TrackedChangelogs {
         boolean freed = false;
         int before = size;
         size = 0;
-        for (IntObjectHashMap<TrackedTrail> partitions : topics.values()) {
-            for (TrackedTrail each : partitions.values()) {
+        for (IntObjectHashMap<TrackedReads> partitions : topics.values()) {
+            for (TrackedReads each : partitions.values()) {
                 freed |= each.tick(now);
             }
-            partitions.values().removeIf(TrackedTrail::isEmpty);
+            partitions.values().removeIf(TrackedReads::isEmpty);
             size += partitions.size();
         }
         topics.values().removeIf(Map::isEmpty);
         return freed || size < before;
     }
 
-    List<Trail> facts(Uptime now) {
-        List<Trail> trails = new ArrayList<>();
+    List<RecentReads> snapshot(ClockReading now) {
+        List<RecentReads> trails = new ArrayList<>();
         topics.forEach((topic, partitions) -> partitions.forEach((partition, each) ->
-                each.facts(new TopicPartition(topic, partition), now).ifPresent(trails::add)));
+                each.snapshot(new TopicPartition(topic, partition), now).ifPresent(trails::add)));
         return trails;
     }
 }

@@ -10,11 +10,11 @@ import java.util.Optional;
 final class TrackedCommit {
     private long offset = -1;
     private long streamTime = -1;
-    private long since = Uptime.NEVER;
-    private long confirmedAt = Uptime.NEVER;
+    private long since = ClockReading.NEVER;
+    private long confirmedAt = ClockReading.NEVER;
     private String memberId = "";
-    private long passedAt = Uptime.NEVER;
-    private long offeredAt = Uptime.NEVER;
+    private long passedAt = ClockReading.NEVER;
+    private long offeredAt = ClockReading.NEVER;
 
     long offset() {
         return offset;
@@ -24,7 +24,7 @@ final class TrackedCommit {
     boolean accepted(CommittedOffset commit, String member, long now) {
         confirm(commit, now);
         passedAt = now;
-        offeredAt = Uptime.NEVER;
+        offeredAt = ClockReading.NEVER;
         if (member.equals(memberId)) {
             return false;
         }
@@ -37,13 +37,13 @@ final class TrackedCommit {
      * passed at about the time of the request, because the response may be older than that commit.
      */
     void named(CommittedOffset commit, long askedAt) {
-        if (commit.offset() >= offset || askedAt - passedAt >= PartitionFacts.SAME_TIME.toMillis()) {
+        if (commit.offset() >= offset || askedAt - passedAt >= ObservedPartition.SAME_TIME.toMillis()) {
             confirm(commit, Math.max(askedAt, confirmedAt));
         }
     }
 
     private void confirm(CommittedOffset commit, long time) {
-        if (since == Uptime.NEVER || Math.max(-1, commit.offset()) != offset) {
+        if (since == ClockReading.NEVER || Math.max(-1, commit.offset()) != offset) {
             offset = Math.max(-1, commit.offset());
             streamTime = commit.streamTime();
             since = time;
@@ -57,19 +57,19 @@ final class TrackedCommit {
     }
 
     void aborted() {
-        offeredAt = Uptime.NEVER;
+        offeredAt = ClockReading.NEVER;
     }
 
-    Optional<PartitionFacts.Commit> commit(Uptime now) {
+    Optional<ObservedPartition.Commit> commit(ClockReading now) {
         return now.toOptional(since)
-                .map(first -> new PartitionFacts.Commit(offset, streamTime, first, now.toInstant(confirmedAt)));
+                .map(first -> new ObservedPartition.Commit(offset, streamTime, first, now.toInstant(confirmedAt)));
     }
 
-    Optional<PartitionFacts.Request> committer(Uptime now) {
-        return now.toOptional(passedAt).map(time -> new PartitionFacts.Request(memberId, time));
+    Optional<ObservedPartition.Request> committer(ClockReading now) {
+        return now.toOptional(passedAt).map(time -> new ObservedPartition.Request(memberId, time));
     }
 
-    Optional<Instant> offeredAt(Uptime now) {
+    Optional<Instant> offeredAt(ClockReading now) {
         return now.toOptional(offeredAt);
     }
 }

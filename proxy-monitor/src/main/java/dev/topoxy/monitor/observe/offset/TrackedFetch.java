@@ -1,6 +1,6 @@
 package dev.topoxy.monitor.observe.offset;
 
-import dev.topoxy.core.wire.Batches;
+import dev.topoxy.core.wire.FetchedBatchSummary;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -23,10 +23,10 @@ final class TrackedFetch {
     private boolean isBeginning;
 
     private long offset = -1;
-    private long fetchedAt = Uptime.NEVER;
+    private long fetchedAt = ClockReading.NEVER;
 
     private long seekOffset = -1;
-    private long seekAt = Uptime.NEVER;
+    private long seekAt = ClockReading.NEVER;
     private boolean seekAfterError;
 
     /** The offset that the broker has rejected as out of range, until it serves a fetch. */
@@ -92,7 +92,7 @@ final class TrackedFetch {
     }
 
     /** Records the batches of a response, from a log that can be read up to the given end. */
-    void received(Batches batches, long end) {
+    void received(FetchedBatchSummary batches, long end) {
         if (batches.hasUnreadRest()) {
             recordsTo = end;
         } else if (batches.recordsTo() >= 0) {
@@ -106,7 +106,7 @@ final class TrackedFetch {
 
     /** Returns the last time at which a response would have reported a change of the partition. */
     long confirmedAt() {
-        return session == null ? Uptime.NEVER : session.answeredAt();
+        return session == null ? ClockReading.NEVER : session.answeredAt();
     }
 
     /** Returns the last time at which a fetch included the partition. */
@@ -130,14 +130,14 @@ final class TrackedFetch {
         }
     }
 
-    Optional<PartitionFacts.Fetch> fetch(Uptime now) {
+    Optional<ObservedPartition.Fetch> fetch(ClockReading now) {
         return now.toOptional(fetchedAt())
-                .map(time -> new PartitionFacts.Fetch(
+                .map(time -> new ObservedPartition.Fetch(
                         clientId,
                         offset,
                         time,
                         time.toEpochMilli(),
-                        new PartitionFacts.Seek(seekOffset, now.toInstant(seekAt), seekAfterError),
+                        new ObservedPartition.Seek(seekOffset, now.toInstant(seekAt), seekAfterError),
                         recordsTo,
                         emptyOffsets == 0 ? 1 : recordOffsets / (recordOffsets + emptyOffsets),
                         expectsMarker,

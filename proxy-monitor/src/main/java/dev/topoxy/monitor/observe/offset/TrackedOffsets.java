@@ -23,7 +23,7 @@ final class TrackedOffsets {
     private static final int MAX_ID_CHARS = 200;
 
     private final PartitionTable partitions;
-    private final Outputs outputs;
+    private final OutputRates outputs;
     private final TrackedChangelogs changelogs;
     private final QueryHistory queries = new QueryHistory();
     private final int maxPartitions;
@@ -43,7 +43,7 @@ final class TrackedOffsets {
     TrackedOffsets(int maxPartitions) {
         this.maxPartitions = maxPartitions;
         this.partitions = new PartitionTable(maxPartitions);
-        this.outputs = new Outputs(maxPartitions);
+        this.outputs = new OutputRates(maxPartitions);
         this.changelogs = new TrackedChangelogs(maxPartitions);
     }
 
@@ -128,7 +128,7 @@ final class TrackedOffsets {
     /** Records that the group has written a batch to one of its changelogs at an offset. */
     void logged(String changelog, int partition, long offset, long now) {
         int before = changelogs.size();
-        TrackedTrail trail = changelogs.add(changelog, partition);
+        TrackedReads trail = changelogs.add(changelog, partition);
         if (trail != null) {
             trail.reach(offset + 1, now);
         }
@@ -137,7 +137,7 @@ final class TrackedOffsets {
 
     /** Records the start or the end of a changelog, between which the group restores its store. */
     void restores(String changelog, int partition, long offset, boolean isStart, long now) {
-        TrackedTrail trail = changelogs.add(changelog, partition);
+        TrackedReads trail = changelogs.add(changelog, partition);
         if (trail != null && (offset > 0 || !isStart)) {
             trail.begin(offset, isStart ? 0 : -1, now);
             grown = true;
@@ -206,7 +206,7 @@ final class TrackedOffsets {
             TrackedPartition partition = add(each.topic(), each.partition());
             if (partition != null) {
                 grown |= partition.commit().accepted(each, kept(memberId), now);
-                partition.trail().committed();
+                partition.reads().committed();
             }
         }
     }
@@ -218,7 +218,7 @@ final class TrackedOffsets {
         isOnlyListed &= !anyMembers;
         for (TrackedPartition each : partitions) {
             each.fetch().tick();
-            grown |= each.trail().tick(now);
+            grown |= each.reads().tick(now);
         }
         grown |= changelogs.tick(now);
         outputs.tick(now);
@@ -230,21 +230,21 @@ final class TrackedOffsets {
      *
      * @param whyNoQueries why the brokers cannot be asked at all
      */
-    GroupFacts facts(long proxy, Optional<String> whyNoQueries, Uptime now) {
+    ObservedOffsets snapshot(long proxy, Optional<String> whyNoQueries, ClockReading now) {
         boolean incomplete = partitions.hasOverflowed();
-        return new GroupFacts(
+        return new ObservedOffsets(
                 proxy,
-                partitions.stream().map(each -> each.facts(now)).toList(),
+                partitions.stream().map(each -> each.snapshot(now)).toList(),
                 outputs.view(now.millis()),
                 Stream.concat(
-                                partitions.stream().flatMap(each -> each.trail().facts(each.name(), now).stream()),
-                                changelogs.facts(now).stream())
+                                partitions.stream().flatMap(each -> each.reads().snapshot(each.name(), now).stream()),
+                                changelogs.snapshot(now).stream())
                         .toList(),
                 readsCommitted,
                 hadMembers,
                 isShareGroup,
                 queries.members(now),
                 incomplete,
-                incomplete ? Optional.of(GroupFacts.TOO_MANY) : whyNoQueries.or(queries::refusal));
+                incomplete ? Optional.of(ObservedOffsets.TOO_MANY) : whyNoQueries.or(queries::refusal));
     }
 }

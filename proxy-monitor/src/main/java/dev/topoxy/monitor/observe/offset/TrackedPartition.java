@@ -15,19 +15,19 @@ final class TrackedPartition {
     private final TopicPartition name;
     private final TrackedCommit commit = new TrackedCommit();
     private TrackedFetch fetch = new TrackedFetch();
-    private final TrackedTrail trail = new TrackedTrail();
+    private final TrackedReads reads = new TrackedReads();
 
     private String lookupClient = "";
-    private long lookupAt = Uptime.NEVER;
+    private long lookupAt = ClockReading.NEVER;
 
     private long start = -1;
     private long lastStable = -1;
     private long end = -1;
-    private long endKnownAt = Uptime.NEVER;
-    private long openSince = Uptime.NEVER;
+    private long endKnownAt = ClockReading.NEVER;
+    private long openSince = ClockReading.NEVER;
 
     private @Nullable Gap gap;
-    private PartitionFacts.@Nullable Transaction transaction;
+    private ObservedPartition.@Nullable Transaction transaction;
 
     /** Offsets that a consumer has skipped, because the broker no longer had the first of them. */
     private record Gap(long from, long to, long noticedAt) {}
@@ -48,8 +48,8 @@ final class TrackedPartition {
         return fetch;
     }
 
-    TrackedTrail trail() {
-        return trail;
+    TrackedReads reads() {
+        return reads;
     }
 
     /** Returns the offset up to which the group can read. */
@@ -69,7 +69,7 @@ final class TrackedPartition {
         long before = fetch.offset();
         boolean isOtherClient = fetch.requested(offset, clientId, session, now);
         if (offset > before && !fetch.isBeginning()) {
-            trail.reach(offset, now);
+            reads.reach(offset, now);
         }
         return isOtherClient;
     }
@@ -83,7 +83,7 @@ final class TrackedPartition {
             gap = new Gap(rejected, Math.max(logStart, fetch.offset()), now);
         }
         if (isBeginning) {
-            trail.begin(fetch.offset(), rejected, now);
+            reads.begin(fetch.offset(), rejected, now);
         }
         return isBeginning;
     }
@@ -91,7 +91,7 @@ final class TrackedPartition {
     /** Takes over what a consumer has fetched before its group was known, unless later fetches are. */
     void adopt(TrackedPartition early) {
         gap = early.gap == null ? gap : early.gap;
-        trail.adopt(early.trail);
+        reads.adopt(early.reads);
         if (early.fetch.fetchedAt() > fetch.fetchedAt()) {
             fetch = early.fetch;
             startsAt(early.start);
@@ -129,7 +129,9 @@ final class TrackedPartition {
             // A lower end belongs to a new topic of the same name.
             start = offset < start ? -1 : start;
             boolean isOpen = stable >= 0 && stable < offset;
-            openSince = !isOpen ? Uptime.NEVER : stable == lastStable && openSince != Uptime.NEVER ? openSince : time;
+            openSince = !isOpen
+                    ? ClockReading.NEVER
+                    : stable == lastStable && openSince != ClockReading.NEVER ? openSince : time;
             lastStable = Math.min(stable, offset);
             end = offset;
             endKnownAt = time;
@@ -137,29 +139,29 @@ final class TrackedPartition {
     }
 
     void transactionAt(long offset, Optional<String> id) {
-        transaction = new PartitionFacts.Transaction(
+        transaction = new ObservedPartition.Transaction(
                 offset, id.map(text -> text.substring(0, Math.min(text.length(), MAX_ID_CHARS))));
     }
 
-    PartitionFacts facts(Uptime now) {
-        return new PartitionFacts(
+    ObservedPartition snapshot(ClockReading now) {
+        return new ObservedPartition(
                 name.topic(),
                 name.partition(),
                 commit.commit(now),
                 commit.committer(now),
                 commit.offeredAt(now),
-                now.toOptional(lookupAt).map(time -> new PartitionFacts.Request(lookupClient, time)),
+                now.toOptional(lookupAt).map(time -> new ObservedPartition.Request(lookupClient, time)),
                 fetch.fetch(now),
                 end < 0
                         ? Optional.empty()
-                        : Optional.of(new PartitionFacts.Log(
+                        : Optional.of(new ObservedPartition.Log(
                                 known(start),
                                 known(lastStable),
                                 end,
                                 now.toInstant(endKnownAt()),
                                 now.toOptional(openSince))),
                 Optional.ofNullable(gap)
-                        .map(each -> new PartitionFacts.Loss(each.from, each.to, now.toInstant(each.noticedAt))),
+                        .map(each -> new ObservedPartition.Loss(each.from, each.to, now.toInstant(each.noticedAt))),
                 Optional.ofNullable(transaction));
     }
 

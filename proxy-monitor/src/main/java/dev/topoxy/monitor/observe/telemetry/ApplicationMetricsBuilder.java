@@ -42,7 +42,7 @@ final class ApplicationMetricsBuilder {
      *
      * @param time converts a value of {@link System#nanoTime} to a time
      */
-    static ApplicationMetrics build(Reports reports, LongFunction<Instant> time) {
+    static ApplicationMetrics build(MetricsReports reports, LongFunction<Instant> time) {
         ApplicationMetricsBuilder builder = new ApplicationMetricsBuilder(time);
         reports.members().entrySet().stream()
                 .sorted(Map.Entry.comparingByValue(

@@ -144,7 +144,7 @@ final class GroupMetrics {
      *
      * @return false if some of the reports do not fit
      */
-    boolean tryReplace(Uuid proxy, Reports reports) {
+    boolean tryReplace(Uuid proxy, MetricsReports reports) {
         advanceHistory(clock.nanoTime());
         if (!reports.isEmpty()) {
             sharedNanos = clock.nanoTime();
@@ -168,7 +168,7 @@ final class GroupMetrics {
         members.remove(memberId);
     }
 
-    void removeIf(Predicate<Report> condition) {
+    void removeIf(Predicate<MetricsReport> condition) {
         members.removeIf(condition);
         processes.removeIf(condition);
     }
@@ -181,7 +181,7 @@ final class GroupMetrics {
     void dropShared() {
         markSharedMissing();
         sharedNanos = longAgo();
-        removeIf(report -> !report.isFrom(Report.HERE));
+        removeIf(report -> !report.isFrom(MetricsReport.HERE));
     }
 
     /** Makes the group incomplete until all other proxies have had time to send their reports again. */
@@ -232,17 +232,17 @@ final class GroupMetrics {
     }
 
     /** Returns the reports that have not expired. */
-    Reports current() {
+    MetricsReports current() {
         return matching(report -> isRecent(report.reportedNanos()));
     }
 
     /** Returns the reports to this proxy that have not expired. */
-    Reports receivedHere() {
-        return matching(report -> isRecent(report.reportedNanos()) && report.isFrom(Report.HERE));
+    MetricsReports receivedHere() {
+        return matching(report -> isRecent(report.reportedNanos()) && report.isFrom(MetricsReport.HERE));
     }
 
-    private Reports matching(Predicate<Report> condition) {
-        return new Reports(members.matching(condition), processes.matching(condition));
+    private MetricsReports matching(Predicate<MetricsReport> condition) {
+        return new MetricsReports(members.matching(condition), processes.matching(condition));
     }
 
     /** Returns the history until now. It has no values for times at which the group was incomplete. */
@@ -258,9 +258,9 @@ final class GroupMetrics {
         sampledNanos += Math.max(0, ((now - sampledNanos) / step) - HistoryBuffer.LENGTH) * step;
         while (now - sampledNanos >= step) {
             sampledNanos += step;
-            Reports reports = isCompleteAt(sampledNanos)
+            MetricsReports reports = isCompleteAt(sampledNanos)
                     ? matching(report -> !report.isOlderThan(sampledNanos - expiryNanos))
-                    : Reports.NONE;
+                    : MetricsReports.NONE;
             history.add(ApplicationMetricsBuilder.build(reports, nanos -> Instant.EPOCH));
         }
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The latest metrics that each member, or each process, of one group has pushed. The heap size of each report is
  * measured separately, so the cost of a push does not depend on the size of its group.
  */
-final class LatestReports<R extends Report> {
+final class LatestReports<R extends MetricsReport> {
 
     private final BoundedMap<String, R> byId;
 
@@ -55,7 +55,7 @@ final class LatestReports<R extends Report> {
     }
 
     /** Returns a copy of the matching reports by id. */
-    Map<String, R> matching(Predicate<Report> condition) {
+    Map<String, R> matching(Predicate<MetricsReport> condition) {
         Map<String, R> found = new LinkedHashMap<>();
         byId.entries().stream()
                 .filter(entry -> condition.test(entry.getValue()))
@@ -67,7 +67,7 @@ final class LatestReports<R extends Report> {
         byId.remove(id);
     }
 
-    void removeIf(Predicate<Report> condition) {
+    void removeIf(Predicate<MetricsReport> condition) {
         matching(condition).keySet().forEach(byId::remove);
     }
 }

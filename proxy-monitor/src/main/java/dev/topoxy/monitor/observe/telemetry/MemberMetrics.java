@@ -24,7 +24,7 @@ public record MemberMetrics(
         Map<String, Restore> restores,
         Map<SeriesKey, RecentDrops> drops,
         Map<SeriesKey, RecentTotals> produced)
-        implements Report {
+        implements MetricsReport {
 
     /** The ordinal of {@code StreamThread.State.RUNNING}. */
     static final int RUNNING = 4;

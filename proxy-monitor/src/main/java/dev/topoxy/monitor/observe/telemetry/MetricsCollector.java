@@ -29,7 +29,11 @@ final class MetricsCollector implements AutoCloseable {
      * @param receivedNanos time at which it was received
      */
     record Push(
-            PushedMetrics.Sender sender, String clientId, boolean terminating, Payload payload, long receivedNanos) {}
+            PushedMetrics.Sender sender,
+            String clientId,
+            boolean terminating,
+            TelemetryPayload payload,
+            long receivedNanos) {}
 
     private final MetricsTable table;
     private final TelemetryListener listener;

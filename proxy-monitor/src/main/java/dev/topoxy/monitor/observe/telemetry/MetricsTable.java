@@ -3,7 +3,7 @@ package dev.topoxy.monitor.observe.telemetry;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.support.ModelClock;
-import dev.topoxy.monitor.observe.group.Retention;
+import dev.topoxy.monitor.observe.group.RetentionPeriods;
 import dev.topoxy.monitor.observe.telemetry.MetricsCollector.Push;
 import dev.topoxy.monitor.observe.telemetry.PushedMetrics.Sender;
 import java.time.Duration;
@@ -64,7 +64,7 @@ public final class MetricsTable implements LiveMetrics {
         this.expiry = interval.multipliedBy(INTERVALS_TO_EXPIRY);
         this.share = share;
         this.clock = clock;
-        this.groups = new BoundedMap<>(share, Retention.RECENT, clock::nanoTime);
+        this.groups = new BoundedMap<>(share, RetentionPeriods.RECENT, clock::nanoTime);
         this.droppedNanos = clock.nanoTime() - expiry.toNanos() - 1;
     }
 
@@ -90,7 +90,7 @@ public final class MetricsTable implements LiveMetrics {
     }
 
     /** Replaces the reports of a group that another proxy received. */
-    public synchronized void replace(String groupId, Uuid proxy, Reports reports) {
+    public synchronized void replace(String groupId, Uuid proxy, MetricsReports reports) {
         if (reports.isEmpty() && groups.get(groupId) == null) {
             return;
         }
@@ -182,7 +182,7 @@ public final class MetricsTable implements LiveMetrics {
     }
 
     /** Returns the current reports of a group that this proxy received, or empty if the group is not used here. */
-    public synchronized Optional<Reports> reportsReceivedHere(String groupId) {
+    public synchronized Optional<MetricsReports> reportsReceivedHere(String groupId) {
         return find(groupId).filter(GroupMetrics::isUsedHere).map(GroupMetrics::receivedHere);
     }
 
@@ -198,12 +198,12 @@ public final class MetricsTable implements LiveMetrics {
 
     @Override
     public Optional<ApplicationMetrics> current(String groupId) {
-        return combine(groupId, group -> group.isComplete() ? group.current() : Reports.NONE);
+        return combine(groupId, group -> group.isComplete() ? group.current() : MetricsReports.NONE);
     }
 
     @Override
     public Optional<ApplicationMetrics> receivedHere(String groupId) {
-        return combine(groupId, group -> group.isCompleteHere() ? group.receivedHere() : Reports.NONE);
+        return combine(groupId, group -> group.isCompleteHere() ? group.receivedHere() : MetricsReports.NONE);
     }
 
     @Override
@@ -220,8 +220,8 @@ public final class MetricsTable implements LiveMetrics {
     }
 
     /** Combines reports outside the lock, because that takes milliseconds for large groups. */
-    private Optional<ApplicationMetrics> combine(String groupId, Function<GroupMetrics, Reports> selection) {
-        Optional<Reports> reports;
+    private Optional<ApplicationMetrics> combine(String groupId, Function<GroupMetrics, MetricsReports> selection) {
+        Optional<MetricsReports> reports;
         synchronized (this) {
             reports = find(groupId).map(selection);
         }

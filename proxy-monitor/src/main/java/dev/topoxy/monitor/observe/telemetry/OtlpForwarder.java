@@ -48,7 +48,7 @@ final class OtlpForwarder implements AutoCloseable {
             Map.of("Content-Type", "application/x-protobuf", "Content-Encoding", "gzip");
 
     /** Queued metrics, and the attributes that identify their client. */
-    private record Waiting(Payload payload, Map<String, String> attributes) {}
+    private record Waiting(TelemetryPayload payload, Map<String, String> attributes) {}
 
     private final String clusterName;
     private final HttpEndpoint collector;
@@ -76,7 +76,7 @@ final class OtlpForwarder implements AutoCloseable {
      *
      * @param attributes attributes that identify the client, see {@link ResourceAttributes}
      */
-    void submit(Payload payload, Map<String, String> attributes) {
+    void submit(TelemetryPayload payload, Map<String, String> attributes) {
         // No push replaces another, so each has a key of its own.
         if (worker.offer(new Object(), new Waiting(payload, attributes))) {
             return;

@@ -23,7 +23,7 @@ public record ProcessMetrics(
         OptionalLong failedThreads,
         long failedBefore,
         OptionalLong failedNanos)
-        implements Report {
+        implements MetricsReport {
 
     /**
      * Returns the state of a process after a report, or empty if the report does not contain it.

@@ -28,10 +28,11 @@ final class PushTelemetryFilter extends TelemetryFilter<PushTelemetryRequestData
     /** A request begins with the id of the client instance, which has 16 bytes. */
     private static final int SUBSCRIPTION_ID_POSITION = 16;
 
-    private final Supplier<Subscription> subscription;
+    private final Supplier<TelemetrySubscription> subscription;
     private final TelemetryListener listener;
 
-    PushTelemetryFilter(ClientConnection connection, Supplier<Subscription> subscription, TelemetryListener listener) {
+    PushTelemetryFilter(
+            ClientConnection connection, Supplier<TelemetrySubscription> subscription, TelemetryListener listener) {
         super(connection);
         this.subscription = subscription;
         this.listener = listener;

@@ -64,7 +64,7 @@ final class PushedMetricsReader {
     }
 
     /** Returns who sent a push. Reads only the beginning, which takes a few microseconds for members. */
-    static PushedMetrics.Sender readSender(Payload payload) throws IOException {
+    static PushedMetrics.Sender readSender(TelemetryPayload payload) throws IOException {
         try (InputStream stream = payload.open()) {
             ProtobufReader in = new ProtobufReader(stream, MAX_BYTES_TO_SENDER, ProtobufReader.MAX_TEXT_BYTES);
             PushedMetricsReader reader = new PushedMetricsReader(in, true);
@@ -88,7 +88,7 @@ final class PushedMetricsReader {
      *
      * @throws PushTooLargeException if the message or the values are too large
      */
-    static PushedMetrics read(Payload payload) throws IOException {
+    static PushedMetrics read(TelemetryPayload payload) throws IOException {
         try (InputStream stream = payload.open()) {
             PushedMetricsReader reader =
                     new PushedMetricsReader(new ProtobufReader(stream, MAX_BYTES, BUFFER_BYTES), false);

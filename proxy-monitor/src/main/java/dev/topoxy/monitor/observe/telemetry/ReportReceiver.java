@@ -27,7 +27,8 @@ record ReportReceiver(
 
     /** Takes a push, or counts it as dropped. Never throws. */
     void receive(PushTelemetryRequestData request, AuthorizableRequestContext client, ReadCheck mayRead) {
-        if (request.compressionType() != Payload.UNCOMPRESSED && request.compressionType() != Payload.GZIP) {
+        if (request.compressionType() != TelemetryPayload.UNCOMPRESSED
+                && request.compressionType() != TelemetryPayload.GZIP) {
             listener.pushDropped(DropReason.COMPRESSION);
             return;
         }
@@ -40,7 +41,8 @@ record ReportReceiver(
 
     private void submit(PushTelemetryRequestData request, AuthorizableRequestContext client, ReadCheck mayRead)
             throws IOException {
-        Payload payload = new Payload(Utils.toArray(request.metrics()), request.compressionType() == Payload.GZIP);
+        TelemetryPayload payload = new TelemetryPayload(
+                Utils.toArray(request.metrics()), request.compressionType() == TelemetryPayload.GZIP);
         Uuid instanceId = request.clientInstanceId();
         Sender sender = authorizer.identify(PushedMetricsReader.readSender(payload), instanceId, client);
         String clientId =
@@ -59,7 +61,7 @@ record ReportReceiver(
                 });
     }
 
-    private void forward(Payload payload, Sender sender, Uuid instanceId, String clientId) {
+    private void forward(TelemetryPayload payload, Sender sender, Uuid instanceId, String clientId) {
         forwarder
                 .get()
                 .ifPresent(otlp -> otlp.submit(

@@ -19,9 +19,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 final class SubscriptionFilter
         extends TelemetryFilter<GetTelemetrySubscriptionsRequestData, GetTelemetrySubscriptionsResponseData> {
 
-    private final Supplier<Subscription> subscription;
+    private final Supplier<TelemetrySubscription> subscription;
 
-    SubscriptionFilter(ClientConnection connection, Supplier<Subscription> subscription) {
+    SubscriptionFilter(ClientConnection connection, Supplier<TelemetrySubscription> subscription) {
         super(connection);
         this.subscription = subscription;
     }
@@ -50,7 +50,7 @@ final class SubscriptionFilter
 
     private static GetTelemetrySubscriptionsResponseData preferGzip(GetTelemetrySubscriptionsResponseData response) {
         return response.setAcceptedCompressionTypes(response.acceptedCompressionTypes().stream()
-                .sorted(Comparator.comparing(type -> type != Payload.GZIP))
+                .sorted(Comparator.comparing(type -> type != TelemetryPayload.GZIP))
                 .toList());
     }
 }

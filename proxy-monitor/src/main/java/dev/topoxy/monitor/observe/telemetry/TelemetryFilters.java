@@ -37,7 +37,7 @@ public final class TelemetryFilters implements AutoCloseable {
 
     private Optional<HttpEndpoint> otlp = Optional.empty();
     private volatile Optional<OtlpForwarder> forwarder = Optional.empty();
-    private volatile Subscription subscription;
+    private volatile TelemetrySubscription subscription;
 
     /**
      * Creates the filters of a cluster that has no metrics yet.
@@ -58,7 +58,7 @@ public final class TelemetryFilters implements AutoCloseable {
         this.groupsShare = groupsShare;
         this.clients = new VerifiedClients(settings.interval(), groupsShare, clock::nanoTime);
         this.listener = listener;
-        this.subscription = new Subscription(settings);
+        this.subscription = new TelemetrySubscription(settings);
         this.table = new MetricsTable(settings.interval(), metricsShare, clock);
         int maxWaitingBytes = (int) Math.min(MAX_WAITING_BYTES, metricsShare.capacity() / 4);
         this.collector = new MetricsCollector(clusterName, table, maxWaitingBytes, listener, runner);
@@ -72,7 +72,7 @@ public final class TelemetryFilters implements AutoCloseable {
 
     /** Applies changed settings with the same interval. The metrics are kept. Must be called by one thread at a time. */
     public void configure(TelemetrySettings changed) {
-        subscription = new Subscription(changed);
+        subscription = new TelemetrySubscription(changed);
         forwardTo(changed.otlp());
     }
 

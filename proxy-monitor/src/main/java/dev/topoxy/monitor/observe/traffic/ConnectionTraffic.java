@@ -2,7 +2,7 @@ package dev.topoxy.monitor.observe.traffic;
 
 import dev.topoxy.core.filter.Client;
 import dev.topoxy.core.filter.ClientConnection;
-import dev.topoxy.monitor.observe.traffic.Attribution.Match;
+import dev.topoxy.monitor.observe.traffic.ClientAttribution.Match;
 import dev.topoxy.monitor.observe.traffic.OpenTransactions.Producer;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
@@ -29,10 +29,10 @@ final class ConnectionTraffic {
             Errors.INVALID_TXN_STATE,
             Errors.TRANSACTION_ABORTABLE);
 
-    private final Traffic cluster;
-    private final TrafficStore store;
+    private final TrafficTracker cluster;
+    private final TrafficRegistry store;
     private final ClientConnection connection;
-    private final Attribution.Link link;
+    private final ClientAttribution.Link link;
 
     private @Nullable WeakReference<GroupTraffic> traffic;
     private @Nullable Client trafficClient;
@@ -42,14 +42,14 @@ final class ConnectionTraffic {
     private @Nullable WeakReference<Producer> producer;
     private String transactionalId = "";
 
-    ConnectionTraffic(Traffic cluster, ClientConnection connection) {
+    ConnectionTraffic(TrafficTracker cluster, ClientConnection connection) {
         this.cluster = cluster;
         this.store = cluster.store();
         this.connection = connection;
         this.link = cluster.attribution().of(connection);
     }
 
-    Attribution.Link link() {
+    ClientAttribution.Link link() {
         return link;
     }
 
@@ -73,12 +73,12 @@ final class ConnectionTraffic {
     @Nullable
     GroupTraffic traffic() {
         String groupId = link.groupId();
-        int version = groupId == null ? store.strangersVersion() : store.groupsVersion();
+        int version = groupId == null ? store.unknownClientsVersion() : store.groupsVersion();
         if (version != trafficVersion || groupId != trafficGroupId || connection.client() != trafficClient) {
             trafficVersion = version;
             trafficGroupId = groupId;
             trafficClient = connection.client();
-            GroupTraffic found = groupId == null ? store.findStranger(key()) : store.group(groupId);
+            GroupTraffic found = groupId == null ? store.findUnknownClient(key()) : store.group(groupId);
             traffic = found == null ? null : new WeakReference<>(found);
         }
         return traffic == null ? null : traffic.get();
@@ -90,19 +90,19 @@ final class ConnectionTraffic {
         if (groupId.equals(link.groupId())) {
             return traffic();
         }
-        Attribution.Key key = key();
-        return cluster.attribution().groups(key).contains(groupId) ? store.find(groupId) : store.findStranger(key);
+        ClientAttribution.Key key = key();
+        return cluster.attribution().groups(key).contains(groupId) ? store.find(groupId) : store.findUnknownClient(key);
     }
 
     /** Returns where to record the use of a topic. The clients of a Streams application use topics before it joins. */
     @Nullable
     GroupTraffic trafficForTopics() {
         GroupTraffic known = traffic();
-        return known == null && link.groupId() == null && link.name().isStreams() ? store.stranger(key()) : known;
+        return known == null && link.groupId() == null && link.name().isStreams() ? store.unknownClient(key()) : known;
     }
 
-    private Attribution.Key key() {
-        return Attribution.Key.of(Match.SAME_PROCESS, link.name(), link.source());
+    private ClientAttribution.Key key() {
+        return ClientAttribution.Key.of(Match.SAME_PROCESS, link.name(), link.source());
     }
 
     /** Records the use of a topic whose name has to be looked up. */

@@ -95,7 +95,7 @@ public record Failure(
         return operation() == Operation.DESCRIBE
                 && source.role == ClientRole.OTHER
                 && target.partition.isEmpty()
-                && Refusals.NO_TOPIC.contains(error);
+                && ErrorCategories.NO_TOPIC.contains(error);
     }
 
     /** Returns whether both are the same error for the same operation, topic and user. */
@@ -120,7 +120,7 @@ public record Failure(
         if (otherPartition && !succeededSince && next.last.isBefore(last.plusSeconds(10))) {
             return this;
         }
-        if ((succeededSince || otherPartition) && Refusals.isRetriable(this)) {
+        if ((succeededSince || otherPartition) && ErrorCategories.isRetriable(this)) {
             return next;
         }
         return new Failure(
@@ -139,7 +139,7 @@ public record Failure(
     Failure withEarlier(Failure earlier) {
         boolean lasts = !earlier.succeededSince && withholdsTopic();
         if ((!lasts && first.isAfter(earlier.last.plus(MAX_PAUSE)))
-                || (earlier.succeededSince && Refusals.isRetriable(this))) {
+                || (earlier.succeededSince && ErrorCategories.isRetriable(this))) {
             return this;
         }
         Instant start = first.isBefore(earlier.first) ? first : earlier.first;
@@ -169,7 +169,7 @@ public record Failure(
                 error,
                 message,
                 source,
-                Refusals.isRetriable(this) ? time : first,
+                ErrorCategories.isRetriable(this) ? time : first,
                 time,
                 last,
                 count,

@@ -22,7 +22,7 @@ final class FailureLog {
 
     /** A broker restart fails many partitions for a moment. That must not displace the error that an application died of. */
     private static final Comparator<Failure> FIRST_TO_DROP = Comparator.comparing(
-                    (Failure failure) -> !Refusals.isRetriable(failure))
+                    (Failure failure) -> !ErrorCategories.isRetriable(failure))
             .thenComparing(Failure::last);
 
     private final int maxFailures;

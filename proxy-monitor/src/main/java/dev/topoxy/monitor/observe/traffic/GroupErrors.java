@@ -84,7 +84,7 @@ public record GroupErrors(
         for (int i = 0; i < failures.size(); i++) {
             Failure known = failures.get(i);
             // A partition that works again must not hide one that does not.
-            boolean apart = Refusals.isRetriable(later)
+            boolean apart = ErrorCategories.isRetriable(later)
                     && !known.target().partition().equals(later.target().partition());
             if (known.isLike(later) && !apart) {
                 failures.set(i, later.withEarlier(known));

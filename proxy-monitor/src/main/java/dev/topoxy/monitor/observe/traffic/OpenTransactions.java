@@ -16,7 +16,7 @@ public final class OpenTransactions {
     private static final Duration EXPIRY = Duration.ofHours(1);
 
     /** Any client can name any transactional id in a request that fails, so the client is part of the key. */
-    record Key(String transactionalId, String clientId, Attribution.Key client) {}
+    record Key(String transactionalId, String clientId, ClientAttribution.Key client) {}
 
     private final BoundedMap<Key, Producer> producers;
 

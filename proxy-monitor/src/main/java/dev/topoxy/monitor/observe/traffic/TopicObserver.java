@@ -11,7 +11,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /** Learns the names, ids and partition counts of topics from the responses of one API. */
-record TopicObserver(Fields fields, TopicNames names, Attribution.Link link) implements FieldObserver {
+record TopicObserver(Fields fields, TopicNames names, ClientAttribution.Link link) implements FieldObserver {
     /** The topics of a Metadata request. Null asks for all. */
     static final Field ASKED = Field.inRequest(ApiKeys.METADATA, "topics");
 

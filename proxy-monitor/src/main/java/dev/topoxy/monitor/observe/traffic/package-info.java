@@ -1,7 +1,7 @@
 /**
- * What applications do outside of their group, and what brokers tell them. {@code Attribution} finds the application of
+ * What applications do outside of their group, and what brokers tell them. {@code ClientAttribution} finds the application of
  * a connection. Observers record the topics that it uses in {@code TopicUse}, and its errors and transactions in {@code
- * GroupErrors}. {@code TopicNames} resolves topic ids, and {@code Traffic} connects these parts.
+ * GroupErrors}. {@code TopicNames} resolves topic ids, and {@code TrafficTracker} connects these parts.
  */
 @NullMarked
 package dev.topoxy.monitor.observe.traffic;

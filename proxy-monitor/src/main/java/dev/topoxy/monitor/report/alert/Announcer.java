@@ -6,7 +6,7 @@ import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Severity;
-import dev.topoxy.monitor.model.expectation.Patience;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.report.alert.Announcement.Event;
 import dev.topoxy.monitor.report.alert.Announcement.Incident;
 import java.time.Duration;
@@ -51,7 +51,8 @@ public final class Announcer {
      * @param ignored the kinds of the problems that the configuration ignores
      * @param inherited tests whether an earlier process has sent a problem to this receiver, or must be assumed to have
      */
-    public record Verdict(List<Problem> problems, Set<Kind> ignored, Predicate<Problem> inherited, boolean healthy) {}
+    public record ApplicationProblems(
+            List<Problem> problems, Set<Kind> ignored, Predicate<Problem> inherited, boolean healthy) {}
 
     /**
      * What the receiver knows.
@@ -106,7 +107,8 @@ public final class Announcer {
      * @param suspects the applications that may have problems
      * @param send returns false if it cannot take a message now
      */
-    public void update(List<String> suspects, Function<String, Verdict> verdicts, Predicate<Announcement> send) {
+    public void update(
+            List<String> suspects, Function<String, ApplicationProblems> verdicts, Predicate<Announcement> send) {
         Set<String> names = new TreeSet<>(suspects);
         names.addAll(states.keys());
         Map<Object, List<Change>> topics = new LinkedHashMap<>();
@@ -126,7 +128,7 @@ public final class Announcer {
         isEnding = true;
     }
 
-    private Optional<Change> compare(String name, Verdict verdict) {
+    private Optional<Change> compare(String name, ApplicationProblems verdict) {
         Optional<Incident> incident = incidentOf(name, verdict.problems());
         State state =
                 Objects.requireNonNullElse(incident.isPresent() ? states.use(name) : states.get(name), State.NONE);
@@ -203,7 +205,7 @@ public final class Announcer {
         if (first.event == Event.STARTED && first.incident.isOutage()) {
             Optional<Told> outage = outages()
                     .filter(told -> changes.stream().allMatch(change -> isCoveredBy(change.incident, told.incident)))
-                    .filter(told -> !Patience.SAME_OUTAGE.isOverAfter(since(told.nanos)))
+                    .filter(told -> !DiagnosisTimeouts.SAME_OUTAGE.isOverAfter(since(told.nanos)))
                     .findAny();
             if (outage.isPresent()) {
                 changes.forEach(change -> remember(change, outage.get().nanos));
@@ -213,7 +215,7 @@ public final class Announcer {
         boolean isLastChance = isEnding && first.event != Event.ENDED;
         if (!isLastChance
                 && changes.stream()
-                        .noneMatch(change -> patienceFor(change, changes).isOverAfter(change.lasted))) {
+                        .noneMatch(change -> timeoutFor(change, changes).isOverAfter(change.lasted))) {
             return;
         }
         List<Incident> incidents = changes.stream()
@@ -226,20 +228,23 @@ public final class Announcer {
         }
     }
 
-    private Patience patienceFor(Change change, List<Change> together) {
+    private DiagnosisTimeouts timeoutFor(Change change, List<Change> together) {
         Incident incident = change.incident;
         return switch (change.event) {
-            case STARTED -> incident.kind().isSymptom() ? Patience.SYMPTOM_MESSAGE : Patience.FIRST_MESSAGE;
+            case STARTED ->
+                incident.kind().isSymptom() ? DiagnosisTimeouts.SYMPTOM_MESSAGE : DiagnosisTimeouts.FIRST_MESSAGE;
             case CHANGED -> {
                 Incident known = change.told.orElseThrow().incident;
                 boolean isUrgent = isWorse(incident, known)
                         || incident.kind() == Kind.LOSS_AHEAD
                         || known.kind().isEffectOf(incident.kind());
-                yield isUrgent ? Patience.FIRST_MESSAGE : Patience.NEXT_MESSAGE;
+                yield isUrgent ? DiagnosisTimeouts.FIRST_MESSAGE : DiagnosisTimeouts.NEXT_MESSAGE;
             }
             case ENDED ->
-                incident.isOutage() && !isOverForAll(change, together) ? Patience.SAME_OUTAGE : Patience.NEXT_MESSAGE;
-            case ONGOING, TEST -> Patience.NEXT_MESSAGE;
+                incident.isOutage() && !isOverForAll(change, together)
+                        ? DiagnosisTimeouts.SAME_OUTAGE
+                        : DiagnosisTimeouts.NEXT_MESSAGE;
+            case ONGOING, TEST -> DiagnosisTimeouts.NEXT_MESSAGE;
         };
     }
 
@@ -261,8 +266,9 @@ public final class Announcer {
      * Returns whether to announce a problem that began before this object was created. The previous process may have
      * ended before it could do so. Groups that stopped long before are left out, because many of them are abandoned.
      */
-    private boolean isNews(Problem old, Verdict verdict) {
-        boolean isAbandoned = old.kind() == Kind.STOPPED && Patience.BEFORE_START.hasPassed(old.since(), start);
+    private boolean isNews(Problem old, ApplicationProblems verdict) {
+        boolean isAbandoned =
+                old.kind() == Kind.STOPPED && DiagnosisTimeouts.BEFORE_START.hasPassed(old.since(), start);
         return !isAbandoned && !verdict.inherited.test(old);
     }
 

@@ -40,12 +40,17 @@ public final class Webhook implements AutoCloseable {
     private final String cluster;
     private final HttpEndpoint endpoint;
     private final HeapShare share;
-    private final Consumer<Delivery> deliveries;
+    private final Consumer<DeliveryResult> deliveries;
     private final HttpWorker<byte[]> worker;
     private final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofMinutes(1));
     private long sequence;
 
-    Webhook(String cluster, HttpEndpoint endpoint, Backoff backoff, HeapShare share, Consumer<Delivery> deliveries) {
+    Webhook(
+            String cluster,
+            HttpEndpoint endpoint,
+            Backoff backoff,
+            HeapShare share,
+            Consumer<DeliveryResult> deliveries) {
         this.cluster = cluster;
         this.endpoint = endpoint;
         this.share = share;
@@ -74,7 +79,7 @@ public final class Webhook implements AutoCloseable {
     /** Queues a message, and drops the oldest ones if necessary. Does not block. Returns false if there is no memory. */
     synchronized boolean offer(byte[] message) {
         while (isFull() && worker.poll().isPresent()) {
-            deliveries.accept(Delivery.DROPPED);
+            deliveries.accept(DeliveryResult.DROPPED);
             warnings.warn(
                     "dropped",
                     "Cluster '{}': dropped the oldest message for {}, because too many wait. Check the receiver.",
@@ -96,7 +101,7 @@ public final class Webhook implements AutoCloseable {
             reply = worker.post(message);
             serverErrors += reply.status() == SERVER_ERROR ? 1 : 0;
         } while (worker.shouldRetry(reply) && serverErrors < MAX_SERVER_ERRORS);
-        deliveries.accept(reply.isSuccess() ? Delivery.SENT : Delivery.REJECTED);
+        deliveries.accept(reply.isSuccess() ? DeliveryResult.SENT : DeliveryResult.REJECTED);
         if (!reply.isSuccess()) {
             warnings.warn(
                     "rejected" + reply.status(),

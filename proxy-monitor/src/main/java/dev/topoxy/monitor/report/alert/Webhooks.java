@@ -37,7 +37,7 @@ public final class Webhooks implements AutoCloseable {
     private final HeapShare share;
     private final TaskRunner runner;
     private final Map<HttpEndpoint, Receiver> receivers = new HashMap<>();
-    private final Map<Delivery, Long> deliveries = new ConcurrentHashMap<>();
+    private final Map<DeliveryResult, Long> deliveries = new ConcurrentHashMap<>();
     private AlertSettings settings = new AlertSettings(Optional.empty(), List.of());
 
     private boolean isConfigured;
@@ -94,8 +94,8 @@ public final class Webhooks implements AutoCloseable {
     private synchronized void update() {
         applications.get().ifPresent(all -> {
             Map<Optional<Route>, List<String>> suspects = all.diagnosed().stream()
-                    .filter(verdict ->
-                            verdict.sight().isFollowed() && !verdict.problems().isEmpty())
+                    .filter(verdict -> verdict.visibility().isFollowed()
+                            && !verdict.problems().isEmpty())
                     .map(Verdict::name)
                     .collect(Collectors.groupingBy(settings::routeOf));
             settings.routes()
@@ -112,11 +112,11 @@ public final class Webhooks implements AutoCloseable {
                 suspects, name -> verdict(visible, name, receiver), each -> receiver.webhook.offer(writer.write(each)));
     }
 
-    private static Announcer.Verdict verdict(Applications applications, String name, Receiver receiver) {
+    private static Announcer.ApplicationProblems verdict(Applications applications, String name, Receiver receiver) {
         Verdict verdict = applications.verdictOn(name);
         // Such a group may belong to anybody. Its problem is only noted, so that its end is sent if it connects again.
-        boolean isOnlyListed = verdict.sight().isOnlyListed();
-        return new Announcer.Verdict(
+        boolean isOnlyListed = verdict.visibility().isOnlyListed();
+        return new Announcer.ApplicationProblems(
                 verdict.problems().stream()
                         .filter(problem -> !isOnlyListed || problem.since().isBefore(applications.startedAt()))
                         .toList(),
@@ -128,7 +128,7 @@ public final class Webhooks implements AutoCloseable {
     }
 
     /** Returns the number of messages with a result. Does not block. */
-    public long count(Delivery delivery) {
+    public long count(DeliveryResult delivery) {
         return deliveries.getOrDefault(delivery, 0L);
     }
 

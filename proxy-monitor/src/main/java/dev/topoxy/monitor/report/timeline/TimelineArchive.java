@@ -4,7 +4,7 @@ import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.description.store.GroupRecords;
 import dev.topoxy.filters.support.FeatureLoggers;
 import dev.topoxy.filters.support.TaskQueue;
-import dev.topoxy.filters.support.WriteAllowance;
+import dev.topoxy.filters.support.WriteRateLimit;
 import dev.topoxy.monitor.report.timeline.Timelines.Entry;
 import dev.topoxy.monitor.share.fleet.RecordBytes;
 import java.io.IOException;
@@ -52,10 +52,10 @@ final class TimelineArchive {
      *
      * @param revision the revision that it includes
      */
-    record State(OptionalLong revision, WriteAllowance writes) {
+    record State(OptionalLong revision, WriteRateLimit writes) {
 
         static final State UNREAD =
-                new State(OptionalLong.empty(), new WriteAllowance(12, Duration.ofMinutes(30), Instant.EPOCH));
+                new State(OptionalLong.empty(), new WriteRateLimit(12, Duration.ofMinutes(30), Instant.EPOCH));
     }
 
     private final Timelines timelines;
@@ -67,7 +67,7 @@ final class TimelineArchive {
     private volatile Instant nextSweep;
 
     /** Clients can invent any number of groups, which must not fill the store. */
-    private volatile WriteAllowance allWrites = new WriteAllowance(500, Duration.ofSeconds(10), Instant.EPOCH);
+    private volatile WriteRateLimit allWrites = new WriteRateLimit(500, Duration.ofSeconds(10), Instant.EPOCH);
 
     TimelineArchive(Timelines timelines, GroupRecords store, InstantSource clock, TaskQueue queue) {
         this.timelines = timelines;

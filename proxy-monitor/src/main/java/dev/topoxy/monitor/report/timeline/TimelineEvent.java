@@ -1,6 +1,6 @@
 package dev.topoxy.monitor.report.timeline;
 
-import dev.topoxy.monitor.judge.diagnosis.Mention;
+import dev.topoxy.monitor.judge.diagnosis.MentionedName;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Severity;
 import dev.topoxy.monitor.judge.diagnosis.ShellCommand;
 import java.time.Duration;
@@ -83,7 +83,7 @@ public record TimelineEvent(
             String title,
             String text,
             Optional<String> command,
-            List<Mention> mentions) {
+            List<MentionedName> mentions) {
 
         public Account {
             command = command.flatMap(ShellCommand::rebuild);
@@ -95,14 +95,14 @@ public record TimelineEvent(
 
         /** Returns this account for a reader who may only see some applications. */
         private Account restrictedTo(Predicate<String> visible) {
-            List<Mention> hidden = mentions.stream()
+            List<MentionedName> hidden = mentions.stream()
                     .filter(mention -> mention.owner().filter(visible).isEmpty())
                     .toList();
             return new Account(
                     severity,
                     effect,
-                    Mention.hide(hidden, title),
-                    Mention.hide(hidden, text),
+                    MentionedName.hide(hidden, title),
+                    MentionedName.hide(hidden, text),
                     command.filter(words -> hidden.stream().noneMatch(mention -> mention.mayBeIn(words))),
                     List.of());
         }

@@ -1,7 +1,7 @@
 package dev.topoxy.monitor.report.timeline;
 
 import dev.topoxy.filters.group.Rebalance;
-import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.judge.diagnosis.ErrorState;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
@@ -33,7 +33,7 @@ final class TimelineEvents {
     static List<TimelineEvent> of(Application application) {
         Instant first = application.time().minus(Timeline.LENGTH);
         return Stream.of(
-                        BreakEvents.of(application).stream(),
+                        OffsetBreakEvents.of(application).stream(),
                         application.membership().rebalances().stream()
                                 .filter(rebalance -> rebalance.time().isAfter(first))
                                 .map(rebalance -> of(application, rebalance)),
@@ -113,11 +113,11 @@ final class TimelineEvents {
             case TIMED_OUT -> Category.TIMED_OUT;
             case ASSIGNMENT -> Category.REBALANCE;
         };
-        Trigger trigger = rebalance.trigger();
-        boolean isFault = type == Category.TIMED_OUT || trigger == Trigger.POLL_TIMEOUT;
+        RebalanceTrigger trigger = rebalance.trigger();
+        boolean isFault = type == Category.TIMED_OUT || trigger == RebalanceTrigger.POLL_TIMEOUT;
         return once(
                 type,
-                trigger == Trigger.UNKNOWN || trigger == Trigger.STARTED ? "" : trigger.name(),
+                trigger == RebalanceTrigger.UNKNOWN || trigger == RebalanceTrigger.STARTED ? "" : trigger.name(),
                 "",
                 rebalance.time(),
                 rebalance.instances(),

@@ -8,8 +8,8 @@ import dev.topoxy.filters.support.FeatureLoggers;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
-import dev.topoxy.filters.support.WriteAllowance;
-import dev.topoxy.monitor.observe.group.Retention;
+import dev.topoxy.filters.support.WriteRateLimit;
+import dev.topoxy.monitor.observe.group.RetentionPeriods;
 import dev.topoxy.monitor.share.checkpoint.CheckpointSections.Checkpoint;
 import java.io.IOException;
 import java.time.Duration;
@@ -59,10 +59,10 @@ final class CheckpointWriter {
             long revision,
             Instant checkedAt,
             boolean isUrgent,
-            WriteAllowance hurries) {
+            WriteRateLimit hurries) {
 
         static final State NEW =
-                new State(0, Instant.EPOCH, 0, Instant.EPOCH, false, new WriteAllowance(12, INTERVAL, Instant.EPOCH));
+                new State(0, Instant.EPOCH, 0, Instant.EPOCH, false, new WriteRateLimit(12, INTERVAL, Instant.EPOCH));
 
         boolean isNew() {
             return writtenAt.equals(Instant.EPOCH);
@@ -97,7 +97,7 @@ final class CheckpointWriter {
     private final TaskQueue queue;
 
     /** Clients can invent any number of groups, which must not fill the store. */
-    private WriteAllowance firstWrites = new WriteAllowance(1_000, Duration.ofMinutes(1), Instant.EPOCH);
+    private WriteRateLimit firstWrites = new WriteRateLimit(1_000, Duration.ofMinutes(1), Instant.EPOCH);
 
     private volatile Instant failedAt = Instant.EPOCH;
     private Instant sweptAt;
@@ -152,7 +152,7 @@ final class CheckpointWriter {
             queue.execute(() -> writeBatch(store, batch));
         } else if (hasPassed(SWEEP_INTERVAL, sweptAt, now)) {
             sweptAt = now;
-            queue.execute(() -> attempt(() -> store.removeBefore(now.minus(Retention.BEYOND_OFFSETS))));
+            queue.execute(() -> attempt(() -> store.removeBefore(now.minus(RetentionPeriods.BEYOND_OFFSETS))));
         }
     }
 

@@ -6,11 +6,11 @@ import dev.topoxy.filters.group.Member;
 import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
 import dev.topoxy.monitor.observe.group.Membership;
-import dev.topoxy.monitor.observe.group.Retention;
+import dev.topoxy.monitor.observe.group.RetentionPeriods;
 import dev.topoxy.monitor.share.fleet.SavedSummaries.Saved;
-import dev.topoxy.monitor.share.fleet.Sections.Section;
 import dev.topoxy.monitor.share.fleet.Summaries.Source;
 import dev.topoxy.monitor.share.fleet.Summaries.Summary;
+import dev.topoxy.monitor.share.fleet.SummarySections.Section;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ import org.apache.kafka.common.Uuid;
  * {@link FleetExchange} delivers them. Thread-safe.
  *
  * <p>A summary replaces the previous one of the same proxy and group. It becomes old if no other follows within three
- * intervals, provided that this proxy could have received one (see {@link Coverage}). The members in an old summary
+ * intervals, provided that this proxy could have received one (see {@link SummaryCoverage}). The members in an old summary
  * stay in the group until their session timeouts have passed, because they may have moved to another proxy.
  *
  * <p>For example, with an interval of 10 s, a sidecar crashes after its summary at 12:00:00. From 12:00:30, that
@@ -54,18 +54,18 @@ public final class Fleet {
     final Uuid self = Uuid.randomUuid();
 
     private final GroupRegistry groups;
-    private final Sections sections = new Sections();
+    private final SummarySections sections = new SummarySections();
     private final HeapShare share;
     private final LongSupplier nanoTime;
     private final Summaries summaries;
-    private final Shared<Pause> pauses;
+    private final SharedSection<Pause> pauses;
 
     private volatile Duration interval;
     private volatile boolean expectsOthers;
     private volatile boolean showsOwnGroupsOnly;
 
     /** Empty while this proxy does not read the summaries of others. */
-    private volatile Optional<Coverage> coverage = Optional.empty();
+    private volatile Optional<SummaryCoverage> coverage = Optional.empty();
 
     /** Time of the last summary in the topic, which may be from this proxy. */
     private volatile long lastReceivedNanos;
@@ -88,7 +88,7 @@ public final class Fleet {
         summaries = new Summaries(this.share, nanoTime);
         lastReceivedNanos = longAgo();
         lastIgnoredNanos = longAgo();
-        pauses = share("pause", Pause.class, new Shared.Source<>(this::pauseHere));
+        pauses = share("pause", Pause.class, new SharedSection.Source<>(this::pauseHere));
     }
 
     /**
@@ -113,9 +113,9 @@ public final class Fleet {
      * @return what the other proxies send
      * @throws IllegalArgumentException if the record contains other types, or the name belongs to another record
      */
-    public <T extends Record> Shared<T> share(String name, Class<T> type, Shared.Source<T> source) {
+    public <T extends Record> SharedSection<T> share(String name, Class<T> type, SharedSection.Source<T> source) {
         sections.register(name, new Section(type, source, Optional.empty()));
-        return new Shared<>(name, type, this);
+        return new SharedSection<>(name, type, this);
     }
 
     /**
@@ -123,10 +123,10 @@ public final class Fleet {
      *
      * @return what those proxies send
      */
-    public <T extends Record> Shared<T> shareWithOlder(
-            String name, Class<T> type, Shared<?> successor, Function<String, Optional<T>> snapshot) {
-        sections.register(name, new Section(type, new Shared.Source<>(snapshot), Optional.of(successor.name())));
-        return new Shared<>(name, type, this);
+    public <T extends Record> SharedSection<T> shareWithOlder(
+            String name, Class<T> type, SharedSection<?> successor, Function<String, Optional<T>> snapshot) {
+        sections.register(name, new Section(type, new SharedSection.Source<>(snapshot), Optional.of(successor.name())));
+        return new SharedSection<>(name, type, this);
     }
 
     /** Returns whether this proxy exchanges summaries with others. */
@@ -248,7 +248,7 @@ public final class Fleet {
     /** Makes a sidecar read the summaries of all groups for a while, unless nobody gets to see them. */
     public void demandAll() {
         if (!showsOwnGroupsOnly) {
-            coverage.ifPresent(Coverage::demandAll);
+            coverage.ifPresent(SummaryCoverage::demandAll);
         }
     }
 
@@ -278,7 +278,7 @@ public final class Fleet {
 
     /** Returns whether other proxies may know of problems, and have had no time yet to say so. */
     public boolean awaitsFirstSummaries() {
-        return coverage.filter(Coverage::awaitsFirstRound).isPresent();
+        return coverage.filter(SummaryCoverage::awaitsFirstRound).isPresent();
     }
 
     /** Notes that nobody gets to see the groups of other proxies, so that a sidecar never reads them all. */
@@ -303,7 +303,7 @@ public final class Fleet {
 
     /** Returns whether this proxy always reads the summaries of all groups, as a gateway does and a sidecar does not. */
     public boolean readsAllGroups() {
-        return coverage.map(Coverage::alwaysWantsAll).orElse(true);
+        return coverage.map(SummaryCoverage::alwaysWantsAll).orElse(true);
     }
 
     /** Returns whether this proxy keeps track of a group even if nobody looks at it. A sidecar only does for its own. */
@@ -326,7 +326,7 @@ public final class Fleet {
     public void restore(String groupId, SavedSummaries saved) {
         for (Saved each : saved.summaries()) {
             Duration age = Duration.between(each.time(), groups.now()).abs();
-            if (age.compareTo(Retention.GROUP) < 0) {
+            if (age.compareTo(RetentionPeriods.GROUP) < 0) {
                 Summary summary = each.summary(sections, nanoTime.getAsLong() - age.toNanos());
                 summaries.addIfAbsent(new Source(groupId, summary.proxy()), summary);
             }
@@ -336,11 +336,11 @@ public final class Fleet {
     /** Keeps the restored summaries of a group beyond the hour after which old summaries expire. */
     public void renewRestored(String groupId) {
         summaries.of(groupId).stream()
-                .filter(summary -> summary.isRestored() && age(summary).compareTo(Retention.GROUP) < 0)
+                .filter(summary -> summary.isRestored() && age(summary).compareTo(RetentionPeriods.GROUP) < 0)
                 .forEach(summary -> summaries.renew(new Source(groupId, summary.proxy())));
     }
 
-    Sections sections() {
+    SummarySections sections() {
         return sections;
     }
 
@@ -348,15 +348,15 @@ public final class Fleet {
         return interval;
     }
 
-    <T> List<Shared.Snapshot<T>> snapshots(String groupId, String section, Class<T> type) {
+    <T> List<SharedSection.Snapshot<T>> snapshots(String groupId, String section, Class<T> type) {
 
-        List<Shared.Snapshot<T>> snapshots = new ArrayList<>();
+        List<SharedSection.Snapshot<T>> snapshots = new ArrayList<>();
         List<Summary> all = summaries.of(groupId);
         all.sort((one, other) -> Long.signum(one.receivedNanos() - other.receivedNanos()));
         for (Summary summary : all) {
             T value = type.cast(summary.sections().get(section));
             if (value != null) {
-                snapshots.add(new Shared.Snapshot<>(value, age(summary), !isCurrent(summary)));
+                snapshots.add(new SharedSection.Snapshot<>(value, age(summary), !isCurrent(summary)));
             }
         }
         return snapshots;
@@ -367,7 +367,7 @@ public final class Fleet {
     }
 
     private boolean isCurrent(Summary summary) {
-        long completeUntil = coverage.map(Coverage::completeUntil).orElseGet(nanoTime::getAsLong);
+        long completeUntil = coverage.map(SummaryCoverage::completeUntil).orElseGet(nanoTime::getAsLong);
         return !summary.isRestored()
                 && completeUntil - summary.receivedNanos() <= interval.toNanos() * INTERVALS_TO_EXPIRY;
     }
@@ -377,7 +377,7 @@ public final class Fleet {
     }
 
     private long longAgo() {
-        return nanoTime.getAsLong() - Retention.RECENT.toNanos() * INTERVALS_TO_EXPIRY - 1;
+        return nanoTime.getAsLong() - RetentionPeriods.RECENT.toNanos() * INTERVALS_TO_EXPIRY - 1;
     }
 
     /** Records the removal of members that have disappeared together with their proxy, such as a sidecar. */
@@ -417,7 +417,7 @@ public final class Fleet {
     }
 
     /** Notes that this proxy reads the summaries of others from now on. */
-    void readWith(Coverage reading) {
+    void readWith(SummaryCoverage reading) {
         coverage = Optional.of(reading);
     }
 

@@ -6,11 +6,11 @@ import dev.topoxy.filters.support.FeatureLoggers;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.monitor.observe.group.Membership;
 import dev.topoxy.monitor.observe.telemetry.MetricsExchange;
-import dev.topoxy.monitor.observe.telemetry.Report;
-import dev.topoxy.monitor.observe.telemetry.Reports;
+import dev.topoxy.monitor.observe.telemetry.MetricsReport;
+import dev.topoxy.monitor.observe.telemetry.MetricsReports;
 import dev.topoxy.monitor.observe.telemetry.VerifiedClients;
 import dev.topoxy.monitor.share.transport.FleetTransport;
-import dev.topoxy.monitor.share.transport.Interest;
+import dev.topoxy.monitor.share.transport.GroupSubscription;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -37,7 +37,7 @@ import org.apache.kafka.common.Uuid;
  *
  * <p>A message starts with its version and the id of its proxy. A summary continues with its deflated fields. All
  * releases ignore what follows the fields that they know, so a summary gains a field at its end, or one of its
- * {@link Sections}. Any message can gain a record header. Only a change of existing fields needs a new version, which
+ * {@link SummarySections}. Any message can gain a record header. Only a change of existing fields needs a new version, which
  * hides the sender from older proxies. Thread-safe.
  */
 public final class FleetExchange implements FleetTransport.Receiver, AutoCloseable {
@@ -66,7 +66,7 @@ public final class FleetExchange implements FleetTransport.Receiver, AutoCloseab
 
     private final Fleet fleet;
     private final Mode mode;
-    private final Coverage coverage;
+    private final SummaryCoverage coverage;
     private final Optional<MetricsExchange> metrics;
     private final int maxSummaryBytes;
     private final LongSupplier nanoTime;
@@ -94,7 +94,7 @@ public final class FleetExchange implements FleetTransport.Receiver, AutoCloseab
             InstantSource clock) {
         this.fleet = fleet;
         this.mode = mode;
-        this.coverage = new Coverage(mode, fleet.interval(), nanoTime);
+        this.coverage = new SummaryCoverage(mode, fleet.interval(), nanoTime);
         this.metrics = metrics;
         this.maxSummaryBytes = (int) Math.min(MAX_SUMMARY_BYTES, metricsShare.capacity() / 2);
         this.nanoTime = nanoTime;
@@ -142,7 +142,7 @@ public final class FleetExchange implements FleetTransport.Receiver, AutoCloseab
             if (summary.isPresent()) {
                 sent.add(groupId);
             } else if (summarized.contains(groupId)) {
-                summary = Optional.of(encode(Membership.NONE, Reports.NONE, Map.of()));
+                summary = Optional.of(encode(Membership.NONE, MetricsReports.NONE, Map.of()));
             }
             if (summary.isPresent() && !out.test(groupId, summary.get())) {
                 return;
@@ -188,7 +188,8 @@ public final class FleetExchange implements FleetTransport.Receiver, AutoCloseab
     /** Returns this proxy's summary of a group, or empty if there is nothing to report. */
     Optional<byte[]> summary(String groupId) throws IOException {
         Membership membership = fleet.groups().membership(groupId).orElse(Membership.NONE);
-        Optional<Reports> reports = metrics.flatMap(exchange -> exchange.table().reportsReceivedHere(groupId));
+        Optional<MetricsReports> reports =
+                metrics.flatMap(exchange -> exchange.table().reportsReceivedHere(groupId));
         Map<String, Record> snapshots = fleet.sections().snapshots(groupId);
         if (membership.members().isEmpty()
                 && membership.rebalances().isEmpty()
@@ -196,12 +197,13 @@ public final class FleetExchange implements FleetTransport.Receiver, AutoCloseab
                 && snapshots.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(encode(membership, reports.orElse(Reports.NONE), snapshots));
+        return Optional.of(encode(membership, reports.orElse(MetricsReports.NONE), snapshots));
     }
 
-    private byte[] encode(Membership membership, Reports reports, Map<String, Record> features) throws IOException {
+    private byte[] encode(Membership membership, MetricsReports reports, Map<String, Record> features)
+            throws IOException {
         Map<String, Record> snapshots = new TreeMap<>(features);
-        snapshots.put(Sections.MEMBERSHIP, membership);
+        snapshots.put(SummarySections.MEMBERSHIP, membership);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         bytes.writeBytes(header(VERSION));
         try (MessageOutput out = new MessageOutput(bytes)) {
@@ -211,22 +213,23 @@ public final class FleetExchange implements FleetTransport.Receiver, AutoCloseab
             if (metrics.isPresent()) {
                 ReportsCodec.write(reports, nanoTime.getAsLong(), out);
             }
-            Sections.write(snapshots, clock.instant(), out);
+            SummarySections.write(snapshots, clock.instant(), out);
         }
         return bytes.toByteArray();
     }
 
     @Override
-    public Interest interest() {
-        return coverage.interest(this::groupIdsHere);
+    public GroupSubscription subscription() {
+        return coverage.subscription(this::groupIdsHere);
     }
 
     @Override
-    public void receiving(Interest interest) {
-        coverage.receiving(interest);
-        if (!interest.isAll()) {
-            for (Summaries.Source source : fleet.retain(interest::includes)) {
-                metrics.ifPresent(exchange -> exchange.table().replace(source.groupId(), source.proxy(), Reports.NONE));
+    public void receiving(GroupSubscription subscription) {
+        coverage.receiving(subscription);
+        if (!subscription.isAll()) {
+            for (Summaries.Source source : fleet.retain(subscription::includes)) {
+                metrics.ifPresent(
+                        exchange -> exchange.table().replace(source.groupId(), source.proxy(), MetricsReports.NONE));
             }
         }
     }
@@ -258,7 +261,7 @@ public final class FleetExchange implements FleetTransport.Receiver, AutoCloseab
                 return;
             }
             Uuid proxy = new Uuid(bytes.getLong(), bytes.getLong());
-            if (proxy.equals(fleet.self) || proxy.equals(Report.HERE)) {
+            if (proxy.equals(fleet.self) || proxy.equals(MetricsReport.HERE)) {
                 return;
             }
             if (format == CLIENTS) {
@@ -290,11 +293,12 @@ public final class FleetExchange implements FleetTransport.Receiver, AutoCloseab
         Instant now = clock.instant();
         Membership basic = MembershipCodec.read(in, now);
         if (in.readBoolean()) {
-            Reports reports = ReportsCodec.read(in, proxy, nanoTime.getAsLong());
+            MetricsReports reports = ReportsCodec.read(in, proxy, nanoTime.getAsLong());
             metrics.ifPresent(exchange -> exchange.table().replace(groupId, proxy, reports));
         }
         Map<String, Record> snapshots = fleet.sections().read(in, now);
-        Membership membership = snapshots.remove(Sections.MEMBERSHIP) instanceof Membership whole ? whole : basic;
+        Membership membership =
+                snapshots.remove(SummarySections.MEMBERSHIP) instanceof Membership whole ? whole : basic;
         fleet.replace(groupId, proxy, membership, snapshots);
     }
 

@@ -20,7 +20,7 @@ import java.util.Set;
  * Encodes and decodes the members and rebalances of a group, in the summary that a proxy sends to other proxies. The
  * times of a member's heartbeats are sent as ages, because they are compared between proxies whose clocks may differ.
  *
- * <p>This format is fixed. Newer fields reach other proxies in the section {@link Sections#MEMBERSHIP}.
+ * <p>This format is fixed. Newer fields reach other proxies in the section {@link SummarySections#MEMBERSHIP}.
  */
 final class MembershipCodec {
 

@@ -5,8 +5,8 @@ import dev.topoxy.monitor.observe.telemetry.ClientMetric;
 import dev.topoxy.monitor.observe.telemetry.MemberMetrics;
 import dev.topoxy.monitor.observe.telemetry.MemberMetrics.Restore;
 import dev.topoxy.monitor.observe.telemetry.MemberMetrics.Series;
+import dev.topoxy.monitor.observe.telemetry.MetricsReports;
 import dev.topoxy.monitor.observe.telemetry.ProcessMetrics;
-import dev.topoxy.monitor.observe.telemetry.Reports;
 import dev.topoxy.monitor.observe.telemetry.SeriesKey;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -22,7 +22,7 @@ final class ReportsCodec {
 
     private ReportsCodec() {}
 
-    static void write(Reports reports, long now, MessageOutput out) throws IOException {
+    static void write(MetricsReports reports, long now, MessageOutput out) throws IOException {
         out.writeMap(reports.members(), member -> write(member, now, out));
         out.writeMap(reports.processes(), process -> {
             out.writeLong(now - process.reportedNanos());
@@ -32,8 +32,8 @@ final class ReportsCodec {
         });
     }
 
-    static Reports read(MessageInput in, Uuid proxy, long now) throws IOException {
-        return new Reports(
+    static MetricsReports read(MessageInput in, Uuid proxy, long now) throws IOException {
+        return new MetricsReports(
                 in.readMap(() -> readMember(in, proxy, now)),
                 in.readMap(() -> new ProcessMetrics(
                         proxy,

@@ -37,7 +37,7 @@ public record SavedSummaries(List<Saved> summaries) {
 
         static Saved of(Summary summary, Instant time) {
             Map<String, Record> sections = new TreeMap<>(summary.sections());
-            sections.put(Sections.MEMBERSHIP, summary.membership());
+            sections.put(SummarySections.MEMBERSHIP, summary.membership());
             try {
                 String text = Base64.getMimeEncoder().encodeToString(RecordBytes.ofAll(sections));
                 return new Saved(summary.proxy().toString(), time, text.lines().toList());
@@ -46,10 +46,10 @@ public record SavedSummaries(List<Saved> summaries) {
             }
         }
 
-        Summary summary(Sections known, long receivedNanos) {
+        Summary summary(SummarySections known, long receivedNanos) {
             Map<String, Record> sections = RecordBytes.readAll(decode(lines), known.types());
             Membership membership =
-                    sections.remove(Sections.MEMBERSHIP) instanceof Membership read ? read : Membership.NONE;
+                    sections.remove(SummarySections.MEMBERSHIP) instanceof Membership read ? read : Membership.NONE;
             return new Summary(Uuid.fromString(proxy), membership, Map.copyOf(sections), receivedNanos, true);
         }
 

@@ -3,7 +3,7 @@ package dev.topoxy.monitor.share.fleet;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.monitor.observe.group.Membership;
-import dev.topoxy.monitor.observe.group.Retention;
+import dev.topoxy.monitor.observe.group.RetentionPeriods;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,8 +41,8 @@ final class Summaries {
     private final BoundedMap<String, List<Uuid>> proxiesByGroup;
 
     Summaries(HeapShare share, LongSupplier nanoTime) {
-        summaries = new BoundedMap<>(share, Retention.RECENT, nanoTime);
-        proxiesByGroup = new BoundedMap<>(share, Retention.RECENT, nanoTime);
+        summaries = new BoundedMap<>(share, RetentionPeriods.RECENT, nanoTime);
+        proxiesByGroup = new BoundedMap<>(share, RetentionPeriods.RECENT, nanoTime);
     }
 
     Set<String> groupIds() {
@@ -58,7 +58,7 @@ final class Summaries {
         return all;
     }
 
-    /** Keeps a summary for another {@link Retention#RECENT}. */
+    /** Keeps a summary for another {@link RetentionPeriods#RECENT}. */
     void renew(Source source) {
         summaries.use(source);
         proxiesByGroup.use(source.groupId());

@@ -1,8 +1,8 @@
 package dev.topoxy.monitor.share.transport;
 
 import dev.topoxy.filters.description.store.kafka.EndOffsets;
-import dev.topoxy.filters.description.store.kafka.Reader;
 import dev.topoxy.filters.description.store.kafka.RecordLookup;
+import dev.topoxy.filters.description.store.kafka.SharedTopicReader;
 import dev.topoxy.filters.description.store.kafka.TopicRecord;
 import dev.topoxy.filters.description.store.kafka.TopicSettings;
 import dev.topoxy.filters.support.FeatureLoggers;
@@ -28,7 +28,7 @@ import org.slf4j.Logger;
  * Consumes the new messages that proxies send each other through the fleet topic. It reads either all messages, or only
  * those of some groups, which it finds through the index partitions of {@link FleetLayout}.
  */
-final class FleetReader implements Reader {
+final class FleetReader implements SharedTopicReader {
 
     private static final Logger log = FeatureLoggers.of(FleetReader.class);
 
@@ -49,7 +49,7 @@ final class FleetReader implements Reader {
     private final LongPredicate isOwn;
     private final FleetOutage outage;
 
-    private Interest interest = Interest.ALL;
+    private GroupSubscription subscription = GroupSubscription.ALL;
     private boolean hasAdvised;
 
     /** The offset from which messages are read directly. Earlier ones are only found through their pointers. */
@@ -81,7 +81,7 @@ final class FleetReader implements Reader {
         this.receiver = receiver;
         this.sink = sink;
         Map<String, Object> client = settings.waitingConsumer(fetchWait);
-        if (!receiver.interest().isAll()) {
+        if (!receiver.subscription().isAll()) {
             client.putIfAbsent(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, SIDECAR_FETCH_MIN_BYTES);
         }
         consumer = settings.access().create(client, KafkaConsumer::new);
@@ -112,7 +112,7 @@ final class FleetReader implements Reader {
             throw new UnknownTopicOrPartitionException("the topic no longer exists");
         }
         layout.update(count);
-        Interest next = receiver.interest();
+        GroupSubscription next = receiver.subscription();
         boolean indexed = !next.isAll() && layout.hasIndex();
         // Without any partition, the consumer would not keep the metadata of the topic.
         IntStream numbers = indexed
@@ -134,9 +134,9 @@ final class FleetReader implements Reader {
                     ? Long.MAX_VALUE
                     : starts.getOrDefault(new TopicPartition(topic, FleetLayout.MESSAGES), directFrom);
         }
-        if (before.isEmpty() || !next.equals(interest)) {
-            interest = next;
-            receiver.receiving(interest);
+        if (before.isEmpty() || !next.equals(subscription)) {
+            subscription = next;
+            receiver.receiving(subscription);
         }
     }
 
@@ -147,7 +147,7 @@ final class FleetReader implements Reader {
         // A poll would not fail if the brokers cannot be reached.
         ends = endOffsets.current(PROGRESS_TIMEOUT);
         if (keepsUp) {
-            receiver.receiving(interest);
+            receiver.receiving(subscription);
         }
     }
 
@@ -157,7 +157,7 @@ final class FleetReader implements Reader {
         if (groupId == null) {
             return;
         }
-        if (!interest.includes(groupId)) {
+        if (!subscription.includes(groupId)) {
             adviseOnce(groupId);
             return;
         }
@@ -176,7 +176,7 @@ final class FleetReader implements Reader {
         if (!hasAdvised
                 && consumer.partitionsFor(topic).size() == 1
                 && !foreignGroupId.isEmpty()
-                && !interest.groupIds().isEmpty()) {
+                && !subscription.groupIds().isEmpty()) {
             hasAdvised = true;
             log.info(
                     "Topic {} has one partition, so this sidecar fetches the messages of all applications. To avoid"

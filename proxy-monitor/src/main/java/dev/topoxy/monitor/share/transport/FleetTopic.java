@@ -134,7 +134,9 @@ public final class FleetTopic implements FleetTransport {
 
     /** Finds out whether the topic accepts writes. All releases ignore a record without a value. */
     private void probe() {
-        if (topic.ready().isDone() && outage.mayWrite() && receiver.interest().isAll()) {
+        if (topic.ready().isDone()
+                && outage.mayWrite()
+                && receiver.subscription().isAll()) {
             var unused = writeQuietly(new ProducerRecord<>(topic.name(), FleetLayout.MESSAGES, "", null));
         }
     }

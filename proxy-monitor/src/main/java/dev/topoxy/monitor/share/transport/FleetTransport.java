@@ -32,12 +32,12 @@ public interface FleetTransport extends AutoCloseable {
         default void skippedOwn() {}
 
         /** Returns the groups to read from now on. Called about once per second. */
-        default Interest interest() {
-            return Interest.ALL;
+        default GroupSubscription subscription() {
+            return GroupSubscription.ALL;
         }
 
         /** Notes that new messages of these groups arrive. Called when they change, and every five seconds while it holds. */
-        default void receiving(Interest interest) {}
+        default void receiving(GroupSubscription subscription) {}
 
         /**
          * Notes that no proxy can send messages, until {@link #receiving} is called again.

@@ -11,20 +11,20 @@ import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.Tasks;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.offset.Bookmark;
-import dev.topoxy.monitor.model.offset.Ledger;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Backlog;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Blockage;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Trend;
+import dev.topoxy.monitor.model.offset.PartitionPosition;
 import dev.topoxy.monitor.model.offset.PartitionState;
 import dev.topoxy.monitor.model.offset.PartitionTime;
+import dev.topoxy.monitor.model.offset.PositionHistory;
 import dev.topoxy.monitor.observe.activity.Activity;
 import dev.topoxy.monitor.observe.activity.GroupActivity;
 import dev.topoxy.monitor.observe.activity.ThreadActivity;
 import dev.topoxy.monitor.observe.activity.ThreadActivity.Span;
 import dev.topoxy.monitor.observe.group.Membership;
-import dev.topoxy.monitor.observe.offset.Trail.Point;
+import dev.topoxy.monitor.observe.offset.RecentReads.Point;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.StreamThread;
 import dev.topoxy.monitor.observe.traffic.GroupErrors;
@@ -281,7 +281,7 @@ class AdviceTest {
         polled(1);
         PartitionTime time = new PartitionTime(-1, Instant.EPOCH, Optional.empty());
         Point fetched = new Point(1_939, NOW);
-        Bookmark reading = new Bookmark(
+        PartitionPosition reading = new PartitionPosition(
                 "payments",
                 0,
                 "",
@@ -301,7 +301,7 @@ class AdviceTest {
                 .build();
 
         Problem problem = LagDiagnosis.of(shop().offsets(Offsets.group(uncommitted))
-                        .ledger(new Ledger(List.of(reading), List.of(), Instant.EPOCH, Instant.EPOCH))
+                        .positionHistory(new PositionHistory(List.of(reading), List.of(), Instant.EPOCH, Instant.EPOCH))
                         .build())
                 .get(0);
 

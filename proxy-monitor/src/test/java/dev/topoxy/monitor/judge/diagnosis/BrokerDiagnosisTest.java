@@ -8,9 +8,9 @@ import dev.topoxy.monitor.observe.activity.Activity;
 import dev.topoxy.monitor.observe.activity.BrokerTime;
 import dev.topoxy.monitor.observe.activity.GroupActivity;
 import dev.topoxy.monitor.observe.activity.ThreadActivity;
-import dev.topoxy.monitor.observe.broker.Obstacles;
+import dev.topoxy.monitor.observe.broker.BrokerObstacles;
 import dev.topoxy.monitor.observe.broker.Outage;
-import dev.topoxy.monitor.observe.broker.Stalls;
+import dev.topoxy.monitor.observe.broker.ProxyStalls;
 import dev.topoxy.monitor.testkit.TrafficScene;
 import dev.topoxy.monitor.testkit.TrafficScene.Instance;
 import java.time.Duration;
@@ -27,7 +27,7 @@ class BrokerDiagnosisTest {
     private final TrafficScene scene = new TrafficScene();
     private final Instance shop = scene.start("shop").join();
     private GroupActivity activity = GroupActivity.NONE;
-    private Obstacles obstacles = Obstacles.NONE;
+    private BrokerObstacles obstacles = BrokerObstacles.NONE;
 
     @Test
     void a_slow_broker_is_named_beside_the_others() {
@@ -92,14 +92,14 @@ class BrokerDiagnosisTest {
                 .startsWith("Brokers 1 (kafka-1:9092) and 2 (kafka-2:9092) are down")
                 .contains("Too few replicas of partition 0 of totals are in sync");
 
-        obstacles = new Obstacles(List.of(), Optional.of(scene.instant()), Stalls.NONE);
+        obstacles = new BrokerObstacles(List.of(), Optional.of(scene.instant()), ProxyStalls.NONE);
         assertThat(sentences()).isEmpty();
     }
 
     @Test
     void errors_that_continue_after_the_brokers_are_back_remain_a_problem() {
         shop.run(20, () -> shop.write("totals", Errors.NOT_ENOUGH_REPLICAS));
-        obstacles = new Obstacles(List.of(), Optional.of(scene.instant()), Stalls.NONE);
+        obstacles = new BrokerObstacles(List.of(), Optional.of(scene.instant()), ProxyStalls.NONE);
         shop.run(60, () -> shop.write("totals", Errors.NOT_ENOUGH_REPLICAS));
 
         assertThat(sentences()).singleElement().asString().startsWith("Too few replicas");
@@ -136,8 +136,9 @@ class BrokerDiagnosisTest {
     }
 
     private void stall(int count, int totalSeconds, int longestSeconds) {
-        Stalls stalls = new Stalls(count, Duration.ofSeconds(totalSeconds), Duration.ofSeconds(longestSeconds));
-        obstacles = new Obstacles(List.of(), Optional.empty(), stalls);
+        ProxyStalls stalls =
+                new ProxyStalls(count, Duration.ofSeconds(totalSeconds), Duration.ofSeconds(longestSeconds));
+        obstacles = new BrokerObstacles(List.of(), Optional.empty(), stalls);
     }
 
     private Outage outage(int broker, boolean down, int seconds) {
@@ -146,8 +147,8 @@ class BrokerDiagnosisTest {
                 broker, "kafka-" + broker + ":9092", down, "Connection refused", now.minusSeconds(seconds), now);
     }
 
-    private static Obstacles outages(Outage... outages) {
-        return new Obstacles(List.of(outages), Optional.empty(), Stalls.NONE);
+    private static BrokerObstacles outages(Outage... outages) {
+        return new BrokerObstacles(List.of(outages), Optional.empty(), ProxyStalls.NONE);
     }
 
     /** Returns the texts of the causes outside of an application in which other rules have found some problems. */

@@ -12,12 +12,12 @@ import dev.topoxy.filters.group.Rebalance.Interruption;
 import dev.topoxy.filters.group.Rebalance.Reason;
 import dev.topoxy.filters.group.Tasks;
 import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.filters.topology.diff.ChangeRule;
 import dev.topoxy.filters.topology.diff.Consequence;
-import dev.topoxy.filters.topology.diff.Rule;
 import dev.topoxy.monitor.StubbedModel;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Norm;
+import dev.topoxy.monitor.model.expectation.DeclaredLimits;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.model.offset.PartitionState;
@@ -418,7 +418,8 @@ class DiagnosisTest {
 
     @Test
     void a_rejection_is_reported_with_its_cause_and_fix_only_if_its_losses_are_the_reason() {
-        List<Consequence> losses = List.of(Rule.STORE_REMOVED.of("totals"), Rule.STORE_REMOVED.of("counts"));
+        List<Consequence> losses =
+                List.of(ChangeRule.STORE_REMOVED.of("totals"), ChangeRule.STORE_REMOVED.of("counts"));
         deployment = Optional.of(
                 deployment(Deployment.State.REFUSED, Optional.of("In any words."), Optional.of(false), losses));
         assertThat(only(Kind.DEPLOYMENT_REFUSED).text())
@@ -433,20 +434,21 @@ class DiagnosisTest {
         List<Problem> found = List.of(Problem.of(Kind.UNEVEN_TASKS, "", "Uneven", "", NOW));
         ProblemHistory history = ProblemHistory.NONE;
         for (int seconds = 0; seconds < 600; seconds += 10) {
-            history = history.after(found, entry -> false, Instant.EPOCH, Norm.NONE, NOW.plusSeconds(seconds));
+            history =
+                    history.after(found, entry -> false, Instant.EPOCH, DeclaredLimits.NONE, NOW.plusSeconds(seconds));
             assertThat(history.reported()).isEmpty();
         }
-        history = history.after(found, entry -> false, Instant.EPOCH, Norm.NONE, NOW.plusSeconds(600));
+        history = history.after(found, entry -> false, Instant.EPOCH, DeclaredLimits.NONE, NOW.plusSeconds(600));
         assertThat(history.reported()).hasSize(1);
         assertThat(history.reported().get(0).since()).isEqualTo(NOW);
-        history = history.after(List.of(), entry -> false, Instant.EPOCH, Norm.NONE, NOW.plusSeconds(605));
+        history = history.after(List.of(), entry -> false, Instant.EPOCH, DeclaredLimits.NONE, NOW.plusSeconds(605));
         assertThat(history.reported()).hasSize(1);
-        history = history.after(List.of(), entry -> false, Instant.EPOCH, Norm.NONE, NOW.plusSeconds(610));
+        history = history.after(List.of(), entry -> false, Instant.EPOCH, DeclaredLimits.NONE, NOW.plusSeconds(610));
         assertThat(history.entries()).isEmpty();
 
         ProblemHistory peak = ProblemHistory.NONE
-                .after(found, entry -> false, Instant.EPOCH, Norm.NONE, NOW)
-                .after(List.of(), entry -> false, Instant.EPOCH, Norm.NONE, NOW.plusSeconds(10));
+                .after(found, entry -> false, Instant.EPOCH, DeclaredLimits.NONE, NOW)
+                .after(List.of(), entry -> false, Instant.EPOCH, DeclaredLimits.NONE, NOW.plusSeconds(10));
         assertThat(peak.entries()).isEmpty();
     }
 
@@ -468,8 +470,8 @@ class DiagnosisTest {
     void one_burst_of_dropped_records_is_reported_at_once() {
         metrics.drop("0_2", 2_000, 2_000);
 
-        ProblemHistory history =
-                ProblemHistory.NONE.after(MetricsDiagnosis.of(shop()), entry -> false, Instant.EPOCH, Norm.NONE, NOW);
+        ProblemHistory history = ProblemHistory.NONE.after(
+                MetricsDiagnosis.of(shop()), entry -> false, Instant.EPOCH, DeclaredLimits.NONE, NOW);
 
         assertThat(history.reported()).extracting(Problem::kind).containsExactly(Kind.RECORDS_DROPPED);
     }

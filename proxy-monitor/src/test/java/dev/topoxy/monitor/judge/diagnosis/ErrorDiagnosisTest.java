@@ -9,7 +9,7 @@ import static org.apache.kafka.common.protocol.Errors.NONE;
 import static org.apache.kafka.common.protocol.Errors.UNKNOWN_TOPIC_OR_PARTITION;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.filters.coordinator.version.TopologyState;
+import dev.topoxy.filters.coordinator.version.ObservedTopologyState;
 import dev.topoxy.filters.group.MemberEvent.Status;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.Rebalance;
@@ -166,7 +166,7 @@ class ErrorDiagnosisTest {
         List<String> operations = List.of("Create", "Read", "Write");
         var topology = new PartialTopology(List.of(), changelogs, true, List.of(), List.of(), true);
         Application application = Application.builder("shop", scene.instant())
-                .topology(new TopologyState(
+                .topology(new ObservedTopologyState(
                         Optional.of(topology), scene.instant(), Optional.empty(), Optional.empty(), List.of()))
                 .build();
 

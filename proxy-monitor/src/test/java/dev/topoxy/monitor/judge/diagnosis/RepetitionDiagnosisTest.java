@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.group.MemberEvent.Origin;
 import dev.topoxy.filters.group.Protocol;
-import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +21,7 @@ class RepetitionDiagnosisTest {
         shop.pass((int) SimulatedGroup.MAX_POLL_INTERVAL.toSeconds());
         shop.leave(thread);
         shop.pass(10);
-        shop.rejoin(thread, Trigger.STARTED);
+        shop.rejoin(thread, RebalanceTrigger.STARTED);
     }
 
     @Test
@@ -47,7 +47,7 @@ class RepetitionDiagnosisTest {
             shop.pass((int) SimulatedGroup.MAX_POLL_INTERVAL.toSeconds());
             shop.fence(thread);
             shop.pass(5);
-            shop.rejoin(thread, Trigger.STARTED);
+            shop.rejoin(thread, RebalanceTrigger.STARTED);
         }
 
         assertThat(shop.problems()).extracting(Problem::kind).containsExactly(Kind.SLOW_PROCESSING);
@@ -93,7 +93,7 @@ class RepetitionDiagnosisTest {
         for (int round = 0; round < 3; round++) {
             shop.pass(20);
             shop.leave(thread);
-            shop.rejoin(thread, Trigger.STARTED);
+            shop.rejoin(thread, RebalanceTrigger.STARTED);
         }
         assertThat(shop.problems())
                 .extracting(Problem::title)
@@ -105,7 +105,7 @@ class RepetitionDiagnosisTest {
         List<Origin> threads = List.of(thread, shop.start(1, 2), shop.start(2, 1), shop.start(2, 2));
         shop.pass(60);
         for (int attempt = 0; attempt < 3; attempt++) {
-            threads.forEach(each -> shop.rejoin(each, Trigger.STARTED));
+            threads.forEach(each -> shop.rejoin(each, RebalanceTrigger.STARTED));
             shop.pass(3);
         }
         assertThat(shop.found).isEmpty();
@@ -143,7 +143,7 @@ class RepetitionDiagnosisTest {
         for (int probe = 0; probe < 3; probe++) {
             classic.pass(600);
             assertThat(classic.found).isEmpty();
-            classic.rejoin(leader, Trigger.PROBING);
+            classic.rejoin(leader, RebalanceTrigger.PROBING);
         }
         assertThat(classic.problems())
                 .extracting(Problem::title)

@@ -30,7 +30,7 @@ class ShellCommandTest {
     @Test
     void a_shell_reads_each_word_as_it_was() throws Exception {
         List<String> words = hostileWords();
-        String quoted = words.stream().map(CommandForm::quote).collect(Collectors.joining(" "));
+        String quoted = words.stream().map(CommandTemplate::quote).collect(Collectors.joining(" "));
 
         // The shell only echoes them, and finds no program if the quotes are wrong.
         ProcessBuilder shell = new ProcessBuilder("/bin/sh", "-c", "printf '%s\\n' " + quoted);
@@ -43,7 +43,7 @@ class ShellCommandTest {
 
     @Test
     void control_characters_cannot_reach_a_terminal() {
-        assertThat(CommandForm.quote("a\nb\u001b[2J")).isEqualTo("'a?b?[2J'");
+        assertThat(CommandTemplate.quote("a\nb\u001b[2J")).isEqualTo("'a?b?[2J'");
     }
 
     @Test

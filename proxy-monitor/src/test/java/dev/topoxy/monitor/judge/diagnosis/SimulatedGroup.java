@@ -3,26 +3,26 @@ package dev.topoxy.monitor.judge.diagnosis;
 import dev.topoxy.core.filter.Client;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.ConnectionId;
-import dev.topoxy.filters.coordinator.version.TopologyState;
+import dev.topoxy.filters.coordinator.version.ObservedTopologyState;
 import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.MemberEvent.Join;
 import dev.topoxy.filters.group.MemberEvent.Origin;
 import dev.topoxy.filters.group.MemberEvent.Profile;
 import dev.topoxy.filters.group.Protocol;
-import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.filters.testkit.TestClient;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Norm;
+import dev.topoxy.monitor.model.expectation.DeclaredLimits;
 import dev.topoxy.monitor.model.member.MemberHistory;
 import dev.topoxy.monitor.model.member.MemberLog;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
-import dev.topoxy.monitor.model.offset.Ledger;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
+import dev.topoxy.monitor.model.offset.PositionHistory;
 import dev.topoxy.monitor.model.restore.Restores;
 import dev.topoxy.monitor.observe.activity.GroupActivity;
 import dev.topoxy.monitor.observe.activity.ThreadActivity;
-import dev.topoxy.monitor.observe.broker.Obstacles;
+import dev.topoxy.monitor.observe.broker.BrokerObstacles;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
 import dev.topoxy.monitor.observe.group.Membership;
 import dev.topoxy.monitor.observe.traffic.GroupErrors;
@@ -55,7 +55,7 @@ public final class SimulatedGroup {
     public Instant now = ReportedMetrics.NOW;
     Protocol protocol = Protocol.STREAMS;
     GroupKind kind = GroupKind.STREAMS;
-    Ledger ledger = Ledger.EMPTY;
+    PositionHistory positionHistory = PositionHistory.EMPTY;
     Optional<Instant> nextProbe = Optional.empty();
     Supplier<GroupOffsets> offsets = () -> Offsets.group(Offsets.partition("payments", 0, 5_000, 5_000, now, now));
 
@@ -128,15 +128,15 @@ public final class SimulatedGroup {
                 protocol,
                 new ConnectionId(member),
                 Client.of(new TestClient(clientId, TestClient.ALICE.principal())));
-        join(origin, Trigger.STARTED, processId);
+        join(origin, RebalanceTrigger.STARTED, processId);
         return origin;
     }
 
-    void rejoin(Origin member, Trigger trigger) {
+    void rejoin(Origin member, RebalanceTrigger trigger) {
         join(member, trigger, Optional.empty());
     }
 
-    private void join(Origin member, Trigger trigger, Optional<String> processId) {
+    private void join(Origin member, RebalanceTrigger trigger, Optional<String> processId) {
         Join join = new Join(
                 kind,
                 trigger,
@@ -152,10 +152,10 @@ public final class SimulatedGroup {
     }
 
     public void leave(Origin member) {
-        leave(member, Trigger.UNKNOWN);
+        leave(member, RebalanceTrigger.UNKNOWN);
     }
 
-    public void leave(Origin member, Trigger trigger) {
+    public void leave(Origin member, RebalanceTrigger trigger) {
         running.remove(member);
         groups.record(new MemberEvent.Left(member, trigger));
     }
@@ -209,9 +209,9 @@ public final class SimulatedGroup {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                TopologyState.NONE,
+                ObservedTopologyState.NONE,
                 offsets.get(),
-                ledger,
+                positionHistory,
                 members,
                 TopicUse.NONE,
                 new GroupActivity(
@@ -228,10 +228,10 @@ public final class SimulatedGroup {
                         Optional.empty(),
                         Optional.empty(),
                         List.of()),
-                Obstacles.NONE,
+                BrokerObstacles.NONE,
                 Optional.empty(),
                 Optional.empty(),
-                Norm.NONE);
+                DeclaredLimits.NONE);
     }
 
     /** Returns the problems with members, the leading one first. */

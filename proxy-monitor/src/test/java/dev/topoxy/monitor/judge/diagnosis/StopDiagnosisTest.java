@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.MemberEvent.Origin;
 import dev.topoxy.filters.group.Protocol;
-import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.offset.Ledger;
 import dev.topoxy.monitor.model.offset.OffsetBreak;
+import dev.topoxy.monitor.model.offset.PositionHistory;
 import dev.topoxy.monitor.share.fleet.ObservedPeriod;
 import dev.topoxy.monitor.testkit.Offsets;
 import java.time.Instant;
@@ -206,7 +206,7 @@ class StopDiagnosisTest {
     void a_consumer_that_left_because_it_is_blocked_has_not_stopped() {
         shop.protocol = Protocol.CLASSIC;
         shop.kind = GroupKind.CONSUMER;
-        shop.leave(shop.start("consumer-shop-1", Optional.empty()), Trigger.POLL_TIMEOUT);
+        shop.leave(shop.start("consumer-shop-1", Optional.empty()), RebalanceTrigger.POLL_TIMEOUT);
         shop.getStuck(0);
         shop.pass(60);
         assertThat(shop.problems()).extracting(Problem::kind).containsExactly(Kind.NO_PROGRESS);
@@ -219,13 +219,13 @@ class StopDiagnosisTest {
         Origin member = shop.start("export", Optional.empty());
         var unread = new OffsetBreak(
                 "payments", 0, OffsetBreak.Cause.RECREATED, OffsetBreak.Effect.SKIPPED, 10, 90, 80, shop.now, shop.now);
-        shop.ledger = new Ledger(List.of(), List.of(unread), Instant.EPOCH, Instant.EPOCH);
+        shop.positionHistory = new PositionHistory(List.of(), List.of(unread), Instant.EPOCH, Instant.EPOCH);
         shop.pass(20);
         assertThat(LossDiagnosis.of(shop.application()))
                 .extracting(Problem::kind)
                 .containsExactly(Kind.RECORDS_LOST);
 
-        shop.leave(member, Trigger.CLOSED);
+        shop.leave(member, RebalanceTrigger.CLOSED);
         assertThat(LossDiagnosis.of(shop.application())).isEmpty();
     }
 }

@@ -2,7 +2,7 @@ package dev.topoxy.monitor.judge.diagnosis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.filters.coordinator.version.TopologyState;
+import dev.topoxy.filters.coordinator.version.ObservedTopologyState;
 import dev.topoxy.filters.group.ClassicLayout.Subscription;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.filters.topology.PartialTopology.Subtopology;
@@ -33,8 +33,8 @@ class TopologyDiagnosisTest {
     }
 
     private static Optional<Problem> after(PartialTopology before, PartialTopology after, Duration age) {
-        var state =
-                new TopologyState(Optional.of(after), NOW.minus(age), Optional.of(before), Optional.empty(), List.of());
+        var state = new ObservedTopologyState(
+                Optional.of(after), NOW.minus(age), Optional.of(before), Optional.empty(), List.of());
         return TopologyDiagnosis.stateLost("shop", state, NOW);
     }
 

@@ -3,8 +3,8 @@ package dev.topoxy.monitor.judge.risk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.group.Protocol;
-import dev.topoxy.monitor.judge.risk.NotChecked.Cause;
 import dev.topoxy.monitor.judge.risk.Risk.Kind;
+import dev.topoxy.monitor.judge.risk.UncheckedRisks.Cause;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.discovery.DiscoveredGroup;
 import dev.topoxy.monitor.model.offset.OffsetBreak;
@@ -53,7 +53,7 @@ class ChangelogRisksTest extends RiskFixture {
                 .extracting(Risk::kind)
                 .isEqualTo(Optional.ofNullable(expected).stream().toList());
         assertThat(report.notChecked())
-                .extracting(NotChecked::cause)
+                .extracting(UncheckedRisks::cause)
                 .isEqualTo(uncertain ? List.of(Cause.UNCERTAIN) : List.of());
     }
 

@@ -6,7 +6,7 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.testkit.VirtualTime;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
 import dev.topoxy.monitor.observe.offset.CleanupPolicy;
-import dev.topoxy.monitor.observe.traffic.Traffic;
+import dev.topoxy.monitor.observe.traffic.TrafficTracker;
 import dev.topoxy.monitor.share.checkpoint.Checkpoints;
 import dev.topoxy.monitor.share.fleet.Fleet;
 import dev.topoxy.monitor.share.fleet.Mode;
@@ -40,7 +40,7 @@ class ClientSettingsTest {
             Fleet fleet = Fleets.of(new GroupRegistry(share, time::nanoTime, time));
             checkpoints = new Checkpoints(fleet, Mode.GATEWAY, share, time.newRunner());
             tracker = new ClientSettingsTracker(
-                    new Traffic(share, time::nanoTime, time),
+                    new TrafficTracker(share, time::nanoTime, time),
                     fleet,
                     checkpoints,
                     share,

@@ -6,7 +6,7 @@ import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.risk.Risk.Kind;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.expectation.Norm;
+import dev.topoxy.monitor.model.expectation.DeclaredLimits;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.model.offset.PartitionState;
 import dev.topoxy.monitor.observe.activity.Activity;
@@ -52,8 +52,8 @@ class ExpiryRisksTest extends RiskFixture {
 
         assertThat(kinds(shop)).containsExactly(Kind.UNREAD_RECORDS_EXPIRE);
         assertThat(lossesAhead(shop)).hasSize(problems);
-        assertThat(lossesAhead(
-                        shop.norm(new Norm(Optional.empty(), Optional.empty(), Set.of("unread_records_expire")))))
+        assertThat(lossesAhead(shop.declaredLimits(
+                        new DeclaredLimits(Optional.empty(), Optional.empty(), Set.of("unread_records_expire")))))
                 .isEmpty();
     }
 
@@ -87,8 +87,8 @@ class ExpiryRisksTest extends RiskFixture {
 
         assertThat(report(behind("shop", Duration.ofMinutes(1), 1)).notChecked())
                 .singleElement()
-                .matches(NotChecked::leavesDoubt)
-                .extracting(NotChecked::topics)
+                .matches(UncheckedRisks::leavesDoubt)
+                .extracting(UncheckedRisks::topics)
                 .isEqualTo(List.of("in-shop"));
     }
 

@@ -3,9 +3,9 @@ package dev.topoxy.monitor.judge.risk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.monitor.judge.risk.NotChecked.Cause;
 import dev.topoxy.monitor.judge.risk.Risk.Kind;
 import dev.topoxy.monitor.judge.risk.StubbedTopics.Batch;
+import dev.topoxy.monitor.judge.risk.UncheckedRisks.Cause;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.share.fleet.Mode;
 import java.time.Duration;
@@ -50,8 +50,8 @@ class RiskChecksTest extends RiskFixture {
     void nothing_is_called_fine_without_an_answer() {
         Application shop = classic("shop", COUNTS).build();
         assertThat(checks.report(shop).notChecked())
-                .extracting(NotChecked::cause)
-                .contains(NotChecked.Cause.PENDING);
+                .extracting(UncheckedRisks::cause)
+                .contains(UncheckedRisks.Cause.PENDING);
 
         brokers.whyUnavailable = Optional.of("No credentials.");
 
@@ -73,7 +73,7 @@ class RiskChecksTest extends RiskFixture {
                 .toArray(String[]::new);
 
         assertThat(report(classic("shop", changelogs)).notChecked())
-                .extracting(NotChecked::cause)
+                .extracting(UncheckedRisks::cause)
                 .containsOnly(Cause.UNANSWERED);
     }
 
@@ -90,13 +90,13 @@ class RiskChecksTest extends RiskFixture {
         IntStream.range(0, 20).forEach(i -> report(classic("app" + i, "app" + i + "-counts-changelog")));
         assertThat(brokers.asked).containsOnlyOnce(new Batch("sizes", 1));
         assertThat(report(classic("shop", COUNTS)).notChecked())
-                .extracting(NotChecked::cause)
-                .contains(NotChecked.Cause.PENDING);
+                .extracting(UncheckedRisks::cause)
+                .contains(UncheckedRisks.Cause.PENDING);
 
         time.advance(Duration.ofMinutes(10).toMillis());
         assertThat(report(classic("shop", COUNTS)).notChecked())
-                .extracting(NotChecked::cause)
-                .doesNotContain(NotChecked.Cause.PENDING);
+                .extracting(UncheckedRisks::cause)
+                .doesNotContain(UncheckedRisks.Cause.PENDING);
     }
 
     @Test

@@ -1,7 +1,7 @@
 package dev.topoxy.monitor.judge.risk;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.coordinator.version.TopologyState;
+import dev.topoxy.filters.coordinator.version.ObservedTopologyState;
 import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Protocol;
@@ -64,7 +64,8 @@ abstract class RiskFixture {
         var topology = new PartialTopology(List.of(), List.of(changelogs), true, List.of(), List.of(), true);
         return Application.builder(name, NOW)
                 .membership(members(Protocol.CLASSIC, List.of()))
-                .topology(new TopologyState(Optional.of(topology), NOW, Optional.empty(), Optional.empty(), List.of()));
+                .topology(new ObservedTopologyState(
+                        Optional.of(topology), NOW, Optional.empty(), Optional.empty(), List.of()));
     }
 
     static Map<String, String> config(String text) {

@@ -32,7 +32,7 @@ class UnusedTopicsTest extends RiskFixture {
             assertThat(risk.text()).contains("goes by the name", "only copy");
             assertThat(risk.command()).isEqualTo(ShellCommand.SHOW_END_OFFSETS.with(generated));
         });
-        assertThat(report.notChecked()).flatExtracting(NotChecked::topics).containsExactly("shop-old-changelog");
+        assertThat(report.notChecked()).flatExtracting(UncheckedRisks::topics).containsExactly("shop-old-changelog");
     }
 
     @Test

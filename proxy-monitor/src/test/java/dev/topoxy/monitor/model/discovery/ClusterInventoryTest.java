@@ -57,7 +57,7 @@ class ClusterInventoryTest {
         add("secret", 1, "thread");
         cluster.denied.add("secret");
 
-        assertThat(look().gaps()).containsExactly(Gap.DENIED.text());
+        assertThat(look().gaps()).containsExactly(DiscoveryGap.DENIED.text());
         assertThat(look("shop").gaps()).isEmpty();
     }
 
@@ -66,6 +66,6 @@ class ClusterInventoryTest {
         add("giant", 1, "thread");
         cluster.tooLarge.add("giant");
 
-        assertThat(look().gaps()).containsExactly(Gap.UNANSWERED.text());
+        assertThat(look().gaps()).containsExactly(DiscoveryGap.UNANSWERED.text());
     }
 }

@@ -5,17 +5,17 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
-import dev.topoxy.monitor.model.offset.Ledger;
 import dev.topoxy.monitor.model.offset.OffsetBreak;
 import dev.topoxy.monitor.model.offset.OffsetBreak.Cause;
 import dev.topoxy.monitor.model.offset.OffsetBreak.Effect;
 import dev.topoxy.monitor.model.offset.PartitionState;
-import dev.topoxy.monitor.observe.offset.GroupFacts;
-import dev.topoxy.monitor.observe.offset.PartitionFacts;
-import dev.topoxy.monitor.observe.offset.Trail;
-import dev.topoxy.monitor.observe.offset.Trail.Beginning;
-import dev.topoxy.monitor.observe.offset.Trail.Point;
-import dev.topoxy.monitor.observe.offset.Uptime;
+import dev.topoxy.monitor.model.offset.PositionHistory;
+import dev.topoxy.monitor.observe.offset.ClockReading;
+import dev.topoxy.monitor.observe.offset.ObservedOffsets;
+import dev.topoxy.monitor.observe.offset.ObservedPartition;
+import dev.topoxy.monitor.observe.offset.RecentReads;
+import dev.topoxy.monitor.observe.offset.RecentReads.Beginning;
+import dev.topoxy.monitor.observe.offset.RecentReads.Point;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
 import dev.topoxy.monitor.testkit.Offsets;
 import dev.topoxy.monitor.testkit.PartitionBuilder;
@@ -37,10 +37,10 @@ class LedgerTest {
     private static final String CHANGELOG = "shop-totals-changelog";
 
     private final Map<String, TopicUse.Size> topics = new HashMap<>();
-    private final Map<String, Trail> trails = new HashMap<>();
-    private PartitionFacts input = PartitionFacts.unknown(new TopicPartition(INPUT, 0));
+    private final Map<String, RecentReads> trails = new HashMap<>();
+    private ObservedPartition input = ObservedPartition.unknown(new TopicPartition(INPUT, 0));
     private Instant now = Instant.parse("2026-01-05T14:00:00Z");
-    private Ledger ledger = Ledger.EMPTY;
+    private PositionHistory positionHistory = PositionHistory.EMPTY;
 
     @BeforeEach
     void run() {
@@ -54,7 +54,7 @@ class LedgerTest {
         Application application = Application.builder("shop", now)
                 .topicUse(new TopicUse(List.of(), List.copyOf(topics.values()), Optional.empty(), Optional.empty()))
                 .build();
-        GroupFacts facts = new GroupFacts(
+        ObservedOffsets facts = new ObservedOffsets(
                 0,
                 List.of(input),
                 List.of(),
@@ -66,7 +66,8 @@ class LedgerTest {
                 false,
                 Optional.empty());
         GroupOffsets read = Offsets.group(new PartitionBuilder(input.name(), PartitionState.CURRENT).build());
-        ledger = LedgerUpdate.after(ledger, new GroupSituation(application, facts, new Uptime(0, now)), read, 100);
+        positionHistory = PositionHistoryUpdate.after(
+                positionHistory, new GroupSituation(application, facts, new ClockReading(0, now)), read, 100);
         now = now.plusSeconds(10);
     }
 
@@ -80,23 +81,23 @@ class LedgerTest {
     }
 
     private void commit(long offset, Instant since, long end) {
-        input = new PartitionFacts(
+        input = new ObservedPartition(
                 INPUT,
                 0,
-                Optional.of(new PartitionFacts.Commit(offset, -1, since, now)),
+                Optional.of(new ObservedPartition.Commit(offset, -1, since, now)),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.of(
-                        new PartitionFacts.Log(OptionalLong.of(0), OptionalLong.empty(), end, now, Optional.empty())),
+                Optional.of(new ObservedPartition.Log(
+                        OptionalLong.of(0), OptionalLong.empty(), end, now, Optional.empty())),
                 Optional.empty(),
                 Optional.empty());
         step();
     }
 
     private void write(long end) {
-        trails.put(CHANGELOG, new Trail(CHANGELOG, 0, new Point(end, now), Optional.empty(), List.of()));
+        trails.put(CHANGELOG, new RecentReads(CHANGELOG, 0, new Point(end, now), Optional.empty(), List.of()));
         step();
     }
 
@@ -104,13 +105,15 @@ class LedgerTest {
         Beginning beginning = new Beginning(now.getEpochSecond(), offset, now, rejected, Point.NONE);
         trails.put(
                 topic,
-                new Trail(topic, 0, Point.NONE, Optional.of(now).filter(any -> foundNoCommit), List.of(beginning)));
+                new RecentReads(
+                        topic, 0, Point.NONE, Optional.of(now).filter(any -> foundNoCommit), List.of(beginning)));
         step();
     }
 
     private List<Tuple> harm() {
         step();
-        return ledger.settledBreaks(now)
+        return positionHistory
+                .settledBreaks(now)
                 .filter(OffsetBreak::isHarmful)
                 .map(each -> tuple(each.topic(), each.cause(), each.effect(), each.from(), each.to()))
                 .toList();
@@ -141,7 +144,7 @@ class LedgerTest {
         begin(CHANGELOG, 200, 0, false);
 
         assertThat(harm()).isEmpty();
-        assertThat(ledger.breaks())
+        assertThat(positionHistory.breaks())
                 .extracting(OffsetBreak::cause, OffsetBreak::records)
                 .containsExactly(tuple(Cause.TRIMMED, 200L));
     }
@@ -154,7 +157,7 @@ class LedgerTest {
         begin(INPUT, 0, -1, false);
 
         assertThat(harm()).isEmpty();
-        assertThat(ledger.breaks()).extracting(OffsetBreak::cause).containsExactly(Cause.RESET);
+        assertThat(positionHistory.breaks()).extracting(OffsetBreak::cause).containsExactly(Cause.RESET);
     }
 
     @Test
@@ -163,7 +166,7 @@ class LedgerTest {
         begin(INPUT, 0, -1, true);
 
         assertThat(harm()).isEmpty();
-        assertThat(ledger.breaks()).extracting(OffsetBreak::cause).containsExactly(Cause.RESET, Cause.RESET);
+        assertThat(positionHistory.breaks()).extracting(OffsetBreak::cause).containsExactly(Cause.RESET, Cause.RESET);
     }
 
     @Test
@@ -216,7 +219,7 @@ class LedgerTest {
         now = now.minusSeconds(10);
         begin(INPUT, 1_000, -1, false);
 
-        assertThat(ledger.breaks()).isEmpty();
+        assertThat(positionHistory.breaks()).isEmpty();
     }
 
     @Test
@@ -244,7 +247,7 @@ class LedgerTest {
         commit(1_000, 1_100);
         begin(INPUT, 800, -1, false);
 
-        assertThat(ledger.breaks())
+        assertThat(positionHistory.breaks())
                 .extracting(OffsetBreak::cause, OffsetBreak::effect)
                 .containsExactly(tuple(Cause.TRUNCATED, Effect.NONE));
     }

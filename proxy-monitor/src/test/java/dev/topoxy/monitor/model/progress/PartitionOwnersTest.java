@@ -7,8 +7,8 @@ import dev.topoxy.filters.group.MemberEvent.Profile;
 import dev.topoxy.filters.group.MemberEvent.Work;
 import dev.topoxy.filters.group.Partitions;
 import dev.topoxy.filters.group.Tasks;
-import dev.topoxy.monitor.observe.offset.PartitionFacts;
-import dev.topoxy.monitor.observe.offset.PartitionFacts.Request;
+import dev.topoxy.monitor.observe.offset.ObservedPartition;
+import dev.topoxy.monitor.observe.offset.ObservedPartition.Request;
 import dev.topoxy.monitor.share.fleet.ObservedPeriod;
 import java.time.Instant;
 import java.util.List;
@@ -32,8 +32,8 @@ class PartitionOwnersTest {
         return new PartitionOwners(List.of(members), ObservedPeriod.until(NOW));
     }
 
-    private static PartitionFacts partition(int number, String committer, String client, Instant at) {
-        return new PartitionFacts(
+    private static ObservedPartition partition(int number, String committer, String client, Instant at) {
+        return new ObservedPartition(
                 "orders",
                 number,
                 Optional.empty(),
@@ -61,14 +61,14 @@ class PartitionOwnersTest {
 
     @Test
     void a_thread_keeps_a_partition_that_it_no_longer_reads_until_its_task_moves() {
-        PartitionFacts unread = partition(1, "", "client-a", NOW.minusSeconds(600));
+        ObservedPartition unread = partition(1, "", "client-a", NOW.minusSeconds(600));
         assertThat(among(thread("a", "0_1")).find(unread, "a")).isPresent();
         assertThat(among(thread("a", "0_2")).find(unread, "a")).isEmpty();
     }
 
     @Test
     void a_later_thread_with_the_same_client_id_is_only_a_guess() {
-        PartitionFacts unread = partition(1, "earlier", "client-a", NOW.minusSeconds(600));
+        ObservedPartition unread = partition(1, "earlier", "client-a", NOW.minusSeconds(600));
         assertThat(among(thread("a", "0_1")).find(unread, "earlier")).isEmpty();
         assertThat(among(thread("a", "0_1"), thread("b", "0_0")).guess(unread))
                 .map(Member::id)

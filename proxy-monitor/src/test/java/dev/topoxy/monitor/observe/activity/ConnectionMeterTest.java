@@ -26,7 +26,8 @@ class ConnectionMeterTest {
 
         Reading reading = afterOneSecond();
         assertThat(reading.percents())
-                .containsOnly(entry(Wait.POLL, 50), entry(Wait.FETCH, 30), entry(Wait.BETWEEN_FETCHES, 20));
+                .containsOnly(
+                        entry(WaitCause.POLL, 50), entry(WaitCause.FETCH, 30), entry(WaitCause.BETWEEN_FETCHES, 20));
         assertThat(reading.responseNanos()).isEqualTo(at(300));
     }
 
@@ -49,7 +50,7 @@ class ConnectionMeterTest {
         meter.responded(at(950));
 
         Reading reading = afterOneSecond();
-        assertThat(reading.percents()).containsOnly(entry(Wait.QUOTA, 90), entry(Wait.REQUEST, 5));
+        assertThat(reading.percents()).containsOnly(entry(WaitCause.QUOTA, 90), entry(WaitCause.REQUEST, 5));
         assertThat(reading.responseNanos()).isEqualTo(at(50));
     }
 
@@ -58,7 +59,7 @@ class ConnectionMeterTest {
         meter.requested(RequestKind.FETCH, at(250), 0);
 
         Reading reading = afterOneSecond();
-        assertThat(reading.percents()).containsEntry(Wait.FETCH, 75);
+        assertThat(reading.percents()).containsEntry(WaitCause.FETCH, 75);
         assertThat(reading.overdue()).hasMillis(750);
     }
 

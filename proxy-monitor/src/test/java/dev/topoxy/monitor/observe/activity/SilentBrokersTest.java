@@ -8,7 +8,7 @@ import dev.topoxy.filters.testkit.VirtualTime;
 import dev.topoxy.monitor.observe.activity.ConnectionMeter.Reading;
 import dev.topoxy.monitor.observe.broker.BrokerTracker;
 import dev.topoxy.monitor.observe.broker.Outage;
-import dev.topoxy.monitor.observe.traffic.Traffic;
+import dev.topoxy.monitor.observe.traffic.TrafficTracker;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 class SilentBrokersTest {
 
     private final VirtualTime time = new VirtualTime(Instant.parse("2026-03-01T12:00:00Z"));
-    private final BrokerTracker tracker =
-            new BrokerTracker(new Traffic(HeapShare.unlimited(), time::nanoTime, time), HeapShare.unlimited(), time);
+    private final BrokerTracker tracker = new BrokerTracker(
+            new TrafficTracker(HeapShare.unlimited(), time::nanoTime, time), HeapShare.unlimited(), time);
     private final SilentBrokers brokers = new SilentBrokers(tracker);
 
     @Test

@@ -9,7 +9,7 @@ import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.testkit.RelayedConnection;
 import dev.topoxy.filters.testkit.VirtualTime;
-import dev.topoxy.monitor.observe.traffic.Traffic;
+import dev.topoxy.monitor.observe.traffic.TrafficTracker;
 import dev.topoxy.monitor.testkit.TrafficScene;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class BrokerTrackerTest {
 
     private final VirtualTime time = new VirtualTime(Instant.parse("2026-03-01T12:00:00Z"));
-    private final Traffic traffic = new Traffic(HeapShare.unlimited(), time::nanoTime, time);
+    private final TrafficTracker traffic = new TrafficTracker(HeapShare.unlimited(), time::nanoTime, time);
     private final BrokerTracker tracker = new BrokerTracker(traffic, HeapShare.unlimited(), time);
 
     /** Members whose connections lead to broker 1. */
@@ -162,7 +162,8 @@ class BrokerTrackerTest {
             tracker.relayStalled(Duration.ofSeconds(seconds));
         }
         metadata(shop, List.of(1), 1);
-        assertThat(obstacles("shop").stalls()).isEqualTo(new Stalls(3, Duration.ofSeconds(9), Duration.ofSeconds(4)));
+        assertThat(obstacles("shop").stalls())
+                .isEqualTo(new ProxyStalls(3, Duration.ofSeconds(9), Duration.ofSeconds(4)));
         assertThat(tracker.obstacles("billing")).isEmpty();
 
         pass(59);
@@ -192,7 +193,7 @@ class BrokerTrackerTest {
         time.advance(Duration.ofSeconds(seconds));
     }
 
-    private Obstacles obstacles(String group) {
-        return tracker.obstacles(group).orElse(Obstacles.NONE);
+    private BrokerObstacles obstacles(String group) {
+        return tracker.obstacles(group).orElse(BrokerObstacles.NONE);
     }
 }

@@ -10,10 +10,10 @@ import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.group.Rebalance.Cause;
 import dev.topoxy.filters.group.Rebalance.Interruption;
 import dev.topoxy.filters.group.Rebalance.Reason;
+import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.filters.group.Roster;
 import dev.topoxy.filters.group.StreamsObserver;
 import dev.topoxy.filters.group.Tasks;
-import dev.topoxy.filters.group.Trigger;
 import dev.topoxy.filters.testkit.TestClient;
 import java.time.Duration;
 import java.time.Instant;
@@ -112,7 +112,7 @@ class GroupMembersTest {
     @Test
     void the_pause_of_a_deployment_ends_although_the_new_version_lacks_some_tasks() {
         join("old", "0_0", "1_0");
-        group.left("old", Trigger.UNKNOWN, now);
+        group.left("old", RebalanceTrigger.UNKNOWN, now);
         pass(9);
         var topology = new StreamsGroupHeartbeatRequestData.Topology()
                 .setSubtopologies(List.of(new StreamsGroupHeartbeatRequestData.Subtopology().setSubtopologyId("0")));
@@ -165,10 +165,10 @@ class GroupMembersTest {
         join("b", "0_1");
         join("c", "0_2");
         idle(60, "a", "b", "c");
-        group.left("a", Trigger.UNKNOWN, now);
+        group.left("a", RebalanceTrigger.UNKNOWN, now);
         Instant first = now;
         pass(1);
-        group.left("b", Trigger.UNKNOWN, now);
+        group.left("b", RebalanceTrigger.UNKNOWN, now);
         pass(2);
         send(request("c"), assigned("0_0", "0_1", "0_2"));
         confirm("c", "0_0", "0_1", "0_2");
@@ -214,7 +214,7 @@ class GroupMembersTest {
         join("a", "0_0", "0_1");
         join("b");
         idle(60, "a", "b");
-        group.left("a", Trigger.UNKNOWN, now);
+        group.left("a", RebalanceTrigger.UNKNOWN, now);
         Instant left = now;
         pass(1);
         send(request("b"), assigned("0_0", "0_1"));
@@ -354,7 +354,7 @@ class GroupMembersTest {
         long before = HeapSize.of(group);
         for (int i = 0; i < 100; i++) {
             pass(20);
-            group.left(group.view(now).members().get(0).id(), Trigger.UNKNOWN, now);
+            group.left(group.view(now).members().get(0).id(), RebalanceTrigger.UNKNOWN, now);
             idle(1, active().keySet().toArray(String[]::new));
         }
         assertThat(group.view(now).rebalances()).hasSizeLessThanOrEqualTo(20);

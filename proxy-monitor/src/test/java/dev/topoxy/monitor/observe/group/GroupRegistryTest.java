@@ -79,11 +79,11 @@ class GroupRegistryTest {
         groups.record(MemberEvent.Accepted.alive(origin("c2", "g", "silent"), 1));
 
         error.set(Duration.ofHours(hours).toSeconds());
-        assertThat(groups.startCounting("g")).isEmpty();
+        assertThat(groups.startDescribing("g")).isEmpty();
         now.addAndGet(Duration.ofSeconds(40).toNanos());
         groups.record(alive);
         assertThat(groups.membership("g").orElseThrow().rebalances()).isEmpty();
-        assertThat(groups.startCounting("g")).isPresent();
+        assertThat(groups.startDescribing("g")).isPresent();
 
         now.addAndGet(Duration.ofSeconds(40).toNanos());
         assertThat(groups.membership("g").orElseThrow().members())

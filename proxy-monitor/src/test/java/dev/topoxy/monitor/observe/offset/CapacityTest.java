@@ -24,7 +24,7 @@ class CapacityTest {
         return List.of(
                 MonitorHeapParts.OFFSETS,
                 MonitorHeapParts.PROGRESS,
-                MonitorHeapParts.LEDGERS,
+                MonitorHeapParts.POSITION_HISTORIES,
                 MonitorHeapParts.SUMMARIES);
     }
 

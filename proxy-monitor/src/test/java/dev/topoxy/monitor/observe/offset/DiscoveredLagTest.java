@@ -53,7 +53,7 @@ class DiscoveredLagTest {
         }
 
         @Override
-        public GroupFacts offsets(String groupId) {
+        public ObservedOffsets offsets(String groupId) {
             polled.poll(ids(), id -> new PolledOffsets.Reading(id, PARTITIONS, false));
             return polled.find(groupId);
         }

@@ -7,11 +7,11 @@ import dev.topoxy.core.filter.Client;
 import dev.topoxy.core.log.ConnectionId;
 import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.Protocol;
-import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.filters.testkit.TestClient;
 import dev.topoxy.monitor.Applications;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
-import dev.topoxy.monitor.judge.diagnosis.UnknownStatus;
+import dev.topoxy.monitor.judge.diagnosis.UnknownStatusReason;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,7 +44,7 @@ class HarmlessEndsTest {
         world.run(60);
 
         assertThat(world.shop().waitingTasks()).isEmpty();
-        assertThat(UnknownStatus.reason(world.shop())).startsWith("The group is active at the brokers");
+        assertThat(UnknownStatusReason.reason(world.shop())).startsWith("The group is active at the brokers");
     }
 
     @Test
@@ -95,7 +95,7 @@ class HarmlessEndsTest {
                 assertThat(world.shop().offsets().consumedPerSecond()).isEmpty();
             });
         }
-        assertThat(UnknownStatus.reason(world.shop())).contains("MirrorMaker");
+        assertThat(UnknownStatusReason.reason(world.shop())).contains("MirrorMaker");
     }
 
     @ParameterizedTest
@@ -125,7 +125,7 @@ class HarmlessEndsTest {
             world.proxy.groups.record(MemberEvent.Accepted.alive(member, 1));
             commit(group, "member", world.log(0).end());
         });
-        world.proxy.groups.record(new MemberEvent.Left(member, Trigger.CLOSED));
+        world.proxy.groups.record(new MemberEvent.Left(member, RebalanceTrigger.CLOSED));
     }
 
     private void commit(String group, String member, long offset) {

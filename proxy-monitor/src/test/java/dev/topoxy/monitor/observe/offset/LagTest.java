@@ -411,17 +411,17 @@ class LagTest {
 
     @Test
     void output_that_is_written_at_each_commit_has_a_steady_rate_until_it_ends() {
-        Outputs outputs = new Outputs(10);
+        OutputRates outputs = new OutputRates(10);
         for (long millis = 0; millis <= 300_000; millis += 5_000) {
             if (millis % 30_000 == 0) {
                 outputs.wrote("totals", 0, millis / 200, millis);
             }
             outputs.tick(millis);
             if (millis >= 30_000) {
-                assertThat(outputs.view(millis)).containsExactly(new GroupFacts.Output("totals", 0, 5));
+                assertThat(outputs.view(millis)).containsExactly(new ObservedOffsets.Output("totals", 0, 5));
             }
         }
-        assertThat(outputs.view(420_000)).containsExactly(new GroupFacts.Output("totals", 0, 0));
+        assertThat(outputs.view(420_000)).containsExactly(new ObservedOffsets.Output("totals", 0, 0));
         outputs.tick(4_000_000);
         assertThat(outputs.view(4_000_000)).isEmpty();
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.topoxy.monitor.Applications.Status;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
-import dev.topoxy.monitor.observe.group.Gaps;
+import dev.topoxy.monitor.observe.group.ObservationGaps;
 import dev.topoxy.monitor.share.fleet.FleetLink;
 import java.time.Duration;
 import java.util.Optional;
@@ -48,7 +48,7 @@ class MissedTrafficTest {
         }
         IntConsumer repeat = second -> {
             if (gap == Gap.FULL_BACKLOG || (gap == Gap.OVERFLOWS && second % 40 == 1)) {
-                world.proxy.groups.gaps().addForAll(Gaps.Gap.ofFullBacklog(world.now()));
+                world.proxy.groups.gaps().addForAll(ObservationGaps.Gap.ofFullBacklog(world.now()));
             } else if (gap == Gap.STALLS && second % 40 == 1) {
                 world.proxy.groups.pauses().stalled(Duration.ofSeconds(20));
             }

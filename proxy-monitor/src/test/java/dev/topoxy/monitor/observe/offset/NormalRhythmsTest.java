@@ -7,8 +7,8 @@ import dev.topoxy.monitor.Applications.Status;
 import dev.topoxy.monitor.judge.diagnosis.Diagnosis;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
-import dev.topoxy.monitor.model.expectation.Norm;
-import dev.topoxy.monitor.model.expectation.Norms;
+import dev.topoxy.monitor.model.expectation.DeclaredLimits;
+import dev.topoxy.monitor.model.expectation.DeclaredLimitsByPattern;
 import dev.topoxy.monitor.testkit.LastingRecords;
 import java.time.Duration;
 import java.time.Instant;
@@ -59,8 +59,8 @@ class NormalRhythmsTest {
     }
 
     private void declare(Optional<Duration> delay, Optional<Duration> stopped, String... ignored) {
-        world.proxy.model.declare(
-                new Norms(List.of(new Norms.Entry("sh*", new Norm(delay, stopped, Set.of(ignored))))));
+        world.proxy.model.declare(new DeclaredLimitsByPattern(List.of(
+                new DeclaredLimitsByPattern.Entry("sh*", new DeclaredLimits(delay, stopped, Set.of(ignored))))));
     }
 
     /** Lets bursts arrive at random, on average once in so many seconds. */

@@ -231,7 +231,7 @@ class OffsetBreaksTest {
 
         runQuietly(300);
 
-        assertThat(world.shop().ledger().breaks()).isEmpty();
+        assertThat(world.shop().positionHistory().breaks()).isEmpty();
     }
 
     @Test

@@ -313,19 +313,19 @@ class ProxyRestartTest {
     @Test
     void a_group_that_only_the_brokers_name_is_marked_until_it_connects() {
         suffer(Fault.STOPPED);
-        assertThat(world.proxy.applications.verdictOn(GROUP).sight().isOnlyListed())
+        assertThat(world.proxy.applications.verdictOn(GROUP).visibility().isOnlyListed())
                 .isFalse();
 
         world.restartProxy();
         world.run(90);
-        assertThat(world.proxy.applications.verdictOn(GROUP).sight().isOnlyListed())
+        assertThat(world.proxy.applications.verdictOn(GROUP).visibility().isOnlyListed())
                 .isTrue();
         assertThat(world.problems().get(0).text()).contains("has not seen this group use a proxy");
         assertThat(world.proxy.applications.problemCounts()).isEmpty();
 
         world.start(0, 1);
         world.run(10);
-        assertThat(world.proxy.applications.verdictOn(GROUP).sight().isOnlyListed())
+        assertThat(world.proxy.applications.verdictOn(GROUP).visibility().isOnlyListed())
                 .isFalse();
     }
 

@@ -9,8 +9,8 @@ import dev.topoxy.core.wire.FrameSink;
 import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.Partitions;
+import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.filters.group.Tasks;
-import dev.topoxy.filters.group.Trigger;
 import dev.topoxy.filters.testkit.ScriptedConnection;
 import dev.topoxy.filters.testkit.StubBroker;
 import io.netty.buffer.ByteBuf;
@@ -383,7 +383,7 @@ final class SimulatedConsumer {
 
     /** Tells the coordinator what it is, and that its session lasts for some time. */
     void join(GroupKind kind, Duration session, String... topics) {
-        join(kind, Trigger.STARTED, session, topics);
+        join(kind, RebalanceTrigger.STARTED, session, topics);
     }
 
     /** Joins under a new member id, as a classic consumer does after the coordinator has removed it. */
@@ -391,7 +391,7 @@ final class SimulatedConsumer {
         proxy.groups.record(new MemberEvent.Rejected(origin, Errors.UNKNOWN_MEMBER_ID));
         origin = new MemberEvent.Origin(
                 group, origin.memberId() + "+", origin.protocol(), origin.connection(), origin.client());
-        join(GroupKind.CONSUMER, Trigger.RETURNED, Duration.ofSeconds(45));
+        join(GroupKind.CONSUMER, RebalanceTrigger.RETURNED, Duration.ofSeconds(45));
     }
 
     /** Gets other partitions from the coordinator. */
@@ -408,7 +408,7 @@ final class SimulatedConsumer {
                 origin, 1, Optional.empty(), Optional.of(assignment), Optional.of(work), Optional.empty(), false));
     }
 
-    private void join(GroupKind kind, Trigger trigger, Duration session, String... topics) {
+    private void join(GroupKind kind, RebalanceTrigger trigger, Duration session, String... topics) {
         var join = new MemberEvent.Join(
                 kind,
                 trigger,
@@ -430,7 +430,7 @@ final class SimulatedConsumer {
 
     /** Asks to join again, and gets no answer. */
     void awaitRebalance() {
-        proxy.groups.record(new MemberEvent.Rejoining(origin, Trigger.UNKNOWN));
+        proxy.groups.record(new MemberEvent.Rejoining(origin, RebalanceTrigger.UNKNOWN));
         isJoining = true;
         blocked = true;
     }
@@ -438,7 +438,7 @@ final class SimulatedConsumer {
     /** Commits and leaves the group. */
     void stop() {
         commit();
-        proxy.groups.record(new MemberEvent.Left(origin, Trigger.CLOSED));
+        proxy.groups.record(new MemberEvent.Left(origin, RebalanceTrigger.CLOSED));
         crash();
     }
 

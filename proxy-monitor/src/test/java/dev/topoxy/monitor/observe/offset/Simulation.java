@@ -14,7 +14,7 @@ import dev.topoxy.monitor.model.application.TrafficSource;
 import dev.topoxy.monitor.model.discovery.DiscoveredGroups;
 import dev.topoxy.monitor.model.progress.ClusterOffsets;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
-import dev.topoxy.monitor.observe.traffic.Traffic;
+import dev.topoxy.monitor.observe.traffic.TrafficTracker;
 import dev.topoxy.monitor.share.fleet.Fleet;
 import dev.topoxy.monitor.share.fleet.FleetExchange;
 import dev.topoxy.monitor.share.fleet.FleetLink;
@@ -102,7 +102,7 @@ final class Simulation implements FakeQueries {
         final Fleet fleet = new Fleet(groups, Duration.ofSeconds(10), share, Simulation.this::nanos);
         final FleetExchange exchange = new FleetExchange(
                 fleet, Mode.GATEWAY, Optional.empty(), share, Simulation.this::nanos, Simulation.this::now);
-        final Traffic traffic = new Traffic(share, Simulation.this::nanos, Simulation.this::now);
+        final TrafficTracker traffic = new TrafficTracker(share, Simulation.this::nanos, Simulation.this::now);
         final OffsetFeature offsets;
         final StubbedModel.Running model;
         final Applications applications;

@@ -6,8 +6,8 @@ import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.monitor.Applications.Status;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
-import dev.topoxy.monitor.model.expectation.Norm;
-import dev.topoxy.monitor.model.expectation.Norms;
+import dev.topoxy.monitor.model.expectation.DeclaredLimits;
+import dev.topoxy.monitor.model.expectation.DeclaredLimitsByPattern;
 import dev.topoxy.monitor.testkit.LastingRecords;
 import java.time.Duration;
 import java.util.List;
@@ -225,8 +225,9 @@ class WaitingRecordsTest {
 
     @Test
     void a_declared_delay_is_a_limit_even_while_the_backlog_shrinks() {
-        Norm twoMinutes = new Norm(Optional.of(Duration.ofMinutes(2)), Optional.empty(), Set.of());
-        world.proxy.model.declare(new Norms(List.of(new Norms.Entry(Simulation.GROUP, twoMinutes))));
+        DeclaredLimits twoMinutes = new DeclaredLimits(Optional.of(Duration.ofMinutes(2)), Optional.empty(), Set.of());
+        world.proxy.model.declare(
+                new DeclaredLimitsByPattern(List.of(new DeclaredLimitsByPattern.Entry(Simulation.GROUP, twoMinutes))));
         running(0).speed = 10;
         world.run(120);
         world.input(0);

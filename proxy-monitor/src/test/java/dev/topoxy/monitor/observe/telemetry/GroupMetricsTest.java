@@ -358,9 +358,9 @@ class GroupMetricsTest {
         Uuid other = Uuid.randomUuid();
         ProcessMetrics process = new ProcessMetrics(
                 other, now, State.RUNNING, OptionalLong.of(8), OptionalLong.of(0), 0, OptionalLong.empty());
-        group.tryReplace(other, new Reports(Map.of(), Map.of("process", process)));
+        group.tryReplace(other, new MetricsReports(Map.of(), Map.of("process", process)));
         now += Duration.ofMinutes(6).toNanos();
-        group.tryReplace(other, new Reports(Map.of(), Map.of()));
+        group.tryReplace(other, new MetricsReports(Map.of(), Map.of()));
         assertThat(current()).isEmpty();
         report("a", consumed("orders", "0_0", 1));
         reportFailedThreads(1, NEW);
@@ -386,7 +386,7 @@ class GroupMetricsTest {
         Uuid other = Uuid.randomUuid();
         ProcessMetrics process = new ProcessMetrics(
                 other, now, State.RUNNING, OptionalLong.of(8), OptionalLong.of(2), 0, OptionalLong.empty());
-        group.tryReplace(other, new Reports(Map.of(), Map.of("process", process)));
+        group.tryReplace(other, new MetricsReports(Map.of(), Map.of("process", process)));
         assertThat(current().orElseThrow().processes().get(0))
                 .matches(each -> each.lastFailure().equals(Optional.of(each.reportedAt())));
     }

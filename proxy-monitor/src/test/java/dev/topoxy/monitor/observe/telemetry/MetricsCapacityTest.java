@@ -43,7 +43,7 @@ class MetricsCapacityTest {
 
     private final AtomicLong now = new AtomicLong();
     private final BlockingQueue<Boolean> stored = new LinkedBlockingQueue<>();
-    private final Map<Integer, Payload> payloadByThread = new HashMap<>();
+    private final Map<Integer, TelemetryPayload> payloadByThread = new HashMap<>();
 
     private final class Proxy implements TelemetryListener, AutoCloseable {
         private final HeapShare share;
@@ -104,7 +104,7 @@ class MetricsCapacityTest {
                     .forEach((id, member) -> members.put(
                             "other-" + id,
                             new MemberMetrics(Uuid.ONE_UUID, member.clientId(), now.get(), member.series(), Map.of())));
-            receiver.table.replace(application, Uuid.ONE_UUID, new Reports(members, Map.of()));
+            receiver.table.replace(application, Uuid.ONE_UUID, new MetricsReports(members, Map.of()));
         }
 
         @Override
@@ -294,7 +294,7 @@ class MetricsCapacityTest {
     }
 
     /** Returns what a thread reports whose tasks each have a source, a store and a sink. */
-    private Payload payload(int thread) {
+    private TelemetryPayload payload(int thread) {
         double records = RATE * (double) TimeUnit.NANOSECONDS.toSeconds(now.get());
         Otlp metrics = Otlp.ofMember("ignored", memberId(thread))
                 .gauge("stream.thread.thread.state", 4, Map.of())

@@ -60,7 +60,11 @@ class MetricsCollectorTest {
     @Test
     void pushes_that_wait_for_a_broker_are_bounded() {
         var large = new MetricsCollector.Push(
-                new PushedMetrics.Sender("shop", "m"), "client", false, new Payload(new byte[60_000], false), 0);
+                new PushedMetrics.Sender("shop", "m"),
+                "client",
+                false,
+                new TelemetryPayload(new byte[60_000], false),
+                0);
         CompletableFuture<Boolean> broker = new CompletableFuture<>();
 
         assertThat(collector.submit(large, broker)).isNotDone();
@@ -112,13 +116,13 @@ class MetricsCollectorTest {
     }
 
     private String push(String groupId, String memberId, boolean terminating) throws InterruptedException {
-        Payload payload = Otlp.ofMember(groupId, memberId)
+        TelemetryPayload payload = Otlp.ofMember(groupId, memberId)
                 .sum("stream.topic.records.consumed.total", 1, Map.of("topic", "orders", "task_id", "0_0"))
                 .payload();
         return push(new PushedMetrics.Sender(groupId, memberId), "client", terminating, payload);
     }
 
-    private String push(PushedMetrics.Sender sender, String clientId, boolean terminating, Payload payload)
+    private String push(PushedMetrics.Sender sender, String clientId, boolean terminating, TelemetryPayload payload)
             throws InterruptedException {
         var unused =
                 collector.submit(new MetricsCollector.Push(sender, clientId, terminating, payload, now.get()), ALLOWED);

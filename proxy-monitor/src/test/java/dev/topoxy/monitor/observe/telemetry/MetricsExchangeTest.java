@@ -25,7 +25,7 @@ class MetricsExchangeTest {
                 new MetricsTable(Duration.ofSeconds(10), HeapShare.unlimited(), Clocks.steady(now::get));
 
         private void push(String member, String task, double total, double lag) throws IOException {
-            Payload payload = Otlp.ofMember("shop", member)
+            TelemetryPayload payload = Otlp.ofMember("shop", member)
                     .sum(
                             "stream.topic.records.consumed.total",
                             total,
@@ -38,18 +38,19 @@ class MetricsExchangeTest {
             submit(member, false, payload);
         }
 
-        private void submit(String member, boolean terminating, Payload payload) throws IOException {
+        private void submit(String member, boolean terminating, TelemetryPayload payload) throws IOException {
             var push = new MetricsCollector.Push(
                     new PushedMetrics.Sender("shop", member), "client-" + member, terminating, payload, now.get());
             assertThat(table.tryStore(push, PushedMetricsReader.read(payload))).isTrue();
         }
 
         private void sendTo(Proxy receiver) {
-            Map<String, MemberMetrics> members = new HashMap<>(
-                    table.reportsReceivedHere("shop").orElse(Reports.NONE).members());
+            Map<String, MemberMetrics> members = new HashMap<>(table.reportsReceivedHere("shop")
+                    .orElse(MetricsReports.NONE)
+                    .members());
             members.replaceAll((memberId, member) -> new MemberMetrics(
                     id, member.clientId(), member.reportedNanos(), member.series(), member.restores()));
-            receiver.table.replace("shop", id, new Reports(members, Map.of()));
+            receiver.table.replace("shop", id, new MetricsReports(members, Map.of()));
         }
 
         private ApplicationMetrics current() {
@@ -144,7 +145,7 @@ class MetricsExchangeTest {
         one.sendTo(other);
         one.submit("a", true, Otlp.ofMember("shop", "a").payload());
         assertThat(one.table.groupIdsUsedHere()).containsExactly("shop");
-        assertThat(one.table.reportsReceivedHere("shop")).contains(Reports.NONE);
+        assertThat(one.table.reportsReceivedHere("shop")).contains(MetricsReports.NONE);
         one.sendTo(other);
         assertThat(other.table.current("shop")).isEmpty();
         assertThat(other.table.groupIdsUsedHere()).isEmpty();

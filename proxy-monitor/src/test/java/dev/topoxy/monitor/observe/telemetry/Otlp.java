@@ -93,7 +93,7 @@ final class Otlp {
         return data.build().toByteArray();
     }
 
-    Payload payload() {
-        return new Payload(bytes(), false);
+    TelemetryPayload payload() {
+        return new TelemetryPayload(bytes(), false);
     }
 }

@@ -158,7 +158,7 @@ class OtlpForwarderTest {
 
     @Test
     void a_client_cannot_add_attributes_with_a_second_resource() {
-        forwarder.submit(new Payload(new byte[] {0x0a, 4, 0x0a, 0, 0x0a, 0}, false), ATTRIBUTES);
+        forwarder.submit(new TelemetryPayload(new byte[] {0x0a, 4, 0x0a, 0, 0x0a, 0}, false), ATTRIBUTES);
 
         await().until(() -> outcomes.failed.get() == 1);
         assertThat(requests).hasValue(0);
@@ -233,7 +233,7 @@ class OtlpForwarderTest {
 
     @Test
     void malformed_metrics_do_not_affect_others() {
-        forwarder.submit(new Payload(new byte[] {1, 2, 3}, false), ATTRIBUTES);
+        forwarder.submit(new TelemetryPayload(new byte[] {1, 2, 3}, false), ATTRIBUTES);
         forwarder.submit(metrics(3).payload(), ATTRIBUTES);
 
         await().until(() -> outcomes.forwarded.get() == 1);
@@ -262,7 +262,7 @@ class OtlpForwarderTest {
             bomb[i + 1] = 2;
             bomb[i + 2] = 0x0a;
         }
-        forwarder.submit(new Payload(bomb, false), Map.of("service.name", "x".repeat(500)));
+        forwarder.submit(new TelemetryPayload(bomb, false), Map.of("service.name", "x".repeat(500)));
 
         await().until(() -> outcomes.failed.get() == 1);
         assertThat(requests).hasValue(0);
@@ -271,7 +271,7 @@ class OtlpForwarderTest {
     @Test
     void metrics_are_dropped_when_an_unavailable_collector_has_filled_the_queue() {
         collector.stop(0);
-        Payload large = metrics(300).payload();
+        TelemetryPayload large = metrics(300).payload();
         // Until the worker retries its first request, it may move the whole queue into that request.
         try (LogLines retries = new LogLines(HttpWorker.class)) {
             forwarder.submit(large, ATTRIBUTES);

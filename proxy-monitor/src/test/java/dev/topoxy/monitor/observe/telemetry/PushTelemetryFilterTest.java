@@ -57,7 +57,7 @@ class PushTelemetryFilterTest {
     private final MetricsTable table = new MetricsTable(INTERVAL, share, Clocks.steady(System::nanoTime));
     private final MetricsCollector collector =
             new MetricsCollector("main", table, 1_000_000, listener, TaskRunner.SYSTEM);
-    private final Subscription subscription = new Subscription(TelemetrySettings.DEFAULT);
+    private final TelemetrySubscription subscription = new TelemetrySubscription(TelemetrySettings.DEFAULT);
     private final AtomicLong now = new AtomicLong();
     private final VerifiedClients clients = new VerifiedClients(INTERVAL, share, now::get);
     private final ReportAuthorizer authorizer =
@@ -102,7 +102,7 @@ class PushTelemetryFilterTest {
         assertThat(again.clientInstanceId()).isEqualTo(instance);
         assertThat(again.subscriptionId())
                 .isEqualTo(first.subscriptionId())
-                .isEqualTo(new Subscription(TelemetrySettings.DEFAULT).id());
+                .isEqualTo(new TelemetrySubscription(TelemetrySettings.DEFAULT).id());
         assertThat(again.pushIntervalMs()).isEqualTo(10_000);
         assertThat(again.deltaTemporality()).isFalse();
     }
@@ -230,7 +230,7 @@ class PushTelemetryFilterTest {
     void damaged_metrics_cause_no_error() {
         PushTelemetryRequestData damaged = new PushTelemetryRequestData()
                 .setSubscriptionId(subscription.id())
-                .setCompressionType(Payload.GZIP)
+                .setCompressionType(TelemetryPayload.GZIP)
                 .setMetrics(ByteBuffer.wrap(new byte[] {1, 2, 3}));
 
         assertThat(send(damaged)).isEqualTo(Errors.NONE);
@@ -243,7 +243,7 @@ class PushTelemetryFilterTest {
         PushTelemetryRequestData large = new PushTelemetryRequestData()
                 .setClientInstanceId(Uuid.randomUuid())
                 .setSubscriptionId(5)
-                .setCompressionType(Payload.GZIP)
+                .setCompressionType(TelemetryPayload.GZIP)
                 .setMetrics(ByteBuffer.wrap(new byte[PushTelemetryFilter.MAX_BYTES + 2000]));
 
         assertThat(send(large)).isEqualTo(Errors.UNKNOWN_SUBSCRIPTION_ID);

@@ -11,7 +11,7 @@ class PushedMetricsReaderFuzzTest {
     @FuzzTest(maxDuration = "3s")
     @Timeout(10)
     void metrics_are_read_within_the_limit_or_rejected(byte[] metrics) {
-        Payload payload = new Payload(metrics, false);
+        TelemetryPayload payload = new TelemetryPayload(metrics, false);
         try {
             PushedMetrics.Sender sender = PushedMetricsReader.readSender(payload);
             PushedMetrics report = PushedMetricsReader.read(payload);

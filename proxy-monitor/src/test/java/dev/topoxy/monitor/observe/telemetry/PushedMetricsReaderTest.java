@@ -75,7 +75,7 @@ class PushedMetricsReaderTest {
 
     @Test
     void an_admin_client_belongs_to_its_application() throws IOException {
-        Payload payload = Otlp.ofAdmin()
+        TelemetryPayload payload = Otlp.ofAdmin()
                 .gauge("stream.client.state", 2, Map.of("process_id", "p", "application_id", "shop"))
                 .payload();
 
@@ -98,7 +98,7 @@ class PushedMetricsReaderTest {
 
     @Test
     void a_client_without_a_group_or_member_id_is_ignored() throws IOException {
-        assertThat(PushedMetricsReader.readSender(new Payload(new byte[0], true)))
+        assertThat(PushedMetricsReader.readSender(new TelemetryPayload(new byte[0], true)))
                 .isEqualTo(PushedMetrics.Sender.OTHER);
         assertThat(PushedMetricsReader.readSender(
                         Otlp.ofMember("shop", "").sum("x", 1, SOURCE).payload()))
@@ -127,7 +127,7 @@ class PushedMetricsReaderTest {
                 gzip.write(new byte[1 << 20]);
             }
         }
-        Payload bomb = new Payload(bytes.toByteArray(), true);
+        TelemetryPayload bomb = new TelemetryPayload(bytes.toByteArray(), true);
 
         assertThat(PushedMetricsReader.readSender(bomb)).isEqualTo(PushedMetrics.Sender.OTHER);
         assertThatThrownBy(() -> PushedMetricsReader.read(bomb)).isInstanceOf(PushTooLargeException.class);
@@ -167,8 +167,8 @@ class PushedMetricsReaderTest {
                 damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();
             }
             try {
-                PushedMetricsReader.readSender(new Payload(damaged, false));
-                PushedMetricsReader.read(new Payload(damaged, false));
+                PushedMetricsReader.readSender(new TelemetryPayload(damaged, false));
+                PushedMetricsReader.read(new TelemetryPayload(damaged, false));
             } catch (IOException e) {
                 rejected++;
             }
@@ -176,12 +176,12 @@ class PushedMetricsReaderTest {
         assertThat(rejected).isPositive();
     }
 
-    private static Payload compressed(byte[] bytes) throws IOException {
+    private static TelemetryPayload compressed(byte[] bytes) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (GZIPOutputStream gzip = new GZIPOutputStream(out)) {
             gzip.write(bytes);
         }
-        return new Payload(out.toByteArray(), true);
+        return new TelemetryPayload(out.toByteArray(), true);
     }
 
     @Test

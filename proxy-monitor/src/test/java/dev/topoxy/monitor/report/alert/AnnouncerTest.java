@@ -22,11 +22,13 @@ import org.junit.jupiter.api.Test;
 class AnnouncerTest {
 
     private static final Instant START = Instant.parse("2026-03-01T12:00:00Z");
-    private static final Announcer.Verdict HEALTHY = new Announcer.Verdict(List.of(), Set.of(), any -> false, true);
-    private static final Announcer.Verdict UNKNOWN = new Announcer.Verdict(List.of(), Set.of(), any -> false, false);
+    private static final Announcer.ApplicationProblems HEALTHY =
+            new Announcer.ApplicationProblems(List.of(), Set.of(), any -> false, true);
+    private static final Announcer.ApplicationProblems UNKNOWN =
+            new Announcer.ApplicationProblems(List.of(), Set.of(), any -> false, false);
 
     private final VirtualTime time = new VirtualTime(START);
-    private final Map<String, Announcer.Verdict> verdicts = new HashMap<>();
+    private final Map<String, Announcer.ApplicationProblems> verdicts = new HashMap<>();
     private final List<String> sent = new ArrayList<>();
     private Announcer announcer = new Announcer(HeapShare.unlimited(), time);
     private boolean hasRoom = true;
@@ -106,7 +108,7 @@ class AnnouncerTest {
         fail("orders", Kind.STOPPED);
         assertThat(after(17)).hasSize(1);
 
-        verdicts.put("orders", new Announcer.Verdict(List.of(), Set.of(Kind.STOPPED), any -> false, true));
+        verdicts.put("orders", new Announcer.ApplicationProblems(List.of(), Set.of(Kind.STOPPED), any -> false, true));
         assertThat(after(600)).isEmpty();
         verdicts.put("orders", HEALTHY);
         assertThat(after(600)).isEmpty();
@@ -182,7 +184,7 @@ class AnnouncerTest {
     @Test
     void a_problem_that_the_previous_process_has_sent_is_not_repeated_but_ends() {
         Problem old = Problem.of(Kind.ACCESS_DENIED, "", "", "", START.minusSeconds(60));
-        verdicts.put("orders", new Announcer.Verdict(List.of(old), Set.of(), old::equals, false));
+        verdicts.put("orders", new Announcer.ApplicationProblems(List.of(old), Set.of(), old::equals, false));
         assertThat(after(600)).isEmpty();
 
         verdicts.put("orders", HEALTHY);
@@ -229,7 +231,7 @@ class AnnouncerTest {
     }
 
     private void show(String name, Problem... problems) {
-        verdicts.put(name, new Announcer.Verdict(List.of(problems), Set.of(), any -> false, false));
+        verdicts.put(name, new Announcer.ApplicationProblems(List.of(problems), Set.of(), any -> false, false));
     }
 
     /** Returns the messages of the next seconds. */

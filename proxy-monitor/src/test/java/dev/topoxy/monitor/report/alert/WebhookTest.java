@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WebhookTest {
 
     private final WebhookReceiver receiver = new WebhookReceiver();
-    private final List<Delivery> deliveries = new CopyOnWriteArrayList<>();
+    private final List<DeliveryResult> deliveries = new CopyOnWriteArrayList<>();
 
     @AfterEach
     void stopReceiver() {
@@ -61,7 +61,7 @@ class WebhookTest {
             webhook.offer(message(0));
             await().until(() -> receiver.requests() == 1);
             IntStream.rangeClosed(1, 1_000).forEach(i -> webhook.offer(message(i)));
-            assertThat(deliveries).hasSize(1_000 - Webhook.MAX_QUEUED).containsOnly(Delivery.DROPPED);
+            assertThat(deliveries).hasSize(1_000 - Webhook.MAX_QUEUED).containsOnly(DeliveryResult.DROPPED);
 
             receiver.respond(200, "ok");
             await().until(() -> receiver.received().size() >= 2);
@@ -95,7 +95,7 @@ class WebhookTest {
             receiver.respond(200, "ok");
             webhook.offer(message(1));
 
-            await().until(() -> deliveries.equals(List.of(Delivery.REJECTED, Delivery.SENT)));
+            await().until(() -> deliveries.equals(List.of(DeliveryResult.REJECTED, DeliveryResult.SENT)));
             assertThat(log.warnings())
                     .singleElement()
                     .asString()

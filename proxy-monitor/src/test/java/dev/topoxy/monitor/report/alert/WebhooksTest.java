@@ -49,7 +49,7 @@ class WebhooksTest {
         assertThat(first.messages().get(0).at("/problems/0/kind").asText()).isEqualTo("instance_failed");
         webhooks.close();
         assertThat(second.requests()).isZero();
-        assertThat(webhooks.count(Delivery.SENT)).isOne();
+        assertThat(webhooks.count(DeliveryResult.SENT)).isOne();
     }
 
     @Test

@@ -23,7 +23,7 @@ public final class FleetLink {
 
     /** Tells a proxy that the summaries of the others no longer arrive. */
     public static void cutOff(Fleet fleet, LongSupplier nanoTime) {
-        Coverage coverage = new Coverage(Mode.GATEWAY, fleet.interval(), nanoTime);
+        SummaryCoverage coverage = new SummaryCoverage(Mode.GATEWAY, fleet.interval(), nanoTime);
         coverage.cutOff("This proxy is cut off from the others.");
         fleet.readWith(coverage);
     }

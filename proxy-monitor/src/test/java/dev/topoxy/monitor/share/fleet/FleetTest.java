@@ -15,7 +15,7 @@ import dev.topoxy.monitor.model.member.MemberState;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
 import dev.topoxy.monitor.share.transport.FleetTopic;
 import dev.topoxy.monitor.share.transport.FleetTransport;
-import dev.topoxy.monitor.share.transport.Interest;
+import dev.topoxy.monitor.share.transport.GroupSubscription;
 import dev.topoxy.monitor.testkit.Heartbeats;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -277,7 +277,7 @@ class FleetTest {
         };
         other.messages.join(
                 (forSidecars, interval, receiver) -> Optional.of(slow), TaskRunner.SYSTEM.newQueue("fleet"));
-        other.messages.receiving(Interest.ALL);
+        other.messages.receiving(GroupSubscription.ALL);
 
         other.messages.close();
 

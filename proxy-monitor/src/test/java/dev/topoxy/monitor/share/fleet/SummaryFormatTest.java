@@ -12,8 +12,8 @@ import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics;
 import dev.topoxy.monitor.observe.telemetry.ClientMetric;
 import dev.topoxy.monitor.observe.telemetry.MemberMetrics.Restore;
 import dev.topoxy.monitor.observe.telemetry.MemberMetrics.Series;
+import dev.topoxy.monitor.observe.telemetry.MetricsReports;
 import dev.topoxy.monitor.observe.telemetry.ProcessMetrics;
-import dev.topoxy.monitor.observe.telemetry.Reports;
 import dev.topoxy.monitor.observe.telemetry.SeriesKey;
 import dev.topoxy.monitor.observe.telemetry.TelemetryFilters;
 import dev.topoxy.monitor.observe.telemetry.TelemetryListener;
@@ -74,7 +74,7 @@ class SummaryFormatTest {
         MessageInput in = new MessageInput(new ByteArrayInputStream(SUMMARY), 10_000);
         Membership membership = MembershipCodec.read(in, NOW);
         assertThat(in.readBoolean()).isTrue();
-        Reports reports = ReportsCodec.read(in, Uuid.ONE_UUID, 0);
+        MetricsReports reports = ReportsCodec.read(in, Uuid.ONE_UUID, 0);
 
         assertThat(membership.members()).singleElement().satisfies(member -> {
             assertThat(member.active()).containsExactly("0_1");
@@ -115,7 +115,7 @@ class SummaryFormatTest {
         extended.write(RELEASED, 0, HEADER_BYTES);
         try (MessageOutput out = new MessageOutput(extended)) {
             out.write(inflate(Arrays.copyOfRange(RELEASED, HEADER_BYTES, RELEASED.length)));
-            Sections.write(Map.of(), NOW, out);
+            SummarySections.write(Map.of(), NOW, out);
             out.writeList(List.of("a later", "field"), out::writeUTF);
         }
         HeapShare share = HeapShare.ofBytes(1 << 20);
@@ -149,7 +149,7 @@ class SummaryFormatTest {
         record Commit(long offset, List<String> topics, boolean open, double rate) {}
         ByteArrayOutputStream written = new ByteArrayOutputStream();
         try (MessageOutput out = new MessageOutput(written)) {
-            Sections.write(Map.of("c", new Commit(7, List.of("t"), true, 2)), Instant.ofEpochMilli(1), out);
+            SummarySections.write(Map.of("c", new Commit(7, List.of("t"), true, 2)), Instant.ofEpochMilli(1), out);
         }
 
         assertThat(HexFormat.of().formatHex(inflate(written.toByteArray()))).isEqualTo("""

@@ -20,10 +20,10 @@ final class DocumentContents implements AutoCloseable {
     private final TopicDocuments.Records records;
 
     /** Copies of documents that can be read from the topic again. */
-    private final BoundedMap<TopicDocument, PackedJson> copies;
+    private final BoundedMap<DocumentPosition, PackedJson> copies;
 
     /** Merged documents that no record contains yet. */
-    private final BoundedMap<TopicDocument, PackedJson> unwritten;
+    private final BoundedMap<DocumentPosition, PackedJson> unwritten;
 
     DocumentContents(HeapShare share, TopicDocuments.Records records) {
         this.share = share;
@@ -33,14 +33,14 @@ final class DocumentContents implements AutoCloseable {
     }
 
     /** Returns empty if the record is no longer in the topic. Blocks if it reads the topic. */
-    Optional<InputStream> open(TopicDocument found) {
+    Optional<InputStream> open(DocumentPosition found) {
         return Optional.ofNullable((found.complete() ? copies : unwritten).get(found))
                 .map(PackedJson::open)
                 .or(() -> records.read(found.partition(), found.offset()).map(ByteArrayInputStream::new));
     }
 
     /** Keeps a copy while most of the share is free. Drops all copies when the index needs their memory. */
-    void copy(TopicDocument document, byte[] json) {
+    void copy(DocumentPosition document, byte[] json) {
         if (share.used() < share.capacity() / 4) {
             copies.tryPut(document, PackedJson.of(json));
         } else if (!hasRoom()) {
@@ -53,11 +53,11 @@ final class DocumentContents implements AutoCloseable {
     }
 
     /** Keeps a merged document. Returns false if there is no memory for it. */
-    boolean tryKeepUnwritten(TopicDocument document, byte[] json) {
+    boolean tryKeepUnwritten(DocumentPosition document, byte[] json) {
         return unwritten.tryPut(document, PackedJson.of(json));
     }
 
-    void release(@Nullable TopicDocument document) {
+    void release(@Nullable DocumentPosition document) {
         if (document != null) {
             copies.remove(document);
             unwritten.remove(document);

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 final class DocumentKeys {
 
     private final KeyOwnership ownership;
-    private final Function<String, Optional<TopicDocument>> held;
+    private final Function<String, Optional<DocumentPosition>> held;
 
     /** Documents that did not fit into memory. */
     private volatile SkippedRecords omitted = new SkippedRecords();
@@ -22,7 +22,7 @@ final class DocumentKeys {
     private volatile SkippedRecords omittedBefore = new SkippedRecords();
 
     /** Takes a function that returns the document of a group, if it is in memory. */
-    DocumentKeys(KeyOwnership ownership, Function<String, Optional<TopicDocument>> held) {
+    DocumentKeys(KeyOwnership ownership, Function<String, Optional<DocumentPosition>> held) {
         this.ownership = ownership;
         this.held = held;
     }
@@ -40,14 +40,14 @@ final class DocumentKeys {
         return Stream.of(RecordKey.plain(groupId), ownership.qualified(groupId));
     }
 
-    RecordKey keyOf(String groupId, TopicDocument document) {
+    RecordKey keyOf(String groupId, DocumentPosition document) {
         return document.qualified() ? ownership.qualified(groupId) : RecordKey.plain(groupId);
     }
 
     /** Returns whether the group's current document may have a format that this version cannot read. */
     boolean isNewer(String groupId) {
         boolean isQualified =
-                held.apply(groupId).filter(TopicDocument::qualified).isPresent();
+                held.apply(groupId).filter(DocumentPosition::qualified).isPresent();
         return ownership.isNewer(ownership.qualified(groupId))
                 || (!isQualified && ownership.isNewer(RecordKey.plain(groupId)));
     }
@@ -61,7 +61,7 @@ final class DocumentKeys {
 
     /** Returns the keys that may have a document of the group, and that this proxy may delete. */
     List<RecordKey> keysToDelete(String groupId, boolean hasExpired) {
-        TopicDocument found = held.apply(groupId).orElse(null);
+        DocumentPosition found = held.apply(groupId).orElse(null);
         return keys(groupId)
                 .filter(key -> found == null ? isOmitted(key) : found.isAt(key))
                 // The proxies of all clusters keep an unclaimed document from expiring.
@@ -76,7 +76,7 @@ final class DocumentKeys {
         if (key.isQualified()) {
             return true;
         }
-        TopicDocument found = held.apply(key.groupId()).orElse(null);
+        DocumentPosition found = held.apply(key.groupId()).orElse(null);
         if (found == null) {
             return !ownership.isTaken(key) && !(isOmitted(key) && ownership.requiresClaim());
         }

@@ -4,12 +4,12 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.core.server.UpstreamSettings;
-import dev.topoxy.filters.description.store.Backlog;
 import dev.topoxy.filters.description.store.DescriptionStoreException;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupDocumentJson;
 import dev.topoxy.filters.description.store.GroupRecords;
 import dev.topoxy.filters.description.store.HistoryStore;
+import dev.topoxy.filters.description.store.OperationBacklog;
 import dev.topoxy.filters.description.store.StoreConfigKeys;
 import dev.topoxy.filters.description.store.StoreFullException;
 import dev.topoxy.filters.description.store.StoreRefusedException;
@@ -64,7 +64,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
     private static final Logger log = LoggerFactory.getLogger(KafkaTopologyStore.class);
 
     private final ProxiedCluster cluster;
-    private final Backlog writes;
+    private final OperationBacklog writes;
     private final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofMinutes(1));
 
     private volatile @Nullable SharedTopic topic;
@@ -85,7 +85,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
      */
     public KafkaTopologyStore(KafkaAccess cluster, HeapShare share) {
         super(share, InstantSource.system());
-        this.writes = new Backlog(share.capacity());
+        this.writes = new OperationBacklog(share.capacity());
         this.cluster = new ProxiedCluster(cluster);
     }
 
@@ -213,7 +213,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
         // The earlier release that wrote an unclaimed document also writes the merged one.
         if (closed
                 || ownership().isUnclaimed(groupId)
-                || documents().find(groupId).map(TopicDocument::complete).orElse(true)) {
+                || documents().find(groupId).map(DocumentPosition::complete).orElse(true)) {
             return;
         }
         CompletableFuture<Void> unused = fetch(groupId, Integer.MAX_VALUE)
@@ -259,8 +259,8 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
             return CompletableFuture.failedFuture(unreadable(groupId));
         }
         RecordKey key = writable.get();
-        Optional<TopicDocument> before = documents().find(groupId).filter(known -> known.isAt(key));
-        long after = before.map(known -> known.after(document)).orElse(TopicDocument.AFTER_NONE);
+        Optional<DocumentPosition> before = documents().find(groupId).filter(known -> known.isAt(key));
+        long after = before.map(known -> known.after(document)).orElse(DocumentPosition.AFTER_NONE);
         return writeFitting(key, document, after, mayShorten)
                 .thenCompose(record -> before.isEmpty() || before.get().partition() == record.partition()
                         ? CompletableFuture.completedFuture(null)
@@ -334,7 +334,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
         if (documents().keys().isNewer(groupId)) {
             return CompletableFuture.failedFuture(unreadable(groupId));
         }
-        Optional<Integer> partition = documents().find(groupId).map(TopicDocument::partition);
+        Optional<Integer> partition = documents().find(groupId).map(DocumentPosition::partition);
         Instant expiry = Instant.now().minusMillis(settings().expiryMs());
         boolean hasExpired = summary(groupId)
                 .filter(group -> group.lastSeen().isBefore(expiry))
@@ -367,7 +367,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
     /** Writes a separate record, which can never replace a document that another proxy has just written. */
     @Override
     protected CompletableFuture<Void> touch(String groupId, Instant seen) {
-        Optional<TopicDocument> found = documents().find(groupId);
+        Optional<DocumentPosition> found = documents().find(groupId);
         if (found.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }

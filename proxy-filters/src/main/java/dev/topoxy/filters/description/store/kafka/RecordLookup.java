@@ -61,7 +61,7 @@ public final class RecordLookup implements TopicDocuments.Records {
         });
     }
 
-    /** Returns the ends of partitions. Unlike in a {@link Reader}, the request never waits behind a long fetch. */
+    /** Returns the ends of partitions. Unlike in a {@link SharedTopicReader}, the request never waits behind a long fetch. */
     public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
         return withConsumer(from -> from.endOffsets(partitions));
     }

@@ -60,7 +60,7 @@ public final class SharedTopic implements AutoCloseable {
     private final TopicSettings settings;
     private final ProxiedCluster cluster;
     private final Sink sink;
-    private final Supplier<Reader> readers;
+    private final Supplier<SharedTopicReader> readers;
     private final TopicSetup setup;
     private final TopicWriter writer;
     private final ReadPositions positions = new ReadPositions();
@@ -76,7 +76,7 @@ public final class SharedTopic implements AutoCloseable {
     private final Thread thread;
 
     private volatile CompletableFuture<Void> ready = new CompletableFuture<>();
-    private volatile @Nullable Reader reader;
+    private volatile @Nullable SharedTopicReader reader;
     private volatile boolean failed;
     private volatile Optional<String> refusal = Optional.empty();
 
@@ -123,7 +123,7 @@ public final class SharedTopic implements AutoCloseable {
             TopicSettings settings,
             ProxiedCluster cluster,
             Sink sink,
-            Function<Consumer<TopicRecord>, Reader> readers) {
+            Function<Consumer<TopicRecord>, SharedTopicReader> readers) {
         this.readers = () -> readers.apply(this::pass);
         this.cluster = cluster;
         this.settings = settings;
@@ -233,8 +233,8 @@ public final class SharedTopic implements AutoCloseable {
     }
 
     private void run() {
-        var retries = new Retries(SETUP_BACKOFF, System::nanoTime);
-        var refusals = new Retries(UNUSABLE_BACKOFF, System::nanoTime);
+        var retries = new RetrySchedule(SETUP_BACKOFF, System::nanoTime);
+        var refusals = new RetrySchedule(UNUSABLE_BACKOFF, System::nanoTime);
         Optional<Origin> before = Optional.empty();
         boolean truncated = false;
         while (!isClosed()) {
@@ -290,7 +290,7 @@ public final class SharedTopic implements AutoCloseable {
     }
 
     private void awaitClusterId() {
-        var retries = new Retries(UNUSABLE_BACKOFF, System::nanoTime);
+        var retries = new RetrySchedule(UNUSABLE_BACKOFF, System::nanoTime);
         long askAtMs = retries.failed();
         for (long waitedMs = 0; cluster.id().isEmpty() && !isClosed(); waitedMs += CLUSTER_ID_PAUSE_MS) {
             if (waitedMs > settings.startTimeoutMs()) {
@@ -320,11 +320,11 @@ public final class SharedTopic implements AutoCloseable {
     private void follow(Origin origin) throws InterruptedException {
         long start = System.nanoTime();
         long checkedAt = start;
-        var checks = new Retries(SETUP_BACKOFF, System::nanoTime);
-        var polls = new Retries(POLL_BACKOFF, System::nanoTime);
+        var checks = new RetrySchedule(SETUP_BACKOFF, System::nanoTime);
+        var polls = new RetrySchedule(POLL_BACKOFF, System::nanoTime);
         boolean readAll = false;
         releaseAdminUnlessWatching();
-        try (Reader opened = readers.get()) {
+        try (SharedTopicReader opened = readers.get()) {
             reader = opened;
             while (!isClosed() && cluster.id().equals(origin.clusterId)) {
                 if ((failed && checks.isDue()) || (isWatching() && System.nanoTime() - checkedAt > CHECK_NANOS)) {
@@ -435,7 +435,7 @@ public final class SharedTopic implements AutoCloseable {
     public void close() {
         closed.countDown();
         failReadyIfClosed();
-        Reader open = reader;
+        SharedTopicReader open = reader;
         if (open != null) {
             open.wakeUp();
         }

@@ -35,7 +35,7 @@ public record TopicCheck(boolean isFleetTopic, boolean isUsable, String text) {
     private static TopicCheck of(TopicSettings topic) throws InterruptedException {
         boolean isFleetTopic = topic.purpose() == TopicSettings.Purpose.FLEET;
         try (var setup = new TopicSetup(topic)) {
-            return new TopicCheck(isFleetTopic, true, setup.rehearse());
+            return new TopicCheck(isFleetTopic, true, setup.dryRun());
         } catch (TopicUnusableException e) {
             return new TopicCheck(isFleetTopic, false, String.valueOf(e.getMessage()));
         } catch (ExecutionException | KafkaException e) {

@@ -56,7 +56,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
     private final Store store;
 
     /** One position for each group in the index of the store, which bounds this map. */
-    private final ConcurrentHashMap<String, TopicDocument> held = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<String, DocumentPosition> held = new ConcurrentHashMap<>();
 
     private final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofMinutes(1));
 
@@ -111,7 +111,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
         this.store = store;
     }
 
-    Optional<TopicDocument> find(String groupId) {
+    Optional<DocumentPosition> find(String groupId) {
         return Optional.ofNullable(held.get(groupId));
     }
 
@@ -137,7 +137,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
      * @throws KafkaException if the topic currently cannot be read
      */
     Optional<GroupDocument> document(String groupId, int versions) {
-        for (TopicDocument found = held.get(groupId); found != null; found = held.get(groupId)) {
+        for (DocumentPosition found = held.get(groupId); found != null; found = held.get(groupId)) {
             try {
                 Optional<InputStream> json = contents.open(found);
                 if (json.isPresent()) {
@@ -159,7 +159,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
      *
      * @throws TimeoutException if a later record may have replaced it, because compaction then removes the earlier one
      */
-    private void dropDeleted(String groupId, TopicDocument document) {
+    private void dropDeleted(String groupId, DocumentPosition document) {
         if (!store.isUpToDate()) {
             throw new TimeoutException(
                     "A record of topic " + topic + " was replaced by one that has not been read yet.");
@@ -172,7 +172,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
         drop(groupId, document);
     }
 
-    private void drop(String groupId, TopicDocument document) {
+    private void drop(String groupId, DocumentPosition document) {
         if (held.remove(groupId, document)) {
             ownership.removeUnclaimed(groupId);
             contents.release(document);
@@ -258,7 +258,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
 
     private void readTopology(RecordKey key, TopicRecord record, boolean isForeign) {
         String groupId = key.groupId();
-        Optional<TopicDocument> before = find(groupId).filter(document -> document.isAt(key));
+        Optional<DocumentPosition> before = find(groupId).filter(document -> document.isAt(key));
         keys.unmarkOmitted(key, record.partition());
         // A record can arrive twice, or after a later one: a writer passes on its own record if reading it back takes
         // too long, and the topic may be read again.
@@ -280,7 +280,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
         }
     }
 
-    private void readDocument(RecordKey key, Optional<TopicDocument> before, byte[] json, TopicRecord record) {
+    private void readDocument(RecordKey key, Optional<DocumentPosition> before, byte[] json, TopicRecord record) {
         try {
             if (key.groupId().length() > MAX_ID_CHARS) {
                 throw new DamagedDocumentException("the group id is too long");
@@ -306,7 +306,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
     }
 
     private void hold(
-            RecordKey key, Optional<TopicDocument> before, byte[] json, GroupSummary summary, TopicRecord record)
+            RecordKey key, Optional<DocumentPosition> before, byte[] json, GroupSummary summary, TopicRecord record)
             throws DamagedDocumentException {
         String groupId = summary.groupId();
         if (before.isEmpty()) {
@@ -324,11 +324,11 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
                 return;
             }
         }
-        TopicDocument document = TopicDocument.of(summary.digest(), key, record, true);
+        DocumentPosition document = DocumentPosition.of(summary.digest(), key, record, true);
         contents.copy(document, json);
         // Add the position before the group enters the index. A concurrent read removes a group from the index if it
         // finds no document.
-        TopicDocument previous = held.put(groupId, document);
+        DocumentPosition previous = held.put(groupId, document);
         if (store.register(summary)) {
             contents.release(previous);
             return;
@@ -345,7 +345,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
     /** Keeps a merged document that no record contains yet. Returns false if there is no memory for it. */
     private boolean holdMerged(GroupDocument merged, RecordKey key, TopicRecord record) {
         GroupSummary summary = merged.summary();
-        TopicDocument document = TopicDocument.of(summary.digest(), key, record, false);
+        DocumentPosition document = DocumentPosition.of(summary.digest(), key, record, false);
         if (!contents.tryKeepUnwritten(document, GroupDocumentJson.write(merged))) {
             return false;
         }
@@ -356,7 +356,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
     }
 
     /** Merges two documents. Returns empty if the earlier one is gone or adds nothing to the later one. */
-    private Optional<GroupDocument> merged(TopicDocument earlier, byte[] later) throws DamagedDocumentException {
+    private Optional<GroupDocument> merged(DocumentPosition earlier, byte[] later) throws DamagedDocumentException {
         Optional<InputStream> json = contents.open(earlier);
         if (json.isEmpty()) {
             return Optional.empty();
@@ -384,7 +384,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
     /** Reads the time of a heartbeat. If the record names a cluster, it also claims the document before it. */
     private void readSeen(RecordKey key, byte[] value, TopicRecord record, boolean isForeign) {
         String groupId = key.groupId();
-        TopicDocument document = held.get(groupId);
+        DocumentPosition document = held.get(groupId);
         if (document == null || !document.isAt(key)) {
             return;
         }

@@ -18,7 +18,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Reads all partitions of a topic from their first record, including those that are added later, and follows them. */
-final class TopicReader implements Reader {
+final class TopicReader implements SharedTopicReader {
 
     private static final Duration POLL = Duration.ofSeconds(1);
     /** Short, because a poll of an empty topic returns nothing and its end is already known. */

@@ -2,7 +2,7 @@ package dev.topoxy.filters.description.store.kafka;
 
 import dev.topoxy.filters.description.store.HistoryStore;
 import dev.topoxy.filters.description.store.StoreConfigKeys;
-import dev.topoxy.filters.support.ClientSecurity;
+import dev.topoxy.filters.support.ClientSecurityValidator;
 import dev.topoxy.filters.support.KafkaAccess;
 import java.time.Duration;
 import java.util.HashMap;
@@ -346,7 +346,7 @@ public record TopicSettings(
     /** Returns the problems with the security settings of the clients, by the keys that the user configured. */
     private Map<String, String> unusable(Map<String, String> written) {
         Map<String, String> problems = new TreeMap<>();
-        BiConsumer<String, AbstractConfig> check = (prefix, config) -> new ClientSecurity(config)
+        BiConsumer<String, AbstractConfig> check = (prefix, config) -> new ClientSecurityValidator(config)
                 .problem()
                 .ifPresent(problem -> problems.put(
                         (written.containsKey(prefix + problem.key()) ? prefix : CLIENT) + problem.key(),

@@ -100,7 +100,7 @@ public final class TopicSetup implements AutoCloseable {
     }
 
     /** Does what {@link #ensure} does, but only validates a creation. Returns what it found, for the user. */
-    String rehearse() throws TopicUnusableException, ExecutionException, InterruptedException {
+    String dryRun() throws TopicUnusableException, ExecutionException, InterruptedException {
         if (findUsable().isPresent()) {
             return name() + " can be read and written";
         }
@@ -244,14 +244,14 @@ public final class TopicSetup implements AutoCloseable {
                     + ": change it if nobody else needs its records, or choose another topic with "
                     + settings.purpose().setting());
         }
-        if (!compression.equals(TopicRequest.UNCOMPRESSED)) {
+        if (!compression.equals(TopicCreationRequest.UNCOMPRESSED)) {
             log.warn(
                     "The {} has {}={}. A small compressed record can exhaust the heap of the proxy. Set it to {}"
                             + " if the cluster allows that, and let only proxies write to the topic.",
                     name(),
                     TopicConfig.COMPRESSION_TYPE_CONFIG,
                     compression,
-                    TopicRequest.UNCOMPRESSED);
+                    TopicCreationRequest.UNCOMPRESSED);
         }
     }
 
@@ -277,8 +277,8 @@ public final class TopicSetup implements AutoCloseable {
     /** Asks for the topic until the cluster accepts its settings. */
     private Created negotiate(CreateTopicsOptions options)
             throws TopicUnusableException, ExecutionException, InterruptedException {
-        TopicRequest preferred = TopicRequest.preferred(settings);
-        TopicRequest request = preferred;
+        TopicCreationRequest preferred = TopicCreationRequest.preferred(settings);
+        TopicCreationRequest request = preferred;
         Throwable refusal = null;
         while (true) {
             CreateTopicsResult result = admin().createTopics(List.of(request.toTopic(settings)), options);
@@ -306,7 +306,7 @@ public final class TopicSetup implements AutoCloseable {
                     throw e;
                 }
                 refusal = cause;
-                Optional<TopicRequest> next = cause instanceof InvalidPartitionsException
+                Optional<TopicCreationRequest> next = cause instanceof InvalidPartitionsException
                         ? request.withFewerPartitions()
                         : request.after(String.valueOf(cause.getMessage()));
                 request = next.orElseThrow(() -> refused(cause));

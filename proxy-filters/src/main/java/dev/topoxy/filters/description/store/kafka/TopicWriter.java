@@ -26,7 +26,7 @@ final class TopicWriter implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final TopicSettings settings;
-    private final Retries retries = new Retries(Backoff.of(250, 60_000, 0.2), System::nanoTime);
+    private final RetrySchedule retries = new RetrySchedule(Backoff.of(250, 60_000, 0.2), System::nanoTime);
     private @Nullable RuntimeException rejection;
     private @Nullable Producer<String, byte[]> current;
     private boolean closed;

@@ -80,7 +80,7 @@ class TopicDocumentsFuzzTest {
         }
 
         for (String group : everKnown) {
-            Optional<TopicDocument> found = held.find(group);
+            Optional<DocumentPosition> found = held.find(group);
             assertThat(found.isPresent()).isEqualTo(known.contains(group));
             if (found.isPresent()) {
                 Optional<GroupDocument> document = held.document(group, 10);
@@ -99,7 +99,7 @@ class TopicDocumentsFuzzTest {
         int partition = bytes[0] & 1;
         OptionalLong after = switch (bytes[0] >> 1 & 3) {
             case 0 -> OptionalLong.empty();
-            case 1 -> OptionalLong.of(TopicDocument.AFTER_NONE);
+            case 1 -> OptionalLong.of(DocumentPosition.AFTER_NONE);
             case 2 -> OptionalLong.of(offset - 1);
             default -> OptionalLong.of(Long.MIN_VALUE);
         };

@@ -134,7 +134,7 @@ class TopicDocumentsTest {
 
         assertHistory("c", "b", "a");
         assertThat(incomplete).containsExactly("g");
-        TopicDocument merged = held.find("g").orElseThrow();
+        DocumentPosition merged = held.find("g").orElseThrow();
         assertThat(merged.complete()).isFalse();
 
         GroupDocument whole = held.document("g", 10).orElseThrow();
@@ -178,10 +178,10 @@ class TopicDocumentsTest {
     void a_document_based_on_an_older_version_does_not_refer_to_the_newer_one() {
         read(0, -1, document(version(1, "a")));
         read(1, 0, document(version(2, "b"), version(1, "a")));
-        TopicDocument now = held.find("g").orElseThrow();
+        DocumentPosition now = held.find("g").orElseThrow();
         assertThat(now.after(document(version(3, "c"), version(2, "b"), version(1, "a"))))
                 .isEqualTo(1);
-        assertThat(now.after(document(version(3, "c"), version(1, "a")))).isEqualTo(TopicDocument.AFTER_NONE);
+        assertThat(now.after(document(version(3, "c"), version(1, "a")))).isEqualTo(DocumentPosition.AFTER_NONE);
     }
 
     @Test

@@ -58,7 +58,7 @@ class TopicSetupTest {
     void a_cluster_that_rejects_the_number_of_partitions_is_asked_for_fewer() throws Exception {
         TopicSetup setup = refusing(topic -> topic.numPartitions() > 20, new InvalidPartitionsException("No"));
 
-        assertThat(setup.rehearse()).contains("can be created with 12 of 50 partitions;");
+        assertThat(setup.dryRun()).contains("can be created with 12 of 50 partitions;");
     }
 
     static Stream<Exception> permanentErrors() {
@@ -81,7 +81,7 @@ class TopicSetupTest {
         TopicSetup setup = refusing(topic -> true, new InvalidReplicationFactorException("Only 1 broker"));
 
         assertThatThrownBy(setup::ensure).isInstanceOf(ExecutionException.class);
-        assertThatThrownBy(setup::rehearse)
+        assertThatThrownBy(setup::dryRun)
                 .isInstanceOf(TopicUnusableException.class)
                 .hasMessageContainingAll("Only 1 broker", "replication.factor");
     }

@@ -14,21 +14,21 @@ import java.util.List;
 public final class ClassicGroups implements ObservingFeature {
 
     private final GroupRegistry groups;
-    private final Drafts drafts;
+    private final AssignmentDrafts drafts;
 
     /** Creates the feature. The share is charged for what it holds during rebalances. */
     public ClassicGroups(GroupRegistry groups, HeapShare share) {
         this.groups = groups;
-        this.drafts = new Drafts(share, groups::nanoTime);
+        this.drafts = new AssignmentDrafts(share, groups::nanoTime);
     }
 
     @Override
     public List<Observer> observers(ClientConnection connection) {
         MemberConnection member = new MemberConnection(connection, groups);
         return List.of(
-                new JoinObserver(member, groups, drafts),
-                new SyncObserver(member, groups, drafts),
+                new JoinGroupObserver(member, groups, drafts),
+                new SyncGroupObserver(member, groups, drafts),
                 new HeartbeatObserver(member),
-                new LeaveObserver(connection.id(), groups));
+                new LeaveGroupObserver(connection.id(), groups));
     }
 }

@@ -10,8 +10,8 @@ import dev.topoxy.filters.group.MemberEvent.Accepted;
 import dev.topoxy.filters.group.MemberEvent.Origin;
 import dev.topoxy.filters.group.MemberEvent.Rejected;
 import dev.topoxy.filters.group.Protocol;
-import dev.topoxy.filters.group.Trigger;
-import dev.topoxy.filters.group.classic.ClassicDescription;
+import dev.topoxy.filters.group.RebalanceTrigger;
+import dev.topoxy.filters.group.classic.ClassicGroupDescription;
 import dev.topoxy.filters.group.classic.MemberAssignment;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
 import dev.topoxy.monitor.observe.group.RosterQuery;
@@ -119,13 +119,13 @@ final class MemberConnection {
     }
 
     /** Returns why the member joins again. Old clients give no reason, but their last assignment may show it. */
-    Trigger explain(Trigger stated) {
-        if (needsHandover && (stated == Trigger.UNKNOWN || stated == Trigger.PROBING)) {
-            return Trigger.HANDOVER;
+    RebalanceTrigger explain(RebalanceTrigger stated) {
+        if (needsHandover && (stated == RebalanceTrigger.UNKNOWN || stated == RebalanceTrigger.PROBING)) {
+            return RebalanceTrigger.HANDOVER;
         }
         boolean isProbeDue =
                 nextProbe.filter(groups.now().plus(CLOCK_SKEW)::isAfter).isPresent();
-        return stated == Trigger.UNKNOWN && isProbeDue ? Trigger.PROBING : stated;
+        return stated == RebalanceTrigger.UNKNOWN && isProbeDue ? RebalanceTrigger.PROBING : stated;
     }
 
     private CompletableFuture<Void> describe(String groupId, int generation) {
@@ -137,10 +137,10 @@ final class MemberConnection {
     }
 
     private void described(String groupId, int generation, DescribedGroup group) {
-        if (!group.protocolType().isEmpty() && !group.protocolType().equals(ClassicDescription.CONSUMER_TYPE)) {
+        if (!group.protocolType().isEmpty() && !group.protocolType().equals(ClassicGroupDescription.CONSUMER_TYPE)) {
             groups.ignore(groupId);
         }
-        ClassicDescription.of(group).ifPresent(description -> {
+        ClassicGroupDescription.of(group).ifPresent(description -> {
             groups.described(groupId, description.roster(generation));
             if (description.kind() == GroupKind.STREAMS) {
                 groups.updateLayout(groupId, before -> description.layout(before, groups.now()));

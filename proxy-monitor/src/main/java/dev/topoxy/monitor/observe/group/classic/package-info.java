@@ -4,7 +4,7 @@
  * those of a group's leader can have megabytes.
  *
  * <ol>
- *   <li>{@code JoinObserver} and {@code SyncObserver} read one member's subscription or assignment at a time, and
+ *   <li>{@code JoinGroupObserver} and {@code SyncGroupObserver} read one member's subscription or assignment at a time, and
  *       produce {@code MemberEvent}s. The subscriptions and assignments in the leader's frames are summed up as a
  *       {@code ClassicLayout}.
  *   <li>After a restart of the proxy, or if the leader uses another one, {@code RosterQuery} sends DescribeGroups on a

@@ -19,7 +19,7 @@ import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.group.Rebalance.Cause;
 import dev.topoxy.filters.group.Rebalance.Interruption;
 import dev.topoxy.filters.group.Rebalance.Reason;
-import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.filters.testkit.ScriptedConnection;
 import dev.topoxy.filters.testkit.StubBroker;
 import dev.topoxy.monitor.model.member.MemberState;
@@ -239,7 +239,8 @@ class ClassicGroupsTest {
         assertThat(shop().rebalances())
                 .extracting(Rebalance::trigger, Rebalance::members)
                 .containsExactly(
-                        tuple(Trigger.TOPICS_CHANGED, List.of("a")), tuple(Trigger.STARTED, List.of("a", "b")));
+                        tuple(RebalanceTrigger.TOPICS_CHANGED, List.of("a")),
+                        tuple(RebalanceTrigger.STARTED, List.of("a", "b")));
         assertThat(last().interruptions()).isEmpty();
     }
 
@@ -265,7 +266,7 @@ class ClassicGroupsTest {
 
         assertThat(shop().rebalances())
                 .extracting(Rebalance::trigger)
-                .containsExactly(Trigger.RETURNED, Trigger.POLL_TIMEOUT, Trigger.STARTED);
+                .containsExactly(RebalanceTrigger.RETURNED, RebalanceTrigger.POLL_TIMEOUT, RebalanceTrigger.STARTED);
     }
 
     @Test
@@ -277,7 +278,7 @@ class ClassicGroupsTest {
 
         round(2, a.rejoin("").gets("0_0"), b.rejoin(""));
 
-        assertThat(last().trigger()).isEqualTo(Trigger.PROBING);
+        assertThat(last().trigger()).isEqualTo(RebalanceTrigger.PROBING);
         assertThat(last().members()).containsExactly("a");
         assertThat(shop().nextProbe()).isEmpty();
     }
@@ -329,7 +330,7 @@ class ClassicGroupsTest {
 
         assertThat(active()).containsOnlyKeys("a", "c");
         assertThat(last().instances()).containsExactly("pod-1");
-        assertThat(last().trigger()).isEqualTo(Trigger.RETURNED);
+        assertThat(last().trigger()).isEqualTo(RebalanceTrigger.RETURNED);
     }
 
     @Test
@@ -342,7 +343,7 @@ class ClassicGroupsTest {
         ClassicLayout after = groups.layout("shop").orElseThrow();
         assertThat(after.subtopologies()).isEqualTo(before.subtopologies());
         assertThat(after.isMixed()).isTrue();
-        assertThat(last().trigger()).isEqualTo(Trigger.SUBSCRIPTION_CHANGED);
+        assertThat(last().trigger()).isEqualTo(RebalanceTrigger.SUBSCRIPTION_CHANGED);
         assertThat(((Accepted) events.get(events.size() - 1)).statuses())
                 .contains(List.of(new Status(Status.Kind.MISSING_SOURCE_TOPICS, "")));
     }

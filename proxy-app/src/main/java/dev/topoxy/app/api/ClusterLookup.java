@@ -1,0 +1,139 @@
+package dev.topoxy.app.api;
+
+import dev.topoxy.app.config.Role;
+import dev.topoxy.app.http.AdminRequest;
+import dev.topoxy.app.http.Caller;
+import dev.topoxy.app.http.HttpException;
+import dev.topoxy.filters.coordinator.version.Group;
+import dev.topoxy.filters.coordinator.version.GroupCatalog;
+import dev.topoxy.filters.deploy.Deployment;
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
+import dev.topoxy.filters.description.store.GroupDocument;
+import dev.topoxy.filters.description.store.RejectedVersion;
+import dev.topoxy.monitor.Applications;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Looks up the cluster, group and topology version that an API request names, and responds with status 404 if there is
+ * no match.
+ *
+ * <p>Endpoints get all their data here, restricted to the applications that the caller may view. To the caller, other
+ * applications seem not to exist.
+ */
+final class ClusterLookup {
+
+    static final String PATH = "/api/v1/clusters";
+    static final String CLUSTER = PATH + "/{cluster}";
+    static final String GROUP = CLUSTER + "/groups/{group}";
+
+    private static final String NO_TOPOLOGY =
+            "No topology of this group is known. It appears when a Kafka Streams application gets its tasks through"
+                    + " Topoxy.";
+
+    private final List<Applications> all;
+
+    ClusterLookup(List<Applications> all) {
+        this.all = List.copyOf(all);
+    }
+
+    List<Applications> all(AdminRequest request) {
+        Caller caller = request.caller();
+        return caller.mayForAll(Role.VIEW)
+                ? all
+                : all.stream()
+                        .map(cluster -> cluster.restrictedTo(name -> caller.may(Role.VIEW, name)))
+                        .toList();
+    }
+
+    Applications applications(AdminRequest request) {
+        return all(request).stream()
+                .filter(cluster -> cluster.groups().cluster().equals(request.argument("cluster")))
+                .findFirst()
+                .orElseThrow(() -> HttpException.notFound("There is no such cluster."));
+    }
+
+    GroupCatalog groups(AdminRequest request) {
+        return applications(request).groups();
+    }
+
+    /** Returns the stored descriptions of the group in the path. */
+    GroupDocument document(AdminRequest request) {
+        return document(request, request.argument("group"));
+    }
+
+    GroupDocument document(AdminRequest request, String group) {
+        GroupCatalog cluster = groups(request);
+        return cluster.document(group).orElseThrow(() -> noDescription(cluster, group));
+    }
+
+    /**
+     * Returns the version that a parameter names, or else the current one, if it has a description. None is current if the
+     * history only has those of an earlier group with the same id.
+     */
+    DescriptionVersion described(AdminRequest request, String parameter, GroupDocument document) {
+        Predicate<DescriptionVersion> hasDescription = version -> version.origin() != Origin.OBSERVED;
+        Optional<DescriptionVersion> named = version(request, parameter, document);
+        if (named.isPresent()) {
+            return named.filter(hasDescription)
+                    .orElseThrow(() -> HttpException.notFound("Only the topics of this version are known."));
+        }
+        GroupCatalog cluster = groups(request);
+        return cluster.current(document)
+                .filter(hasDescription)
+                .orElseThrow(() -> noDescription(cluster, document.groupId()));
+    }
+
+    private static HttpException noDescription(GroupCatalog cluster, String group) {
+        return HttpException.notFound(
+                cluster.lookUp(group).map(ClusterLookup::reason).orElse(NO_TOPOLOGY));
+    }
+
+    /** Returns the reason why there is no description of a group, as a sentence. */
+    static String reason(Group group) {
+        return "No description is stored: " + group.reason() + (group.reason().endsWith(".") ? "" : ".");
+    }
+
+    /**
+     * Returns the version that a parameter names, or empty if the parameter is absent. Its value is the id of a version,
+     * its {@link #number}, or the digest of a rejected or published version. The number after the newest version stands for the one
+     * that waits to be deployed.
+     */
+    Optional<DescriptionVersion> version(AdminRequest request, String parameter, GroupDocument document) {
+        return request.parameter(parameter)
+                .map(id -> document.allVersions().stream()
+                        .filter(version -> version.id().toString().equals(id)
+                                || Integer.toString(number(document, version)).equals(id))
+                        .findFirst()
+                        .or(() -> Stream.concat(
+                                        document.rejected().stream().map(RejectedVersion::version),
+                                        document.observed().published().stream())
+                                .filter(version -> version.digest().equals(id))
+                                .findFirst())
+                        .or(() -> groups(request)
+                                .deployment(document.groupId())
+                                .filter(waiting -> Integer.toString(
+                                                document.allVersions().size() + 1)
+                                        .equals(id))
+                                .flatMap(Deployment::description))
+                        .orElseThrow(
+                                () -> HttpException.notFound("The group has no description with this id or number.")));
+    }
+
+    /** Returns the number of a version that has run. The oldest one in the history has the number 1. */
+    static int number(GroupDocument document, DescriptionVersion version) {
+        List<DescriptionVersion> all = document.allVersions();
+        return all.size() - all.indexOf(version);
+    }
+
+    /** Returns a string that identifies a version. */
+    static String tag(DescriptionVersion version) {
+        return version.id() + "-" + version.digest() + "-" + version.storedAt().toEpochMilli()
+                + version.topics()
+                        .map(topics -> "-" + Integer.toHexString(topics.hashCode()))
+                        .orElse("");
+    }
+}

@@ -1,0 +1,86 @@
+package dev.topoxy.app.cli;
+
+import dev.topoxy.app.config.ClusterConfig;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
+import org.apache.kafka.common.errors.AuthorizationException;
+
+/**
+ * The check of {@code topoxy doctor} for whether Topoxy's Kafka user may list groups and topics, and read committed
+ * offsets. Topoxy needs these rights to query lag and to discover applications.
+ */
+record QueryRightsCheck(ClusterConfig cluster, Admin admin) {
+
+    private static final String SUBJECT = "own queries";
+    private static final String FIX =
+            "grant Topoxy's user Describe on the groups of your applications, and on their topics";
+
+    /** Brokers log each request that they deny. */
+    private static final int MAX_GROUPS = 500;
+
+    DoctorFinding finding() throws InterruptedException {
+        if (!cluster.monitors()) {
+            return DoctorFinding.no(SUBJECT, "monitoring is off", "set monitor.applications to true")
+                    .requiredIf(false);
+        }
+        DoctorFinding finding = cluster.queries()
+                ? rights()
+                : DoctorFinding.no(SUBJECT, "they are turned off", "set broker.queries to true");
+        return finding.requiredIf(cluster.discover());
+    }
+
+    /** Brokers only list what the user may describe, except that the right to describe the cluster lists all groups. */
+    private DoctorFinding rights() throws InterruptedException {
+        try {
+            Collection<GroupListing> groups = admin.listGroups().all().get();
+            long topics = admin.listTopics().names().get().stream()
+                    .filter(topic -> !topic.startsWith("__"))
+                    .count();
+            if (groups.isEmpty()) {
+                return DoctorFinding.unknown(
+                        SUBJECT, "Topoxy's user sees no groups, and topics: " + topics, "if there are any, " + FIX);
+            }
+            if (topics == 0) {
+                return DoctorFinding.no(SUBJECT, "Topoxy's user sees no topics", FIX);
+            }
+            List<String> asked = groups.stream()
+                    .map(GroupListing::groupId)
+                    .distinct()
+                    .limit(MAX_GROUPS)
+                    .toList();
+            int denied = countDenied(asked);
+            return denied > 0
+                    ? DoctorFinding.no(
+                            SUBJECT,
+                            "Topoxy's user may not read the offsets of " + denied + " of " + asked.size() + " groups",
+                            FIX)
+                    : DoctorFinding.yes(SUBJECT, "Topoxy's user sees groups: " + groups.size() + ", topics: " + topics);
+        } catch (ExecutionException e) {
+            return DoctorFinding.unknown(SUBJECT, "failed with " + e.getCause(), "");
+        }
+    }
+
+    /** Asks for the offsets of no partition. The groups must exist, or the brokers may create their offsets topic. */
+    private int countDenied(List<String> groups) throws ExecutionException, InterruptedException {
+        var noPartitions = new ListConsumerGroupOffsetsSpec().topicPartitions(List.of());
+        var result = admin.listConsumerGroupOffsets(
+                groups.stream().collect(Collectors.toMap(group -> group, group -> noPartitions)));
+        int denied = 0;
+        for (String group : groups) {
+            try {
+                result.partitionsToOffsetAndMetadata(group).get();
+            } catch (ExecutionException e) {
+                if (!(e.getCause() instanceof AuthorizationException)) {
+                    throw e;
+                }
+                denied++;
+            }
+        }
+        return denied;
+    }
+}

@@ -1,0 +1,121 @@
+package dev.topoxy.app.config;
+
+import dev.topoxy.core.broker.LoginSettings;
+import dev.topoxy.core.server.ListenSettings;
+import dev.topoxy.core.tls.ClientAuthentication;
+import dev.topoxy.core.tls.Secret;
+import dev.topoxy.filters.description.TopologyDescriptionSettings;
+import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
+import dev.topoxy.filters.support.ClientLogin;
+import dev.topoxy.filters.support.KafkaAccess;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.common.config.SaslConfigs;
+
+/**
+ * Warns of unsafe configurations in which relayed connections use the proxy's own SASL login or client certificate: if
+ * other machines can connect without a client certificate, or if clients would act as the user of the {@code kafka}
+ * description store.
+ */
+final class SharedLoginWarnings {
+
+    private final SectionReader reader;
+    private final ClusterConfig cluster;
+
+    /** The credentials of relayed connections. */
+    private final KafkaAccess relay;
+
+    private SharedLoginWarnings(SectionReader reader, ClusterConfig cluster) {
+        this.reader = reader;
+        this.cluster = cluster;
+        relay = KafkaAccess.of(cluster.upstream(), cluster.access().plugins());
+    }
+
+    static void check(SectionReader reader, ClusterConfig cluster) {
+        SharedLoginWarnings login = new SharedLoginWarnings(reader, cluster);
+        if (login.exists()) {
+            login.checkListener(cluster.listen());
+            cluster.topologyDescription().ifPresent(login::checkStore);
+        }
+    }
+
+    /** If Topoxy's own clients need SASL, so do all others, and brokers take no user from the certificate. */
+    private boolean exists() {
+        return relay.login().isPresent()
+                || (relay.hasCredentials() && cluster.access().login().isEmpty());
+    }
+
+    private void checkListener(ListenSettings listen) {
+        boolean requiresCertificates = listen.tls()
+                .filter(tls -> tls.clientAuth() == ClientAuthentication.REQUIRED)
+                .isPresent();
+        if (!requiresCertificates && !AdminSection.isLoopback(listen.address().host())) {
+            reader.warn(
+                    ClusterSection.LISTEN,
+                    "whoever reaches '" + listen.address() + "' can use the "
+                            + (relay.login().isPresent() ? "login" : "client certificate")
+                            + " in upstream: set tls.ssl.client.auth: required, listen on 127.0.0.1, or let clients"
+                            + " log in with their own credentials");
+        }
+    }
+
+    private void checkStore(TopologyDescriptionSettings store) {
+        if (store.kafkaStore().filter(this::isUsedByStore).isPresent()) {
+            reader.section(TopologySection.SECTION)
+                    .warn(
+                            TopologySection.PLUGIN,
+                            "clients act as the user of the kafka store, so they can read and forge the records of all"
+                                    + " applications: give the store its own user, with client.security.protocol and"
+                                    + " client.sasl.* or client.ssl.* in plugin.config");
+        }
+    }
+
+    private boolean isUsedByStore(Map<String, String> config) {
+        KafkaAccess own = cluster.access();
+        if (KafkaTopologyStore.hasOwnConnection(config, own)) {
+            String servers = config.getOrDefault(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, "");
+            return List.of("", own.bootstrapServers()).contains(servers)
+                    && config.values().stream().anyMatch(this::namesUser);
+        }
+        if (reader.section(UpstreamSection.SECTION).getOrDefault(UpstreamSection.CLIENT_LOGIN)
+                == UpstreamSection.Logins.SHARED) {
+            return true;
+        }
+        return own.login().map(this::isSameUser).orElseGet(() -> own.tls().equals(relay.tls()));
+    }
+
+    private boolean isSameUser(ClientLogin login) {
+        if (login instanceof ClientLogin.Renewable renewable) {
+            return isSameUser(renewable.atStart());
+        }
+        if (login instanceof ClientLogin.Written written) {
+            Secret entry = written.written().getOrDefault(SaslConfigs.SASL_JAAS_CONFIG, Secret.of(""));
+            try {
+                return namesUser(entry.reveal());
+            } catch (IOException e) {
+                return false;
+            }
+        }
+        return relay.login().equals(Optional.of(login))
+                || (login instanceof ClientLogin.OfRelay other
+                        && other.login() instanceof LoginSettings.Password password
+                        && user().equals(Optional.of(password.user())));
+    }
+
+    /** Returns whether a JAAS entry has the user name of relayed connections. */
+    private boolean namesUser(String entry) {
+        return user().map(name -> Pattern.compile("\\busername\\s*=\\s*[\"']?" + Pattern.quote(name) + "[\"'\\s;]"))
+                .filter(option -> option.matcher(entry).find())
+                .isPresent();
+    }
+
+    private Optional<String> user() {
+        return cluster.upstream()
+                .login()
+                .map(login -> login instanceof LoginSettings.Password password ? password.user() : null);
+    }
+}

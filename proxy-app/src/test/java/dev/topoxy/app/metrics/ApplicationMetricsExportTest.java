@@ -1,0 +1,85 @@
+package dev.topoxy.app.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.monitor.judge.diagnosis.Problem;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ApplicationMetricsExportTest {
+
+    private static final Pattern METRIC = Pattern.compile("topoxy_application_\\w+");
+
+    /** The dashboard needs no panel for what only the alert rules use. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"applications.md", "monitoring/grafana-applications.json monitoring/prometheus-alerts.yaml"})
+    void the_documentation_and_the_monitoring_contain_exactly_the_exported_metrics(String files) throws IOException {
+        Set<String> named = new HashSet<>();
+        for (String file : files.split(" ", -1)) {
+            METRIC.matcher(Files.readString(Path.of("..", "docs", file)))
+                    .results()
+                    .map(MatchResult::group)
+                    .forEach(named::add);
+        }
+        named.remove(Metric.APPLICATION_PROBLEMS.exposedName());
+
+        assertThat(named)
+                .containsExactlyInAnyOrderElementsOf(Arrays.stream(ApplicationMetricsExport.Family.values())
+                        .map(ApplicationMetricsExport.Family::metric)
+                        .toList());
+    }
+
+    @Test
+    void causes_are_exported_with_their_fix_and_link_and_the_application_with_its_status() {
+        List<String> export = TroubledShop.export(TroubledShop.cluster());
+        Problem leading = TroubledShop.cluster().verdictOn("shop").problems().get(0);
+
+        assertThat(export)
+                .contains("topoxy_application_status{cluster=\"main\",group=\"shop\",status=\"critical\"} 1.0");
+        assertThat(export)
+                .filteredOn(line -> line.startsWith("topoxy_application_problem_info"))
+                .hasSize(2)
+                .first()
+                .asString()
+                .contains(
+                        "url=\"https://topoxy.example.com/#/main/applications/shop\",kind=\"instance_failed\"",
+                        leading.title(),
+                        leading.text());
+    }
+
+    @Test
+    void problems_are_exported_with_their_roles() {
+        String series = "topoxy_application_problem_active{cluster=\"main\",group=\"shop\",";
+        assertThat(TroubledShop.export(TroubledShop.cluster()))
+                .filteredOn(line -> line.startsWith("topoxy_application_problem_active"))
+                .containsExactlyInAnyOrder(
+                        series + "kind=\"instance_failed\",severity=\"critical\",role=\"leading\"} 1.0",
+                        series + "kind=\"thread_died\",severity=\"info\",role=\"effect\"} 1.0",
+                        series + "kind=\"restore_stuck\",severity=\"warning\",role=\"other\"} 1.0");
+    }
+
+    @Test
+    void problems_of_hidden_applications_are_not_exported() {
+        assertThat(TroubledShop.export(TroubledShop.cluster().restrictedTo("other"::equals)))
+                .allMatch(line -> line.startsWith("#"));
+    }
+
+    /** Plain consumers have no stream threads, and an application has no lag while it restores its state. */
+    @Test
+    void the_dashboard_offers_all_groups_whatever_metrics_they_have() throws IOException {
+        assertThat(Files.readString(Path.of("..", "docs", "monitoring", "grafana-applications.json")))
+                .contains("label_values({__name__=~")
+                .doesNotContain("label_values(topoxy_application_");
+    }
+}

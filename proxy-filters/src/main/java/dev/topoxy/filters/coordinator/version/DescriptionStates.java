@@ -1,0 +1,108 @@
+package dev.topoxy.filters.coordinator.version;
+
+import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
+import dev.topoxy.filters.description.store.GroupSummary;
+import dev.topoxy.filters.group.StreamsGroupView;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Works out for each group of a {@link GroupCatalog} whether its topology description is stored, requested, rejected or
+ * unavailable ({@link DescriptionState}), and the reason to show to users. No method blocks.
+ */
+final class DescriptionStates {
+
+    private final GroupCatalog catalog;
+    private final InstantSource clock;
+
+    DescriptionStates(GroupCatalog catalog, InstantSource clock) {
+        this.catalog = catalog;
+        this.clock = clock;
+    }
+
+    /** Returns the same for another view of the catalog. */
+    DescriptionStates in(GroupCatalog other) {
+        return new DescriptionStates(other, clock);
+    }
+
+    Map<DescriptionState, Integer> counts() {
+        Map<DescriptionState, Integer> counts = new EnumMap<>(DescriptionState.class);
+        catalog.ids().forEach(id -> counts.merge(state(id), 1, Integer::sum));
+        return counts;
+    }
+
+    Optional<Group> group(String id) {
+        Optional<StreamsGroupView> view = catalog.view(id);
+        Optional<GroupSummary> summary = catalog.summary(id);
+        ObservedTopologyState seen = catalog.topologyState(id);
+        if (view.isEmpty()
+                && summary.isEmpty()
+                && seen.topology().isEmpty()
+                && catalog.rejection(id).isEmpty()) {
+            return Optional.empty();
+        }
+        DescriptionState state = state(id);
+        Optional<Origin> origin = catalog.current(id).map(CurrentVersion::origin);
+        return Optional.of(new Group(
+                id,
+                state,
+                catalog.rejection(id)
+                        .map(rejection -> state == DescriptionState.STORED
+                                ? "an earlier description is stored, and the latest one was rejected: " + rejection
+                                : rejection)
+                        .orElseGet(() -> state == DescriptionState.NOT_REQUESTED && catalog.hasOutage()
+                                ? "the description store or plugin is unavailable: see the proxy log"
+                                : state.reason(origin, seen, view)),
+                catalog.rejection(id).isPresent() || (state == DescriptionState.NOT_REQUESTED && cannotRequest(view)),
+                summary.filter(any -> origin.equals(Optional.of(Origin.PUSHED)))
+                        .map(kept -> kept.id().toString())
+                        .or(() -> view.flatMap(StreamsGroupView::topology)
+                                .map(topology -> topology.id().toString())),
+                view.flatMap(StreamsGroupView::topology).map(topology -> topology.epoch()),
+                view.map(StreamsGroupView::firstSeen).map(this::ago),
+                view.map(StreamsGroupView::lastSeen).map(this::ago).or(() -> summary.map(GroupSummary::lastSeen)),
+                catalog.versions().running().countMembersHere(id),
+                view.flatMap(StreamsGroupView::partialTopology).isPresent()
+                                || !origin.equals(Optional.of(Origin.PUSHED))
+                        ? seen.topology()
+                        : Optional.empty()));
+    }
+
+    private boolean cannotRequest(Optional<StreamsGroupView> view) {
+        return catalog.hasOutage() || view.filter(StreamsGroupView::pluginFails).isPresent();
+    }
+
+    /**
+     * Returns the state of a group. The state is {@code STORED} only if the stored description belongs to the group's
+     * current topology.
+     */
+    private DescriptionState state(String id) {
+        Optional<StreamsGroupView> view = catalog.view(id);
+        Optional<Origin> origin = catalog.current(id).map(CurrentVersion::origin);
+        boolean isPushed = origin.equals(Optional.of(Origin.PUSHED))
+                && (view.flatMap(StreamsGroupView::topology).isEmpty()
+                        || catalog.versions().runsPushedVersion(id));
+        if (isPushed || origin.equals(Optional.of(Origin.PUBLISHED))) {
+            return DescriptionState.STORED;
+        }
+        if (catalog.rejection(id).isPresent()) {
+            return DescriptionState.REFUSED;
+        }
+        if (view.flatMap(StreamsGroupView::sinceRequest).isPresent()) {
+            return DescriptionState.REQUESTED;
+        }
+        return view.map(StreamsGroupView::canPush).orElse(false)
+                        || !(origin.equals(Optional.of(Origin.OBSERVED)) || catalog.hasPartialTopology(id))
+                ? DescriptionState.NOT_REQUESTED
+                : DescriptionState.PARTIAL;
+    }
+
+    private Instant ago(Duration duration) {
+        return clock.instant().minus(duration).truncatedTo(ChronoUnit.SECONDS);
+    }
+}

@@ -1,0 +1,334 @@
+package dev.topoxy.filters.deploy;
+
+import dev.topoxy.filters.group.Instance;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+
+/**
+ * The review state of one application instance whose members wait in the proxy to join their group. Each instance is
+ * reviewed separately, because instances with the same topics can be of different versions. Parameters named
+ * {@code now} are on the clock of {@link RollingDeployments#nanoTime}. Thread-safe.
+ *
+ * <pre>
+ * Unasked -> Asked -> Described -> Unchanged      the broker decides about its join
+ *              |          +------> Unreviewable   the store is unavailable, so it may only join an empty group
+ *              |          +------> Reviewed       it is rejected, joins, or waits for a {@link Handover}
+ *              +-----------------> Reviewed       by its topics, if it sends no description
+ * </pre>
+ *
+ * A candidate starts over if the running version or the setting changes while it waits, and if it finds members that it
+ * has not been compared with.
+ *
+ * <p>Only one member of the instance is asked for the topology description at a time. Example: member A is asked at 0
+ * s. If A falls silent, member B is asked at its first heartbeat after 5 s. The review goes on without a description
+ * after 20 s, or as soon as the asked member has sent four more heartbeats without a push.
+ */
+final class WaitingInstance {
+
+    /** The time after which another member is asked for the description. */
+    private static final long ASK_AGAIN_NANOS = Duration.ofSeconds(5).toNanos();
+
+    /** The time after which the versions are compared without the description. */
+    private static final long DESCRIPTION_NANOS = Duration.ofSeconds(20).toNanos();
+
+    /** A client pushes before its next heartbeat, on the same connection. After this many, it never will. */
+    private static final int MAX_HEARTBEATS_WITHOUT_PUSH = 4;
+
+    /** The time of the instance's first join. */
+    record Arrival(Instant time, long nanoTime) {}
+
+    /** What to do with a heartbeat of a member whose instance has no review decision yet. */
+    enum Step {
+        ASK,
+        WAIT,
+        /** Go on without a description. */
+        SKIP
+    }
+
+    /** What has kept the instance from being compared with members that have the same topics. */
+    private enum Missing {
+        NOTHING,
+        /** No description is stored for its topics. A version that joins an empty group only pushes it afterwards. */
+        DESCRIPTION,
+        STORE
+    }
+
+    private sealed interface Phase {}
+
+    private record Unasked() implements Phase {}
+
+    private record Asked(String memberId, long at, int heartbeats) implements Phase {}
+
+    private record Described() implements Phase {}
+
+    private record Unchanged() implements Phase {}
+
+    private record Unreviewable() implements Phase {}
+
+    private record Reviewed(ReviewDecision decision) implements Phase {}
+
+    private final String groupId;
+    private final Instance instance;
+    private final ByteBuffer topology;
+    private final Arrival arrival;
+    private final boolean canDescribe;
+
+    private Phase phase = new Unasked();
+    private long reviewStartedAt;
+    private Arrival timeoutStart;
+    private Optional<NewVersion> version = Optional.empty();
+    private Missing missing = Missing.NOTHING;
+    private OptionalLong foundOthersAt = OptionalLong.empty();
+    private boolean expectsNoDescription;
+    private boolean differsFromStored;
+    private boolean wasComparedInFull;
+    private boolean rejectedByBroker;
+    private boolean running;
+
+    /**
+     * Creates a candidate.
+     *
+     * @param topology the topology in its join requests, serialized
+     * @param canDescribe whether its client supports the API version in which it can be asked for the description
+     */
+    WaitingInstance(String groupId, Instance instance, ByteBuffer topology, Arrival arrival, boolean canDescribe) {
+        this.groupId = groupId;
+        this.instance = instance;
+        this.topology = topology;
+        this.arrival = arrival;
+        this.canDescribe = canDescribe;
+        this.reviewStartedAt = arrival.nanoTime();
+        this.timeoutStart = arrival;
+    }
+
+    String groupId() {
+        return groupId;
+    }
+
+    Instance instance() {
+        return instance;
+    }
+
+    Arrival arrival() {
+        return arrival;
+    }
+
+    /** Returns the start of the time limit for a handover, which does not include a wait for the store. */
+    synchronized Arrival timeoutStart() {
+        return timeoutStart;
+    }
+
+    ByteBuffer serializedTopology() {
+        return topology;
+    }
+
+    StreamsGroupHeartbeatRequestData.Topology topology() {
+        return WaitingMember.topology(topology);
+    }
+
+    /** Records the join of a member. If it has joined before, it may have missed the request for the description. */
+    synchronized void joins(String memberId) {
+        if (phase instanceof Asked asked && asked.memberId().equals(memberId)) {
+            phase = new Unasked();
+        }
+    }
+
+    /** Returns the next step towards a description. The caller must ask its member if that is the step. */
+    synchronized Step nextStep(String memberId, long now) {
+        if (phase instanceof Described) {
+            // However slow the store is, the review of the push ends with a result or a failure.
+            return Step.WAIT;
+        }
+        if (!canDescribe
+                || phase instanceof Unchanged
+                || phase instanceof Unreviewable
+                || now - reviewStartedAt > DESCRIPTION_NANOS) {
+            return Step.SKIP;
+        }
+        if (phase instanceof Asked asked && asked.memberId().equals(memberId)) {
+            phase = new Asked(memberId, asked.at(), asked.heartbeats() + 1);
+        }
+        if (phase instanceof Asked asked && asked.heartbeats() >= MAX_HEARTBEATS_WITHOUT_PUSH) {
+            return Step.SKIP;
+        }
+        boolean isSilent = phase instanceof Asked asked
+                && !asked.memberId().equals(memberId)
+                && now - asked.at() > ASK_AGAIN_NANOS;
+        if (phase instanceof Unasked || isSilent) {
+            phase = new Asked(memberId, now, 0);
+            return Step.ASK;
+        }
+        return Step.WAIT;
+    }
+
+    /** Records that a push has arrived. Returns false if no member was asked for it. */
+    synchronized boolean startReview() {
+        if (!(phase instanceof Asked)) {
+            return false;
+        }
+        phase = new Described();
+        return true;
+    }
+
+    /** Records that the push could not be reviewed for now. */
+    synchronized void askAgain() {
+        phase = new Unasked();
+    }
+
+    /** Like {@link #askAgain}, but the time so far does not count towards a review without the description. */
+    synchronized void postponeReview(long now) {
+        phase = new Unasked();
+        reviewStartedAt = now;
+    }
+
+    /**
+     * Records that the push could not be reviewed without the store. A version that is known to differ waits for it. So
+     * does any instance at first while the store is loading, because a sidecar starts together with its application.
+     */
+    synchronized void storeUnavailable(boolean isLoading, Instant time, long now) {
+        missing = Missing.STORE;
+        timeoutStart = new Arrival(time, now);
+        if (isChanged() || (isLoading && now - arrival.nanoTime() <= DESCRIPTION_NANOS)) {
+            postponeReview(now);
+        } else {
+            phase = new Unreviewable();
+        }
+    }
+
+    synchronized boolean lacksStore() {
+        return missing == Missing.STORE;
+    }
+
+    /** Records that the description of a running version will never be available, as with a plugin in the brokers. */
+    synchronized void expectNoDescription() {
+        expectsNoDescription = true;
+    }
+
+    /**
+     * Returns whether the instance may only join a group without members of other instances.
+     *
+     * <p>If their description is missing, the instance normally waits 20 s for it, because these members may use an old
+     * client, or a proxy with its own memory store. It waits without a limit if the description is certain to come: the
+     * previous version has pushed one, and all proxies share the store.
+     */
+    synchronized boolean mustJoinAlone(boolean isStoreShared, long now) {
+        return switch (missing) {
+            case NOTHING -> false;
+            case STORE -> true;
+            case DESCRIPTION ->
+                (wasComparedInFull && isStoreShared) || now - foundOthersAt.orElse(now) <= DESCRIPTION_NANOS;
+        };
+    }
+
+    /** Records that the instance could not join alone. */
+    synchronized void foundOthers(long now) {
+        foundOthersAt = OptionalLong.of(foundOthersAt.orElse(now));
+    }
+
+    /** Records that another push would fail too. */
+    synchronized void cannotDescribe(String memberId, long now) {
+        phase = new Asked(memberId, now, MAX_HEARTBEATS_WITHOUT_PUSH);
+    }
+
+    /**
+     * Compares the pushed description with the one that is stored for the same topics. Returns whether the versions
+     * must be compared in full.
+     */
+    synchronized boolean compareDigests(String digest, Optional<String> storedDigest) {
+        instance.describedAs(digest);
+        missing = storedDigest.isPresent() || expectsNoDescription ? Missing.NOTHING : Missing.DESCRIPTION;
+        differsFromStored =
+                storedDigest.filter(stored -> !stored.equals(digest)).isPresent();
+        if (storedDigest.isPresent() && !differsFromStored && !rejectedByBroker) {
+            phase = new Unchanged();
+            return false;
+        }
+        return true;
+    }
+
+    synchronized void reviewed(NewVersion of, ReviewDecision decision) {
+        version = Optional.of(of);
+        phase = new Reviewed(decision);
+        wasComparedInFull |= decision.ofDescriptions();
+    }
+
+    /**
+     * Returns whether the review had to do without the running version's description, which is probably on its way. A
+     * version that has just replaced the running one only pushes its description after it has joined.
+     */
+    synchronized boolean expectsRunningDescription(long now) {
+        return wasComparedInFull
+                && decision().filter(ReviewDecision::ofDescriptions).isEmpty()
+                && now - reviewStartedAt <= DESCRIPTION_NANOS;
+    }
+
+    synchronized Optional<ReviewDecision> decision() {
+        return phase instanceof Reviewed reviewed ? Optional.of(reviewed.decision()) : Optional.empty();
+    }
+
+    /** Returns whether the last review has found that the running version uses the classic protocol. */
+    synchronized boolean switchesProtocol() {
+        return decision()
+                .filter(decision -> decision.review().switchesProtocol())
+                .isPresent();
+    }
+
+    /** Returns the version that the last review has found. */
+    synchronized Optional<NewVersion> version() {
+        return version;
+    }
+
+    /** Discards all that was found out about the difference from the running version. */
+    synchronized void startOver(long now) {
+        phase = new Unasked();
+        reviewStartedAt = now;
+        differsFromStored = false;
+        rejectedByBroker = false;
+    }
+
+    /** Records that the broker rejects the join because of the running version. */
+    synchronized void rejectedByBroker() {
+        rejectedByBroker = true;
+        if (phase instanceof Unchanged || phase instanceof Unreviewable) {
+            // The version has changed after all, for example in settings of internal topics, which no description has.
+            phase = new Unasked();
+        }
+    }
+
+    synchronized boolean isRejectedByBroker() {
+        return rejectedByBroker;
+    }
+
+    /** Returns whether the instance is known to be of another version. Only then may it be rejected. */
+    synchronized boolean isChanged() {
+        return rejectedByBroker
+                || differsFromStored
+                || decision().filter(ReviewDecision::ofDescriptions).isPresent();
+    }
+
+    /** Records that the instance may report that it is running, because nothing is known that would stop its version. */
+    synchronized void mayRun() {
+        running = true;
+    }
+
+    synchronized boolean isRunning() {
+        return running;
+    }
+
+    synchronized boolean hasWaitedForHandover() {
+        return rejectedByBroker || running;
+    }
+
+    /** Returns whether the instance is known not to join with its next heartbeat. */
+    synchronized boolean isHeldUp() {
+        return hasWaitedForHandover()
+                || (isChanged()
+                        && decision()
+                                .filter(decision -> !decision.review().isAllowed())
+                                .isPresent());
+    }
+}

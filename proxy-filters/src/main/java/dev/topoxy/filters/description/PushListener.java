@@ -1,0 +1,33 @@
+package dev.topoxy.filters.description;
+
+import dev.topoxy.filters.description.plugin.PushFailedException;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Receives an event whenever a topology description of one cluster is requested, pushed, stored or rejected, for
+ * metrics. Called on event loops and plugin threads; must not block or throw.
+ */
+public interface PushListener {
+
+    /** Ignores all events. */
+    PushListener NONE = new PushListener() {};
+
+    /** Called when a member is asked for its topology description. */
+    default void pushRequested() {}
+
+    /** Called when a member has pushed a description, before it is checked. */
+    default void pushReceived() {}
+
+    /** Called when a pushed description was accepted and the client gets a successful response. */
+    default void pushStored() {}
+
+    /**
+     * Called when a pushed description was rejected.
+     *
+     * @param error the error that is returned to the client
+     */
+    default void pushRejected(Errors error) {}
+
+    /** Called in addition to {@link #pushRejected} if the cause is the description, the store or the plugin. */
+    default void pushFailed(PushFailedException.Reason reason) {}
+}

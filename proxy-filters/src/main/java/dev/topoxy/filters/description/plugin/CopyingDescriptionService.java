@@ -1,0 +1,142 @@
+package dev.topoxy.filters.description.plugin;
+
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.description.MemberContext;
+import dev.topoxy.filters.description.store.GroupSummary;
+import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.topology.DescriptionDigest;
+import dev.topoxy.filters.topology.TopologyVersion;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+
+/**
+ * Wraps a custom plugin and copies its topology descriptions to a built-in description store, because a plugin keeps no
+ * history. The web page and viewers read the copy. Kafka clients only get the plugin's answers, and never wait for the
+ * copy.
+ *
+ * <p>The copy has what the plugin returns, not what was pushed, because a plugin may drop a push or remove names from
+ * it. Whenever the copy differs from the description that this proxy last read from the plugin, the proxy copies it
+ * again. That repairs a failed write, and a write that has overtaken that of another proxy. Thread-safe; no method
+ * blocks.
+ */
+final class CopyingDescriptionService extends ForwardingService {
+
+    private static final Duration RETRY = Duration.ofSeconds(30);
+
+    private final ServiceSetup setup;
+    private final TopologyDescriptionService store;
+    private final Supplier<TopologyDescriptionService> plugin;
+
+    /** The digest of what the plugin has last returned for a topology. */
+    private final BoundedMap<TopologyVersion, Optional<String>> lastRead;
+
+    private final BoundedMap<TopologyVersion, Boolean> triedRecently;
+
+    CopyingDescriptionService(
+            ServiceSetup setup,
+            TopologyDescriptionService store,
+            Supplier<TopologyDescriptionService> plugin,
+            HeapShare share,
+            LongSupplier nanoTime) {
+        this.setup = setup;
+        this.store = store;
+        this.plugin = plugin;
+        lastRead = new BoundedMap<>(share, AbstractDescriptionService.FORGET_AFTER, nanoTime);
+        triedRecently = new BoundedMap<>(share, RETRY, nanoTime);
+    }
+
+    ServiceSetup setup() {
+        return setup;
+    }
+
+    @Override
+    TopologyDescriptionService current() {
+        return plugin.get();
+    }
+
+    @Override
+    public void groupSeen(String groupId) {
+        super.groupSeen(groupId);
+        store.groupSeen(groupId);
+    }
+
+    @Override
+    public PushNeed pushNeed(AuthorizableRequestContext context, TopologyVersion topology) {
+        PushNeed need = super.pushNeed(context, topology);
+        // The store learns from this call which topology is running.
+        PushNeed unused = store.pushNeed(context, topology);
+        if (need != PushNeed.NEEDED && store.isLoaded() && triedRecently.get(topology) == null && mayDiffer(topology)) {
+            copy(new MemberContext(context, "", topology), topology).thenAccept(read -> lastRead.put(topology, read));
+        }
+        return need;
+    }
+
+    private boolean mayDiffer(TopologyVersion topology) {
+        return !history()
+                .flatMap(history -> history.summary(topology.groupId()))
+                .filter(summary -> summary.baseId().equals(topology.id()))
+                .map(GroupSummary::digest)
+                .equals(lastRead.use(topology));
+    }
+
+    @Override
+    public CompletableFuture<Void> setTopology(
+            AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description) {
+        return super.setTopology(context, topology, description).thenRun(() -> copy(context, topology));
+    }
+
+    @Override
+    public CompletableFuture<Void> refreshTopology(
+            AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description) {
+        return super.refreshTopology(context, topology, description).thenRun(() -> copy(context, topology));
+    }
+
+    /** Copies what the plugin has, and completes with its digest. The plugin's service and the store log failures. */
+    private CompletableFuture<Optional<String>> copy(AuthorizableRequestContext context, TopologyVersion topology) {
+        lastRead.remove(topology);
+        triedRecently.put(topology, true);
+        return getTopology(context, topology).thenApply(found -> {
+            found.ifPresent(description -> store.refreshTopology(context, topology, description));
+            return found.map(DescriptionDigest::of);
+        });
+    }
+
+    @Override
+    public Optional<String> outage() {
+        return super.outage().or(store::outage);
+    }
+
+    @Override
+    public Optional<TopologyHistory> history() {
+        return store.history();
+    }
+
+    @Override
+    public CompletableFuture<Void> deleteTopology(AuthorizableRequestContext context, String groupId) {
+        deleteHistory(context, groupId);
+        return super.deleteTopology(context, groupId);
+    }
+
+    @Override
+    public void deleteHistory(AuthorizableRequestContext context, String groupId) {
+        store.deleteHistory(context, groupId);
+    }
+
+    @Override
+    public CompletableFuture<Void> retireTopology(AuthorizableRequestContext context, String groupId) {
+        CompletableFuture<Void> unused = store.retireTopology(context, groupId);
+        return super.retireTopology(context, groupId);
+    }
+
+    /** Closes the store of the copy. The plugin stays open. */
+    @Override
+    public void close() {
+        store.close();
+    }
+}

@@ -1,0 +1,33 @@
+package dev.topoxy.filters.description.store.kafka;
+
+import java.util.OptionalLong;
+
+/**
+ * The consumer with which a {@link SharedTopic} reads the records that proxies have written. An implementation chooses
+ * the partitions and offsets to read. Not thread-safe, except for {@link #wakeUp}.
+ */
+public interface SharedTopicReader extends AutoCloseable {
+
+    /**
+     * Passes the next record to the sink. Waits up to one second if there is none. Can be called again after a failure.
+     *
+     * @return whether the reader has caught up with the records that it wanted when it started
+     * @throws org.apache.kafka.clients.consumer.OffsetOutOfRangeException if the topic has lost records; this reader
+     *     can then no longer be used
+     */
+    boolean poll();
+
+    /** Reads the records that a new reader would read, too. */
+    default void startOver() {}
+
+    /** Returns the number of unread records. Empty if it is unknown. */
+    default OptionalLong unread() {
+        return OptionalLong.empty();
+    }
+
+    /** Interrupts a poll in progress, which then fails. */
+    void wakeUp();
+
+    @Override
+    void close();
+}

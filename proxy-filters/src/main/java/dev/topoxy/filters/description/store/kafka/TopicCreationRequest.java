@@ -1,0 +1,100 @@
+package dev.topoxy.filters.description.store.kafka;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.config.TopicConfig;
+
+/**
+ * The configs, replication factor and partition count with which Topoxy tries to create one of its own topics.
+ *
+ * <p>Managed clusters refuse some of these settings, and no API tells which. So after a refusal, the request is
+ * repeated without a config, with fewer partitions, or with three replicas, depending on the error message.
+ *
+ * @param replicas empty for the default of the brokers
+ */
+record TopicCreationRequest(Map<String, String> configs, Optional<Short> replicas, int partitions) {
+
+    static final String UNCOMPRESSED = "uncompressed";
+
+    /** The only replication factor that Confluent Cloud accepts. */
+    private static final short USUAL_REPLICAS = 3;
+
+    /** The settings without which the topic still works. Those that are refused most often come first. */
+    private static final List<String> DISPENSABLE = List.of(
+            TopicConfig.COMPRESSION_TYPE_CONFIG,
+            TopicConfig.SEGMENT_MS_CONFIG,
+            TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
+            TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG,
+            TopicConfig.RETENTION_MS_CONFIG);
+
+    /** Returns the request for a cluster that accepts everything. */
+    static TopicCreationRequest preferred(TopicSettings settings) {
+        Map<String, String> configs = new HashMap<>(Map.of(
+                TopicConfig.CLEANUP_POLICY_CONFIG,
+                settings.purpose().cleanupPolicy(),
+                TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
+                Integer.toString(settings.maxMessageBytes()),
+                // Compressed records could need far more heap than max.message.bytes in every proxy.
+                TopicConfig.COMPRESSION_TYPE_CONFIG,
+                UNCOMPRESSED,
+                // Expiry depends on the age of records, and the clocks of proxies differ.
+                TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG,
+                "LogAppendTime"));
+        settings.purpose().retention().ifPresent(retention -> {
+            String ms = Long.toString(retention.toMillis());
+            configs.put(TopicConfig.RETENTION_MS_CONFIG, ms);
+            // Brokers only delete whole segments.
+            configs.put(TopicConfig.SEGMENT_MS_CONFIG, ms);
+        });
+        return new TopicCreationRequest(
+                configs,
+                Optional.of(settings.replicationFactor()).filter(replicas -> replicas > 0),
+                settings.partitions());
+    }
+
+    /** Returns what to try after a refusal with this message, or empty if nothing is left to give up. */
+    Optional<TopicCreationRequest> after(String refusal) {
+        String text = refusal.toLowerCase(Locale.ROOT);
+        List<String> left = DISPENSABLE.stream().filter(configs::containsKey).toList();
+        // A message may go on to list the settings that are allowed.
+        Optional<String> named = left.stream().filter(text::contains).min(Comparator.comparingInt(text::indexOf));
+        if (partitions > 1
+                && named.isEmpty()
+                && (text.contains("partition") || (left.isEmpty() && replicas.isPresent()))) {
+            return withFewerPartitions();
+        }
+        if (replicas.isEmpty() && named.isEmpty() && (text.contains("replica") || left.isEmpty())) {
+            return Optional.of(new TopicCreationRequest(configs, Optional.of(USUAL_REPLICAS), partitions));
+        }
+        return named.or(() -> left.stream().findFirst()).map(this::without);
+    }
+
+    /** Returns the request with half of the partitions, or empty if it has only one. */
+    Optional<TopicCreationRequest> withFewerPartitions() {
+        return partitions > 1
+                ? Optional.of(new TopicCreationRequest(configs, replicas, partitions / 2))
+                : Optional.empty();
+    }
+
+    private TopicCreationRequest without(String setting) {
+        Map<String, String> fewer = new HashMap<>(configs);
+        fewer.remove(setting);
+        return new TopicCreationRequest(fewer, replicas, partitions);
+    }
+
+    /** Returns the settings of an earlier request that this one has given up. */
+    List<String> givenUp(TopicCreationRequest earlier) {
+        return DISPENSABLE.stream()
+                .filter(setting -> earlier.configs.containsKey(setting) && !configs.containsKey(setting))
+                .toList();
+    }
+
+    NewTopic toTopic(TopicSettings settings) {
+        return new NewTopic(settings.topic(), Optional.of(partitions), replicas).configs(configs);
+    }
+}

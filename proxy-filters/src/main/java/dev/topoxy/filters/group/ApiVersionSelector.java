@@ -1,0 +1,32 @@
+package dev.topoxy.filters.group;
+
+import dev.topoxy.core.filter.BrokerApis;
+import dev.topoxy.core.wire.ApiVersionRange;
+import java.util.Optional;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/** Selects the API versions that are sent to the broker and advertised to the client. */
+public final class ApiVersionSelector {
+
+    private ApiVersionSelector() {}
+
+    /**
+     * Returns the versions of an API to advertise. These are the broker's versions, and those up to
+     * {@code newestConverted} that the proxy converts to versions of the broker.
+     */
+    public static Optional<ApiVersionRange> offer(BrokerApis broker, ApiKeys api, int newestConverted) {
+        return broker.range(api)
+                .flatMap(ApiVersionRange.supported(api)::intersect)
+                .map(range -> ApiVersionRange.of(range.min(), Math.max(range.max(), newestConverted)));
+    }
+
+    /** Returns the newest version that the broker supports, up to {@code limit}. */
+    public static short newest(BrokerApis broker, ApiKeys api, int limit) {
+        return broker.range(api)
+                .flatMap(ApiVersionRange.of(0, limit)::intersect)
+                .map(ApiVersionRange::max)
+                .orElseThrow(() -> new UnsupportedVersionException(
+                        "the broker supports no version of " + api + " up to " + limit));
+    }
+}

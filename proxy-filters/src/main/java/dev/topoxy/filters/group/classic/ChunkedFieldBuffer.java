@@ -1,0 +1,49 @@
+package dev.topoxy.filters.group.classic;
+
+import io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * Collects the bytes of one field, such as a member's assignment in SyncGroup, while the chunks of its frame pass. It
+ * keeps at most 128 KiB. Of a larger field, it keeps the beginning and the last 12 bytes, because a Kafka Streams
+ * assignment ends with its error code and the time of the next rebalance.
+ */
+public final class ChunkedFieldBuffer {
+
+    /** Enough for the partitions and tasks of any one member. */
+    private static final int MAX_BYTES = 128 * 1024;
+
+    private static final int TAIL = MemberAssignment.TAIL_BYTES;
+    private static final byte[] NONE = {};
+
+    private byte[] bytes = NONE;
+    private int length;
+    private long received;
+
+    public void append(ByteBuf chunk, int from, int to) {
+        received += to - from;
+        int fitting = Math.min(to - from, MAX_BYTES - length);
+        if (length + fitting > bytes.length) {
+            bytes = Arrays.copyOf(bytes, Math.min(MAX_BYTES, Math.max(length + fitting, 2 * length)));
+        }
+        chunk.getBytes(from, bytes, length, fitting);
+        length += fitting;
+        int tail = Math.min(TAIL, to - from - fitting);
+        if (tail > 0) {
+            System.arraycopy(bytes, length - TAIL + tail, bytes, length - TAIL, TAIL - tail);
+            chunk.getBytes(to - tail, bytes, length - tail, tail);
+        }
+    }
+
+    /** Returns the field, unless some of its chunks were missed. The next chunk starts another one. */
+    public Optional<ByteBuffer> take(long fieldLength) {
+        Optional<ByteBuffer> field =
+                received == fieldLength ? Optional.of(ByteBuffer.wrap(bytes, 0, length)) : Optional.empty();
+        bytes = NONE;
+        length = 0;
+        received = 0;
+        return field;
+    }
+}

@@ -1,0 +1,402 @@
+package dev.topoxy.filters.topology.diff;
+
+import static dev.topoxy.filters.topology.diff.ChangeRule.InRollback.ACCEPTED;
+import static dev.topoxy.filters.topology.diff.ChangeRule.InRollback.REJECTED;
+import static dev.topoxy.filters.topology.diff.Consequence.Severity.IMPOSSIBLE;
+import static dev.topoxy.filters.topology.diff.Consequence.Severity.LOSS;
+
+import dev.topoxy.filters.topology.diff.Consequence.Severity;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The table of all topology changes that are not safe to deploy under the same application id. Each constant says when
+ * it applies, how serious it is, and whether it is accepted in a rollback to a version that has run before.
+ *
+ * <p>The texts of a constant are a title, the title for several cases, the reason, and the fix. In them, {@code %1$s}
+ * is the store or topic, and the other arguments are details.
+ */
+public enum ChangeRule {
+
+    // Kafka Streams would stop with an error.
+
+    /** The broker does not know an input topic of the new version. */
+    INPUT_MISSING(
+            IMPOSSIBLE,
+            REJECTED,
+            "%s does not exist",
+            "%d input topics do not exist",
+            "The new version reads this topic.",
+            "Create it before you deploy."),
+
+    /** Input topics that must be co-partitioned are not. */
+    JOINED_PARTITIONS_DIFFER(
+            IMPOSSIBLE,
+            REJECTED,
+            "Joined topics have different numbers of partitions",
+            "%d joins have topics with different numbers of partitions",
+            "%s. Kafka Streams would stop with an error.",
+            "Repartition one of the topics before the join."),
+
+    /** An existing changelog or repartition topic has another number of partitions than its tasks need. */
+    INTERNAL_PARTITIONS_DIFFER(
+            IMPOSSIBLE,
+            REJECTED,
+            "%s has the wrong number of partitions",
+            "%d internal topics have the wrong number of partitions",
+            "The new version needs %2$s partitions, and the topic has %3$s. Kafka Streams would stop with an error.",
+            "Keep the number of partitions, or give the store or repartition operator a new name."),
+
+    /** The group has classic members that are not stream threads, so they are no version of the application. */
+    OTHER_CONSUMERS(
+            IMPOSSIBLE,
+            REJECTED,
+            "The group belongs to plain consumers",
+            "Its members do not run Kafka Streams.",
+            "Stop them first, or use another application id."),
+
+    // A store keeps its name, and so its changelog, but the new version expects other data in it.
+
+    /** A generated name belongs to another operator: one in another place of the graph, or with other outputs. */
+    STORE_NAME_REUSED(
+            LOSS,
+            REJECTED,
+            "%s will contain the wrong data",
+            "%d stores will contain the wrong data",
+            "The name belonged to a different store. %2$s would restore the contents of that store.",
+            "Keep the order of the existing operators, and add new ones after them."),
+
+    /**
+     * On their way to a store, records pass other key-changing operators, repartition topics or stores than before, as
+     * when {@code groupByKey} becomes {@code groupBy}. See {@link RecordPaths}.
+     */
+    STORE_REKEYED(
+            LOSS,
+            REJECTED,
+            "%s may have other keys",
+            "%d stores may have other keys",
+            "Its records pass other key changes, repartition topics or stores than before, so it would mix old and"
+                    + " new entries.",
+            "Give the store a new name, or keep these steps."),
+
+    /** A store is filled from other topics, or also from one whose earlier records the application has consumed. */
+    STORE_FED_DIFFERENTLY(
+            LOSS,
+            REJECTED,
+            "%s will be fed from other topics",
+            "%d stores will be fed from other topics",
+            "It contains the records of %2$s, and the new version expects those of %3$s.",
+            "Give the store a new name, or keep its inputs."),
+
+    /** A processor with a name is in both versions, and feeds a store in only one of them. */
+    STORE_MOVED(
+            LOSS,
+            REJECTED,
+            "%s will be fed by another branch",
+            "%d stores will be fed by other branches",
+            "Both versions have %2$s, but the records of this store pass there in only one of them.",
+            "Give the store a new name, or keep it in its place."),
+
+    /** The application stops reading one of several inputs of a store. To start reading a further one is safe. */
+    STORE_LOSES_INPUT(
+            LOSS,
+            ACCEPTED,
+            "%s will lose an input",
+            "%d stores will lose an input",
+            "It contains the records of %2$s, and the new version only adds those of %3$s.",
+            "Give the store a new name, or keep its inputs."),
+
+    /** Generated names show that another operator of the DSL fills a store, such as a reduce instead of a count. */
+    STORE_OPERATOR_CHANGED(
+            LOSS,
+            REJECTED,
+            "%s will belong to another kind of operator",
+            "%d stores will belong to other kinds of operators",
+            "It contains the results of `%2$s`, and the new version expects those of `%3$s`.",
+            "Give the store a new name, or keep its operator."),
+
+    /** The {@code cleanup.policy} of a changelog changes. It differs for key-value stores, windows and joins. */
+    STORE_TYPE_CHANGED(
+            LOSS,
+            REJECTED,
+            "%s may be unreadable for its store",
+            "%d stores change their type",
+            "The new version needs `cleanup.policy=%2$s`, and the topic has `%3$s`. Usually the store now has another"
+                    + " type, for example with windows, and cannot read the old contents.",
+            "Give the store a new name."),
+
+    /**
+     * The {@code retention.ms} of a windowed aggregation or join changes. It is the only trace of the windows: by
+     * default their size or inactivity gap, plus the grace period, plus a day. So any change may mean other windows.
+     */
+    WINDOWS_CHANGED(
+            LOSS,
+            REJECTED,
+            "%s may have other windows",
+            "%d stores may have other windows",
+            "Its changelog needs `retention.ms=%2$s` instead of %3$s, so the size, type, grace period or retention of"
+                    + " the windows has changed. Windows of another size or type would be mixed with the old ones.",
+            "Give the store a new name, or keep its windows."),
+
+    /** Any other internal topic must keep records for longer than before, such as that of a versioned store. */
+    RETENTION_TOO_SHORT(
+            LOSS,
+            REJECTED,
+            "%s deletes records too early",
+            "%d topics delete records too early",
+            "The new version needs `%2$s=%3$s`, and the running version requested %4$s. A restored store would lack the"
+                    + " deleted records.",
+            "First change the topic, and then set `topology.changes` to `allow`."),
+
+    // The contents of a store are lost. Tables that are restored from their input topic are exempt.
+
+    /** The same operator has a store with another name, or with another generated number. */
+    STORE_RENAMED(
+            LOSS,
+            ACCEPTED,
+            "%s will start empty",
+            "%d stores get new names and will start empty",
+            "The contents of %2$s are not carried over, because the store has a new name.",
+            "Give the store its old name."),
+
+    /** No store of the new version corresponds to a running one. */
+    STORE_REMOVED(
+            LOSS,
+            ACCEPTED,
+            "%s will be removed",
+            "%d stores will be removed",
+            "The new version does not have this store. Its contents are lost.",
+            "Keep the store if you need its contents."),
+
+    /** Only topics are known, and the new version does not use the changelog of a running store. */
+    CHANGELOG_UNUSED(
+            LOSS,
+            ACCEPTED,
+            "%s will leave its contents behind",
+            "%d stores will leave their contents behind",
+            "The new version does not use the changelog topic of this store. The store was renamed or removed, or is no"
+                    + " longer logged.",
+            "Keep the store, its name and its logging if you need its contents."),
+
+    /** A store no longer has a changelog. */
+    CHANGELOG_REMOVED(
+            LOSS,
+            ACCEPTED,
+            "%s will lose its contents when a task moves",
+            "%d stores will lose their contents when a task moves",
+            "The new version writes no changelog topic for this store, so other instances cannot restore it.",
+            "Enable logging for the store."),
+
+    /** A store had no changelog of its own, and is now restored from one. */
+    CHANGELOG_ADDED(
+            LOSS,
+            ACCEPTED,
+            "%s will start empty",
+            "%d stores get a changelog and will start empty",
+            "The new version restores this store from the changelog topic %2$s, which the running version does not"
+                    + " write.",
+            "Keep the logging and `topology.optimization` of the running version."),
+
+    /** A changelog or repartition topic that only the new version uses exists already, and is not empty. */
+    LEFTOVER_RECORDS(
+            LOSS,
+            ACCEPTED,
+            "Records of an earlier version would be used again",
+            "The running version does not use these topics, but they are not empty: %s.",
+            "Unless the new version needs their contents, use new names, or see docs/risks.md#delete-a-topic."),
+
+    // Records that the running version has not processed when it stops are skipped or misread.
+
+    /** The name of a repartition topic belongs to another operator, or its records have other keys or origins. */
+    REPARTITION_NAME_REUSED(
+            LOSS,
+            REJECTED,
+            "%s will contain the wrong records",
+            "%d repartition topics will contain the wrong records",
+            "The name now belongs to another operator, which would process the records that the old version leaves in"
+                    + " the topic.",
+            "Keep the order of the existing operators, and add new ones after them."),
+
+    /** A repartition topic is renamed or removed. A rollback accepts this unless it feeds a result of both versions. */
+    REPARTITION_ABANDONED(
+            LOSS,
+            ACCEPTED,
+            "Records in %s will be skipped",
+            "Records in %d repartition topics will be skipped",
+            "The new version does not read this repartition topic. It skips the records that the old version has not"
+                    + " processed when it stops.",
+            "Keep the repartition topic and its name."),
+
+    /** No task reads an input topic any more. A rollback accepts this under the same condition. */
+    INPUT_REMOVED(
+            LOSS,
+            ACCEPTED,
+            "%s will no longer be processed",
+            "%d topics will no longer be processed",
+            "Records that the old version has not processed when it stops are skipped.",
+            "Keep reading the topic."),
+
+    /** No source has a pattern of the running version any more. Which topics it matched is unknown. */
+    PATTERN_CHANGED(
+            LOSS,
+            ACCEPTED,
+            "The pattern %s will no longer be read",
+            "%d patterns will no longer be read",
+            "Topics that only this pattern matches are no longer processed.",
+            "Keep the pattern, and read further topics with another source."),
+
+    // Too little is known to call a change safe.
+
+    /** A source of a changed topology has a pattern that its description does not contain. */
+    PATTERN_UNKNOWN(
+            LOSS,
+            REJECTED,
+            "Topic patterns cannot be compared",
+            "A source subscribes to a pattern, and its description does not contain it.",
+            "Compare two files with the output of Topology#describe()."),
+
+    /** The descriptions are too large to follow the records to each store. */
+    STORES_UNCHECKED(
+            LOSS,
+            REJECTED,
+            "The inputs of stores cannot be compared",
+            "The topologies have too many nodes.",
+            "Check yourself that all stores keep their keys and inputs."),
+
+    /** The broker does not describe the running version to the client. */
+    SETTINGS_UNKNOWN(
+            LOSS,
+            REJECTED,
+            "The settings of internal topics cannot be compared",
+            "The broker does not describe the running version to this client.",
+            "Allow the application to describe all topics of the running version."),
+
+    /** The broker does not describe the topics of the running version to anybody. */
+    NOT_INITIALIZED(
+            LOSS,
+            REJECTED,
+            "The internal topics of both versions cannot be compared",
+            "The broker has not initialized the running version, usually because a source topic is missing.",
+            "Create the source topics of the running version."),
+
+    /** Only topics are known, and both versions use an internal topic with a {@link GeneratedName}. */
+    GENERATED_NAMES_UNCHECKED(
+            LOSS,
+            REJECTED,
+            "Topics with generated names may have the wrong contents",
+            "A generated name, such as %s, can belong to a different operator in the new version. Without the"
+                    + " descriptions of both versions, this cannot be checked.",
+            "Use Kafka Streams 4.4 for both versions, or name all stores and repartition topics."),
+
+    /** Only topics are known, and the subtopology of a store reads other topics than before. */
+    STORE_INPUTS_UNCHECKED(
+            LOSS,
+            REJECTED,
+            "%s may have other keys or inputs",
+            "%d stores may have other keys or inputs",
+            "Its subtopology reads other topics than before. Without the descriptions of both versions, it is unknown"
+                    + " which of them feed the store.",
+            "Use Kafka Streams 4.4 for both versions, or give the store a new name."),
+
+    /** The changelogs of a classic version are unknown, and one of the new version does not exist. */
+    SWITCH_WITH_NEW_STORE(
+            LOSS,
+            REJECTED,
+            "%s may be a renamed store",
+            "%d stores may have been renamed",
+            "It has no changelog topic yet, and the stores of the running version are unknown.",
+            "Switch the protocol first, and change the topology afterwards."),
+
+    /** Like {@link #STORE_INPUTS_UNCHECKED}, for a running version that cannot push its description. */
+    SWITCH_WITH_OTHER_INPUTS(
+            LOSS,
+            REJECTED,
+            "%s may have other keys or inputs",
+            "%d stores may have other keys or inputs",
+            "Its subtopology reads other topics than before, and it is unknown which of them feed the store.",
+            "Switch the protocol first, and change the topology afterwards."),
+
+    /** Like {@link #GENERATED_NAMES_UNCHECKED}, for a running version that cannot push its description. */
+    SWITCH_WITH_GENERATED_NAMES(
+            LOSS,
+            REJECTED,
+            "Topics with generated names may have the wrong contents",
+            "The topology has changed, so a generated name, such as %s, can belong to a different operator.",
+            "Switch the protocol first, and change the topology afterwards."),
+
+    /** Only topics are known, and there are too many of them. */
+    TOO_LARGE(
+            LOSS,
+            REJECTED,
+            "The topologies are too large to compare",
+            "Without the descriptions of both versions, each may have at most %s topics and subtopologies.",
+            "Use Kafka Streams 4.4 for both versions.");
+
+    /** What a rollback to a version that has run does about a rule. */
+    enum InRollback {
+        ACCEPTED,
+        REJECTED
+    }
+
+    private final Severity severity;
+    private final InRollback inRollback;
+    private final String title;
+    private final String titleOfSeveral;
+    private final String reason;
+    private final String fix;
+
+    /** Creates a rule that a change can break only once. */
+    ChangeRule(Severity severity, InRollback inRollback, String title, String reason, String fix) {
+        this(severity, inRollback, title, title, reason, fix);
+    }
+
+    ChangeRule(
+            Severity severity, InRollback inRollback, String title, String titleOfSeveral, String reason, String fix) {
+        this.severity = severity;
+        this.inRollback = inRollback;
+        this.title = title;
+        this.titleOfSeveral = titleOfSeveral;
+        this.reason = reason;
+        this.fix = fix;
+    }
+
+    /** Returns the consequence for a store. The details are escaped text. */
+    public Consequence ofStore(String store, String... details) {
+        return of(named(store, details)).withStores(List.of(store));
+    }
+
+    /** Returns the consequence for a topic. The details are escaped text. */
+    Consequence ofTopic(String topic, String... details) {
+        return of(named(topic, details)).withTopics(List.of(topic));
+    }
+
+    /** Returns a consequence whose title names nothing. The details are escaped text. */
+    public Consequence of(String... details) {
+        return new Consequence(
+                severity,
+                title.formatted((Object[]) details),
+                reason.formatted((Object[]) details) + " " + fix,
+                Optional.of(this),
+                List.of(),
+                List.of(),
+                Optional.empty());
+    }
+
+    private static String[] named(String name, String... details) {
+        return Stream.concat(Stream.of(Consequence.name(name)), Stream.of(details))
+                .toArray(String[]::new);
+    }
+
+    boolean isAcceptedInRollback() {
+        return inRollback == ACCEPTED;
+    }
+
+    String titleOfSeveral(int count) {
+        return titleOfSeveral.formatted(count);
+    }
+
+    String fix() {
+        return fix;
+    }
+}

@@ -1,0 +1,89 @@
+package dev.topoxy.filters.topology.diff;
+
+import dev.topoxy.filters.topology.diff.NodeChanges.NodeKind;
+import dev.topoxy.filters.topology.diff.TopologyGraph.Vertex;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Recognizes the operators of the Streams DSL by the names of topology nodes: which nodes change keys, and which write
+ * to a store. This mostly depends on generated names, such as {@code KSTREAM-MAP-0000000007}. A name that the
+ * application has chosen usually does not show the operator.
+ */
+final class DslOperators {
+
+    private static final Set<String> KEY_CHANGING =
+            Set.of("KSTREAM-KEY-SELECT-#", "KSTREAM-MAP-#", "KSTREAM-FLATMAP-#", "KTABLE-SELECT-#");
+
+    /** Operators that fill a store. Other operators that are connected to it only look up records. */
+    private static final Set<String> MATERIALIZING = Set.of(
+            "KSTREAM-AGGREGATE-#",
+            "KSTREAM-REDUCE-#",
+            "KSTREAM-TOTABLE-#",
+            "KSTREAM-WINDOWED-#",
+            "KTABLE-AGGREGATE-#",
+            "KTABLE-REDUCE-#",
+            "KTABLE-SOURCE-#",
+            "COGROUPKSTREAM-AGGREGATE-#");
+
+    private static final Set<String> JOINS = Set.of(
+            "KSTREAM-JOIN-#",
+            "KSTREAM-LEFTJOIN-#",
+            "KSTREAM-JOINTHIS-#",
+            "KSTREAM-JOINOTHER-#",
+            "KTABLE-JOINTHIS-#",
+            "KTABLE-JOINOTHER-#");
+
+    /** What Kafka Streams appends to the name of a join for its two sides. */
+    private static final List<String> JOIN_SUFFIXES = List.of("-this-join", "-other-join", "-join-this", "-join-other");
+
+    private DslOperators() {}
+
+    static boolean changesKeys(Vertex vertex) {
+        if (vertex.name.generated()) {
+            return KEY_CHANGING.contains(vertex.name.role());
+        }
+        // A groupBy with a name passes it on to its repartition topic.
+        String repartition = vertex.name.text() + "-repartition-";
+        return vertex.kind == NodeKind.PROCESSOR
+                && vertex.successors.stream().anyMatch(next -> next.name.text().startsWith(repartition));
+    }
+
+    /** Returns whether the name of a node shows what it puts into its store. */
+    static boolean hasKnownContents(Vertex vertex) {
+        return MATERIALIZING.contains(vertex.name.role());
+    }
+
+    /** Returns the nodes that may write to each local store, in the order of the description. No list is empty. */
+    static Map<String, List<Vertex>> writers(TopologyGraph graph) {
+        Map<String, List<Vertex>> users = new LinkedHashMap<>();
+        for (Vertex vertex : graph.vertices) {
+            if (!vertex.isGlobal()) {
+                vertex.stores.forEach(store -> users.computeIfAbsent(store, unknown -> new ArrayList<>())
+                        .add(vertex));
+            }
+        }
+        users.replaceAll((store, all) -> Stream.of(
+                        all.stream().filter(DslOperators::materializes).toList(),
+                        all.stream().filter(vertex -> !joins(vertex)).toList())
+                .filter(writers -> !writers.isEmpty())
+                .findFirst()
+                .orElse(all));
+        return users;
+    }
+
+    private static boolean materializes(Vertex vertex) {
+        // The source of a table with a name is called after it.
+        return hasKnownContents(vertex)
+                || (vertex.predecessors.size() == 1
+                        && vertex.predecessors.get(0).name.text().equals(vertex.name.text() + "-source"));
+    }
+
+    private static boolean joins(Vertex vertex) {
+        return JOINS.contains(vertex.name.role()) || JOIN_SUFFIXES.stream().anyMatch(vertex.name.text()::endsWith);
+    }
+}

@@ -1,0 +1,142 @@
+package dev.topoxy.filters.topology.diff;
+
+import static dev.topoxy.filters.topology.diff.Consequence.names;
+
+import dev.topoxy.filters.topology.diff.Consequence.Severity;
+import dev.topoxy.filters.topology.diff.NodeChanges.NodeKind;
+import dev.topoxy.filters.topology.diff.TopologyGraph.Vertex;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Checks whether a state store that keeps its name in a new topology is still filled with the same kind of records. It
+ * compares the store's input topics, the key changes on the way to it, and the operator that writes it. If one of these
+ * differs, the store may mix old and new entries.
+ */
+final class StoreInputComparison {
+
+    /** Limits the time, which is quadratic at worst. Topologies with about 5,000 nodes stay below it. */
+    private static final long MAX_WORK = 100_000_000;
+
+    private final TopologyGraph before;
+    private final TopologyGraph after;
+    private final NodeMatcher nodes;
+    private final Set<String> runningInputs;
+    private final RecordPaths pathsBefore;
+    private final RecordPaths pathsAfter;
+
+    private StoreInputComparison(TopologyGraph before, TopologyGraph after, NodeMatcher nodes) {
+        this.before = before;
+        this.after = after;
+        this.nodes = nodes;
+        runningInputs = before.inputs(before.vertices);
+        Set<String> common = after.inputs(after.vertices);
+        common.retainAll(runningInputs);
+        pathsBefore = new RecordPaths(before, after, nodes::after, common);
+        pathsAfter = new RecordPaths(after, before, nodes::before, common);
+    }
+
+    /** Returns what changes for local stores that both versions have. */
+    static List<Consequence> compare(TopologyGraph before, TopologyGraph after, NodeMatcher nodes, Set<String> stores) {
+        if (stores.isEmpty() || before == after) {
+            return List.of();
+        }
+        if (Math.max(work(before, stores), work(after, stores)) > MAX_WORK) {
+            return List.of(ChangeRule.STORES_UNCHECKED.of());
+        }
+        StoreInputComparison contents = new StoreInputComparison(before, after, nodes);
+        return stores.stream()
+                .flatMap(store -> contents.compare(store).stream())
+                .toList();
+    }
+
+    /** Returns an upper bound: each store and each node may need a search of the whole graph. */
+    private static long work(TopologyGraph graph, Set<String> stores) {
+        long size = graph.vertices.stream()
+                .mapToLong(vertex -> 1L + vertex.successors.size() + vertex.topics.size())
+                .sum();
+        return size * (graph.vertices.size() + stores.size());
+    }
+
+    private Optional<Consequence> compare(String store) {
+        List<Vertex> oldWriters = before.writers(store);
+        List<Vertex> newWriters = after.writers(store);
+        Set<String> oldInputs = before.inputs(oldWriters);
+        Set<String> newInputs = after.inputs(newWriters);
+        boolean sameWay = pathsBefore.of(oldWriters) == pathsAfter.of(newWriters);
+        boolean losesInputs = !newInputs.containsAll(oldInputs);
+        // A topic that is new to the application is read from its start. Others continue at their committed offsets.
+        boolean missesRecords =
+                newInputs.stream().anyMatch(topic -> !oldInputs.contains(topic) && runningInputs.contains(topic));
+        if (missesRecords || (losesInputs && (!sameWay || Collections.disjoint(oldInputs, newInputs)))) {
+            return Optional.of(ChangeRule.STORE_FED_DIFFERENTLY.ofStore(store, names(oldInputs), names(newInputs)));
+        }
+        if (!sameWay) {
+            return Optional.of(ChangeRule.STORE_REKEYED.ofStore(store));
+        }
+        Set<String> moved = movedAway(before, oldWriters, after, newWriters, nodes::after);
+        moved.addAll(movedAway(after, newWriters, before, oldWriters, nodes::before));
+        if (!moved.isEmpty()) {
+            return Optional.of(ChangeRule.STORE_MOVED.ofStore(store, names(moved)));
+        }
+        Set<String> oldOperators = operators(oldWriters);
+        Set<String> newOperators = operators(newWriters);
+        if (!oldOperators.isEmpty() && !newOperators.isEmpty() && Collections.disjoint(oldOperators, newOperators)) {
+            return Optional.of(ChangeRule.STORE_OPERATOR_CHANGED.ofStore(
+                    store, String.join(", ", oldOperators), String.join(", ", newOperators)));
+        }
+        if (losesInputs) {
+            return Optional.of(ChangeRule.STORE_LOSES_INPUT.ofStore(store, names(oldInputs), names(newInputs)));
+        }
+        return hasUnmatchedProcessor(before, oldWriters, nodes::after)
+                        || hasUnmatchedProcessor(after, newWriters, nodes::before)
+                ? Optional.of(otherProcessing(store))
+                : Optional.empty();
+    }
+
+    /** Returns the processors with names that feed a store in one graph, and are elsewhere in the other. */
+    private static Set<String> movedAway(
+            TopologyGraph graph,
+            List<Vertex> writers,
+            TopologyGraph other,
+            List<Vertex> otherWriters,
+            Function<Vertex, Optional<Vertex>> matchOf) {
+        Set<Vertex> stillFeeding = new HashSet<>(other.reach(otherWriters, other::upstream));
+        return graph.reach(writers, graph::upstream).stream()
+                .filter(vertex -> vertex.kind == NodeKind.PROCESSOR && !vertex.name.generated())
+                .flatMap(vertex -> matchOf.apply(vertex).filter(match -> match.name.equals(vertex.name)).stream())
+                .filter(match -> !stillFeeding.contains(match))
+                .map(match -> match.name.text())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Returns the operations of the DSL that generated names show. */
+    private static Set<String> operators(List<Vertex> writers) {
+        return writers.stream()
+                .filter(DslOperators::hasKnownContents)
+                .map(vertex -> ShortName.ofOperator(vertex.name))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static boolean hasUnmatchedProcessor(
+            TopologyGraph graph, List<Vertex> writers, Function<Vertex, Optional<Vertex>> matchOf) {
+        return graph.reach(writers, graph::upstream).stream()
+                .anyMatch(vertex ->
+                        vertex.topics.isEmpty() && matchOf.apply(vertex).isEmpty());
+    }
+
+    private static Consequence otherProcessing(String store) {
+        return new Consequence(
+                        Severity.INFO,
+                        "The operators before " + Consequence.name(store) + " change",
+                        "The store keeps what the running version has computed. Only new records are processed in the"
+                                + " new way.")
+                .withStores(List.of(store));
+    }
+}

@@ -1,0 +1,210 @@
+package dev.topoxy.monitor;
+
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.group.GroupKind;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.monitor.limit.MonitorHeapParts;
+import dev.topoxy.monitor.model.application.ActivityLog;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.application.LagHistories;
+import dev.topoxy.monitor.model.application.RestoreAssessment;
+import dev.topoxy.monitor.model.application.SiblingGroups;
+import dev.topoxy.monitor.model.application.TrafficSource;
+import dev.topoxy.monitor.model.application.WaitSource;
+import dev.topoxy.monitor.model.discovery.DiscoveredGroup;
+import dev.topoxy.monitor.model.member.MemberLog;
+import dev.topoxy.monitor.model.offset.GroupOffsets;
+import dev.topoxy.monitor.model.progress.ClusterOffsets;
+import dev.topoxy.monitor.model.progress.OffsetSources;
+import dev.topoxy.monitor.model.restore.ChangelogReader;
+import dev.topoxy.monitor.model.restore.Restores;
+import dev.topoxy.monitor.observe.group.Membership;
+import dev.topoxy.monitor.observe.offset.ObservedOffsets;
+import dev.topoxy.monitor.observe.telemetry.MetricsHistory;
+import dev.topoxy.monitor.share.fleet.Fleet;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Lists the applications of a cluster, and collects all that is known about one of them in an immutable
+ * {@link Application}. The data comes from the proxies, or from the brokers for a discovered application, which uses no
+ * proxy. Only the diagnosis uses this class, while another thread may replace its sources.
+ */
+final class ApplicationSnapshots {
+
+    record Snapshot(Application application, Verdict.Visibility visibility) {}
+
+    private final Fleet fleet;
+    private final TrafficSource traffic;
+    private final WaitSource waits;
+    private final ClusterOffsets offsets;
+    private final MemberLog memberLog;
+    private final LagHistories lags;
+    private final SiblingGroups siblings;
+    private final ActivityLog activity;
+    private final HeapShare share;
+    private final HeapShare telemetryShare;
+    private final ModelClock clock;
+    private final Instant startedAt;
+    private volatile ApplicationSources sources;
+
+    ApplicationSnapshots(
+            ApplicationSources sources,
+            Fleet fleet,
+            TrafficSource traffic,
+            WaitSource waits,
+            ClusterOffsets offsets,
+            HeapShare share,
+            HeapShare telemetryShare,
+            ModelClock clock) {
+        this.sources = sources;
+        this.fleet = fleet;
+        this.traffic = traffic;
+        this.waits = waits;
+        this.offsets = offsets;
+        this.share = share;
+        this.telemetryShare = telemetryShare;
+        this.clock = clock;
+        startedAt = clock.instant();
+        memberLog = new MemberLog(fleet, share, clock);
+        siblings = new SiblingGroups(share.part(MonitorHeapParts.RESTARTS), clock::nanoTime);
+        lags = new LagHistories(share.part(MonitorHeapParts.LAG_HISTORY), clock);
+        activity = new ActivityLog(telemetryShare.part(MonitorHeapParts.ACTIVITY), clock::nanoTime);
+    }
+
+    ApplicationSources sources() {
+        return sources;
+    }
+
+    /** Replaces the sources. The past of the applications is kept. */
+    void use(ApplicationSources next) {
+        sources = next;
+    }
+
+    Instant startedAt() {
+        return startedAt;
+    }
+
+    Fleet fleet() {
+        return fleet;
+    }
+
+    ClusterOffsets offsets() {
+        return offsets;
+    }
+
+    Verdicts.Overview overview() {
+        return new Verdicts.Overview(
+                fleet.whyGroupsAreMissing().or(fleet::whyGroupsAreUnobserved),
+                sources.discovered().gaps(),
+                traffic.rejectedClients());
+    }
+
+    /** Returns the applications of which more is known than a stored description, in a new set. */
+    Set<String> observedNames() {
+        Set<String> names = new HashSet<>(sources.metrics().groupIds());
+        names.addAll(fleet.groupIds());
+        names.addAll(offsets.groupIds());
+        names.addAll(waits.loadingGroupIds());
+        names.addAll(sources.discovered().ids());
+        return names;
+    }
+
+    /** Returns how much this proxy sees of an application. */
+    Verdict.Visibility visibility(Application application, GroupOffsets here) {
+        String name = application.name();
+        return new Verdict.Visibility(
+                fleet.follows(name),
+                offsets.isOnlyListed(name),
+                exportsAsDiscovered(application) ? application.offsets() : here,
+                fleet.whyMembersAreMissing(name),
+                MissingMetrics.reason(application, sources.metrics(), startedAt, share, telemetryShare));
+    }
+
+    /** This proxy only exports the lag of a discovered application if no other proxy has its offsets. */
+    private boolean exportsAsDiscovered(Application application) {
+        return sources.exportsDiscovered()
+                && application.discovered().isPresent()
+                && offsets.isUnknownToOthers(application.name());
+    }
+
+    /** Returns whether more is known about an application than its name, and it has not been deleted. */
+    boolean exists(Application application) {
+        return !isDeleted(application.name())
+                && (application.reported().isPresent()
+                        || !application.membership().equals(Membership.NONE)
+                        || !application.offsets().partitions().isEmpty()
+                        || !application.restores().equals(Restores.NONE)
+                        || sources.catalog().group(application.name()).isPresent());
+    }
+
+    /** Returns whether the brokers no longer have a group, so that its former members do not matter. */
+    boolean isDeleted(String name) {
+        return offsets.isDeleted(name)
+                && fleet.membership(name).members().isEmpty()
+                && waits.readers(name).readers().stream().noneMatch(ChangelogReader::isOpen)
+                && sources.discovered().find(name).isEmpty();
+    }
+
+    /** Returns why facts about an application may have been dropped, and what to do. */
+    Optional<String> shortage(String name) {
+        return share.shortage().or(() -> offsets.shortage(name));
+    }
+
+    /** Returns why members of a group may have been dropped, and what to do. */
+    Optional<String> whyMembersUnknown(String name) {
+        if (share.isFull()) {
+            return share.shortage();
+        }
+        return share.part(MonitorHeapParts.SUMMARIES)
+                .shortage()
+                .or(() -> fleet.groups()
+                        .shortage(name)
+                        .filter(any -> !fleet.membership(name).kind().equals(Optional.of(GroupKind.STREAMS))));
+    }
+
+    /** Adds the present to the past of an application, and returns a snapshot. */
+    Snapshot advance(String name) {
+        Membership membership = fleet.membership(name);
+        OffsetSources seen = offsets.sources(name);
+        traffic.learnMembers(name, membership);
+        Application application = take(name, membership, seen);
+        lags.record(application);
+        siblings.record(application);
+        return new Snapshot(application, visibility(application, offsets.here(application, seen)));
+    }
+
+    /** Takes a snapshot. The states of partitions and then the activities come last, because they depend on the other facts. */
+    private Application take(String name, Membership membership, OffsetSources seen) {
+        ApplicationSources from = sources;
+        Optional<MetricsHistory> reported = from.metrics().history(name);
+        Optional<DiscoveredGroup> discovered = from.discovered().find(name);
+        Application.Builder builder = Application.builder(name, clock.instant().truncatedTo(ChronoUnit.SECONDS))
+                .observed(fleet.observed(name))
+                .membership(discovered
+                        .map(DiscoveredGroup::membership)
+                        .orElseGet(() -> isDeleted(name) ? Membership.NONE : membership))
+                .reported(from.metrics().current(name))
+                .history(lags.lastHour(name, reported).or(() -> reported))
+                .deployment(from.catalog().deployment(name))
+                .topology(from.catalog().topologyState(name))
+                .memberHistory(memberLog.update(name, membership))
+                .topicUse(traffic.topicUse(name))
+                .errors(traffic.errors(name))
+                .obstacles(waits.obstacles(name))
+                .discovered(discovered)
+                .siblingSeenAt(siblings.lastSeen(name))
+                .declaredLimits(from.declaredLimits().of(name));
+        builder.restores(RestoreAssessment.of(builder.build(), waits.readers(name), seen.merged()::partitions));
+        Application known = builder.build();
+        Optional<ObservedOffsets> polled =
+                discovered.map(any -> from.discovered().offsets(name));
+
+        builder.offsets(offsets.update(known, seen, polled)).positionHistory(offsets.positionHistory(name));
+        return builder.activity(activity.update(builder.build(), waits.waits(name)))
+                .build();
+    }
+}

@@ -1,0 +1,146 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
+import dev.topoxy.monitor.observe.traffic.ClientRole;
+import dev.topoxy.monitor.observe.traffic.Failure;
+import dev.topoxy.monitor.observe.traffic.TopicUse;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Finds the reasons why a Streams group gets no tasks, such as a missing source topic. They come as statuses in the
+ * heartbeat responses of the streams protocol, or as errors in the assignments of the classic protocol. If a broker
+ * words a status differently than expected, its text is quoted.
+ */
+record AssignmentStatusDiagnosis(Application application, Failure status) {
+
+    private static final Pattern MISSING =
+            Pattern.compile("Source topics (.+?)(?: and \\d+ additional topics)? are missing");
+    private static final Pattern UNAUTHORIZED = Pattern.compile("Unauthorized to CREATE on topics (.+?)\\.?$");
+    private static final Pattern COUNTS =
+            Pattern.compile("topic (\\S+) has different number of partitions: expected (\\d{1,9}), found (\\d{1,9})");
+
+    /** Returns the problem for a failure of the operation {@code ASSIGNMENT}, if it is one. */
+    static Optional<Problem> of(Application application, Failure status) {
+        return status.succeededSince()
+                ? Optional.empty()
+                : new AssignmentStatusDiagnosis(application, status).problem();
+    }
+
+    /** Returns whether a status says that the application may not create its internal topics. */
+    static boolean deniesCreation(Failure status) {
+        return UNAUTHORIZED.matcher(status.message()).find();
+    }
+
+    private Optional<Problem> problem() {
+        return switch (status.error()) {
+            case "MISSING_SOURCE_TOPICS" -> missingSource();
+            case "INCORRECTLY_PARTITIONED_TOPICS" -> Optional.of(wrongPartitions());
+            case "MISSING_INTERNAL_TOPICS" -> missingInternal();
+            case "ASSIGNMENT_FAILED" ->
+                Optional.of(problem(
+                        Kind.INSTANCE_FAILED,
+                        "The tasks could not be assigned",
+                        "The instance that leads the group has failed to compute an assignment. Its log has"
+                                + " the exception."));
+            case "SHUTDOWN_APPLICATION" ->
+                Optional.of(problem(
+                        Kind.INSTANCE_FAILED,
+                        "An instance has shut down the whole application",
+                        "Its uncaught exception handler chose SHUTDOWN_APPLICATION. Find the exception in its log,"
+                                + " stop all instances, and start them again." + ErrorText.quoted(status.message())));
+            default -> Optional.empty();
+        };
+    }
+
+    private Optional<Problem> missingSource() {
+        // The classic protocol has no text, and its members stop at once.
+        boolean classic = status.message().isEmpty();
+        if (!classic
+                && !DiagnosisTimeouts.ATTEMPT.isOverAfter(application.observed().since(status.since()))) {
+            return Optional.empty();
+        }
+        Matcher named = MISSING.matcher(status.message());
+        List<String> topics = named.find() ? List.of(named.group(1).split(", ")) : unknownInputs();
+        String advice = "Create it or correct its name, and restart the application if it has stopped.";
+        if (topics.isEmpty()) {
+            return Optional.of(problem(
+                    Kind.TOPIC_MISSING, "An input topic does not exist", advice + ErrorText.quoted(status.message())));
+        }
+        String title = topics.size() == 1
+                ? "Input topic " + topics.get(0) + " does not exist"
+                : "Input topics " + HumanReadable.names(topics) + " do not exist";
+        String text = "No task runs while an input is missing. " + advice;
+        return Optional.of(Problem.of(Kind.TOPIC_MISSING, topics.get(0), title, text, status.first())
+                .inTopic(topics.get(0)));
+    }
+
+    /** Returns the inputs that brokers did not know. If that has not passed here, those that they have never described. */
+    private List<String> unknownInputs() {
+        List<String> unknown = application.errors().failures().stream()
+                .filter(failure -> failure.error().equals("UNKNOWN_TOPIC_OR_PARTITION")
+                        && failure.source().role() == ClientRole.CONSUMER
+                        && !failure.succeededSince()
+                        && ErrorState.of(application, failure) != ErrorState.OVER)
+                .map(Failure::topic)
+                .toList();
+        TopicUse use = application.topicUse();
+        List<String> candidates = unknown.isEmpty() && !use.sizes().isEmpty()
+                ? use.topics(TopicUse.Kind.SUBSCRIBED).stream()
+                        .filter(topic -> use.size(topic).isEmpty())
+                        .toList()
+                : unknown;
+        return candidates.stream()
+                .filter(topic -> !application.isInternal(topic))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private Problem wrongPartitions() {
+        Matcher counts = COUNTS.matcher(status.message());
+        if (counts.find()) {
+            return PartitionCountDiagnosis.tooFew(
+                    application, counts.group(1), Integer.parseInt(counts.group(3)), counts.group(2), status.first());
+        }
+        return problem(
+                Kind.PARTITION_MISMATCH,
+                "Topics have different numbers of partitions",
+                PartitionCountDiagnosis.JOIN_ADVICE + ErrorText.quoted(status.message()));
+    }
+
+    private Optional<Problem> missingInternal() {
+        Matcher denied = UNAUTHORIZED.matcher(status.message());
+        if (denied.find()) {
+            List<String> topics = List.of(denied.group(1).split(", "));
+            BrokerUser user = new BrokerUser(status.source().user());
+            Problem problem = problem(
+                    Kind.ACCESS_DENIED,
+                    user.subject() + " may not create " + (topics.size() == 1 ? "topic " : "topics ")
+                            + HumanReadable.names(topics),
+                    "No task runs until the internal topics exist. Allow the application to create, read and write them.");
+            return Optional.of(problem.inTopic(topics.get(0)));
+        }
+        // Every first start has this status for a moment.
+        boolean failed = status.message().contains("Creation failed");
+        if (!(failed ? DiagnosisTimeouts.TRANSIENT : DiagnosisTimeouts.OUTAGE)
+                .hasPassed(status.since(), status.last())) {
+            return Optional.empty();
+        }
+        return Optional.of(problem(
+                Kind.REQUEST_REJECTED,
+                "The brokers do not create the internal topics",
+                "No task runs until they exist. Check that `replication.factor` and the `topic.*` settings fit the"
+                        + " cluster."
+                        + ErrorText.quoted(status.message())));
+    }
+
+    private Problem problem(Kind kind, String title, String text) {
+        return Problem.of(kind, status.error(), title, text, status.first());
+    }
+}

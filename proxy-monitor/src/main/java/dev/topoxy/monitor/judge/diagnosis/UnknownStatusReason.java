@@ -1,0 +1,110 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.member.MemberState;
+import dev.topoxy.monitor.model.offset.GroupOffsets;
+import dev.topoxy.monitor.model.offset.PartitionOffsets;
+import dev.topoxy.monitor.model.offset.PartitionState;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Explains why an application without a problem is not known to be healthy. */
+public final class UnknownStatusReason {
+    private UnknownStatusReason() {}
+
+    /** Returns the reason, as sentences for the user. */
+    public static String reason(Application application) {
+        GroupOffsets offsets = application.offsets();
+        return obstacle(application, offsets)
+                .or(() -> notCurrent(offsets))
+                .or(offsets::whyUnknown)
+                .orElse(
+                        offsets.partitions().isEmpty()
+                                ? "Topoxy does not know yet which partitions the application reads."
+                                : "Topoxy has not confirmed yet that all partitions are current.");
+    }
+
+    /** Returns what evidently keeps the application from reading some partitions, or Topoxy from seeing that. */
+    static Optional<String> obstacle(Application application, GroupOffsets partitions) {
+        if (application.hasRecentGap()) {
+            return application
+                    .observed()
+                    .whyIncomplete()
+                    .or(() -> Optional.of("A proxy was paused, and Topoxy is catching up."));
+        } else if (!partitions.in(PartitionState.RESTORING).isEmpty()
+                || application.restores().isStarting()) {
+            return Optional.of("Restoring state.");
+        }
+        return noMember(application)
+                .or(() -> Stream.of(rebalance(application), silence(application))
+                        .flatMap(Optional::stream)
+                        .reduce((one, next) -> one + " " + next));
+    }
+
+    private static Optional<String> rebalance(Application application) {
+        return members(application, MemberState.JOINING)
+                .flatMap(member -> member.joiningSince().stream())
+                .min(Comparator.naturalOrder())
+                .map(since ->
+                        "Rebalancing for " + HumanReadable.duration(Duration.between(since, application.time())) + ".");
+    }
+
+    private static Optional<String> silence(Application application) {
+        return members(application, MemberState.SILENT)
+                .min(Comparator.comparing(Member::lastSeen))
+                .map(member -> member.instance() + " has sent no heartbeat for "
+                        + HumanReadable.duration(Duration.between(member.lastSeen(), application.time()))
+                        + ", and the group waits for it until its session.timeout.ms is over.");
+    }
+
+    private static Stream<Member> members(Application application, MemberState state) {
+        return application.membership().members().stream().filter(member -> application.stateOf(member) == state);
+    }
+
+    private static Optional<String> noMember(Application application) {
+        if (application.hasLiveReaders()) {
+            return Optional.empty();
+        } else if (application.offsets().runsElsewhere()
+                && application.membership().members().isEmpty()) {
+            return Optional.of("The group is active at the brokers, but not here. Its instances may bypass Topoxy.");
+        } else if (ApplicationState.of(application) == ApplicationState.OFFSETS_ONLY) {
+            return Optional.of(
+                    "Topoxy has seen commits, but no consumer. A tool such as MirrorMaker may set the offsets.");
+        }
+        String silence =
+                application.membership().members().isEmpty() ? "No member is known to run." : "All members are silent.";
+        return Optional.of(silence
+                + new ApplicationAssessment(application)
+                        .brokerWait()
+                        .map(wait -> " " + wait.advice())
+                        .orElse(""));
+    }
+
+    private static Optional<String> notCurrent(GroupOffsets offsets) {
+        String states = offsets.only(each -> !each.isKeepingUp()).byState().entrySet().stream()
+                .map(each -> clause(each.getValue(), each.getKey()))
+                .collect(Collectors.joining("; "));
+        String why = offsets.in(PartitionState.UNKNOWN).stream()
+                .flatMap(each -> each.whyUnknown().stream())
+                .findFirst()
+                .map(reason -> " " + reason)
+                .orElse("");
+        return states.isEmpty()
+                ? Optional.empty()
+                : Optional.of("Not all partitions are current: " + states + "." + why);
+    }
+
+    private static String clause(List<PartitionOffsets> partitions, PartitionState state) {
+        return HumanReadable.names(
+                        partitions.stream().map(each -> each.name().toString()).toList())
+                + (partitions.size() == 1 ? " is " : " are ")
+                + state.name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,164 @@
+package dev.topoxy.monitor.judge.risk;
+
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.monitor.judge.risk.UncheckedRisks.Cause;
+import dev.topoxy.monitor.observe.offset.BrokerQueries;
+import dev.topoxy.monitor.observe.offset.BrokerQueries.Answers;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+
+/**
+ * Caches the brokers' answers to one kind of query, such as the settings of topics, and decides when to ask again. One
+ * thread asks, while others read.
+ *
+ * @param <V> the answer for one topic or group, or for the cluster
+ */
+final class BrokerAnswerCache<V> {
+
+    /** Brokers log each request that they deny. */
+    private static final Duration AFTER_DENIAL = Duration.ofMinutes(5);
+
+    private static final Duration AFTER_FAILURE = Duration.ofSeconds(30);
+
+    /** Answers that expire within this time are renewed together. */
+    private static final Duration BETWEEN_RENEWALS = Duration.ofSeconds(10);
+
+    /** With more answers than this, they take turns, so that the load on the brokers has a limit. */
+    private static final int MAX_RENEWALS = 500;
+
+    /** An answer that nobody has renewed belongs to an application that is gone, or is too old to be shown. */
+    private static final Duration EXPIRY = Duration.ofHours(1);
+
+    private record Entry<V>(BrokerAnswer<V> fact, long askedAt) {}
+
+    private final String subject;
+    private final String right;
+    private final HeapShare share;
+    private final Supplier<Optional<String>> whyUnavailable;
+    private final ModelClock clock;
+    private final BoundedMap<String, Entry<V>> entries;
+    private long renewedAt;
+
+    /**
+     * Creates an empty cache.
+     *
+     * @param subject what is asked for, such as "the settings of topics"
+     * @param right the right that this takes
+     */
+    BrokerAnswerCache(String subject, String right, BrokerQueries queries, HeapShare share, ModelClock clock) {
+        this.subject = subject;
+        this.right = right;
+        this.share = share;
+        this.whyUnavailable = queries::whyUnavailable;
+        this.clock = clock;
+        entries = new BoundedMap<>(share, EXPIRY, clock::nanoTime);
+        renewedAt = clock.nanoTime() - BETWEEN_RENEWALS.toNanos();
+    }
+
+    BrokerAnswer<V> get(String key) {
+        Entry<V> entry = entries.get(key);
+        return entry != null
+                ? entry.fact
+                : new BrokerAnswer.Unknown<>(whyUnavailable
+                        .get()
+                        .or(share::shortage)
+                        .map(reason -> BrokerAnswer.Why.of(Cause.UNANSWERED, reason))
+                        .orElse(BrokerAnswer.Why.of(Cause.PENDING, "Topoxy has not asked the brokers yet.")));
+    }
+
+    /**
+     * Asks for the keys that are new, and for those whose answer has expired. Blocks if there are any.
+     *
+     * @param validFor returns for how long the answer for a key is used
+     */
+    void update(
+            Collection<String> keys,
+            Function<String, Duration> validFor,
+            Function<Set<String>, Answers<String, V>> ask) {
+        long now = clock.nanoTime();
+        boolean isFull = share.shortage().isPresent();
+        Set<String> due = new HashSet<>();
+        Map<String, Long> overdue = new HashMap<>();
+        for (String key : keys) {
+            Entry<V> entry = entries.get(key);
+            if (entry != null) {
+                overdue.put(
+                        key,
+                        now
+                                - entry.askedAt
+                                - lifetime(entry.fact, validFor.apply(key)).toNanos());
+            } else if (!isFull) {
+                due.add(key);
+            }
+        }
+        if (now - renewedAt >= BETWEEN_RENEWALS.toNanos()
+                && overdue.values().stream().anyMatch(nanos -> nanos >= 0)) {
+            renewedAt = now;
+            overdue.entrySet().stream()
+                    .filter(each -> each.getValue() > -BETWEEN_RENEWALS.toNanos())
+                    .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                    .limit(MAX_RENEWALS)
+                    .forEach(each -> due.add(each.getKey()));
+        }
+        if (!due.isEmpty()) {
+            Answers<String, V> answers = ask.apply(due);
+            answers.values()
+                    .forEach((key, value) -> entries.tryPut(key, new Entry<>(new BrokerAnswer.Known<>(value), now)));
+            answers.errors().forEach((key, error) -> entries.tryPut(key, new Entry<>(failed(key, error), now)));
+        }
+    }
+
+    /** Returns the answers that there are for some keys. */
+    Map<String, V> known(Set<String> keys) {
+        Map<String, V> known = new HashMap<>();
+        keys.forEach(key -> get(key).value().ifPresent(value -> known.put(key, value)));
+        return known;
+    }
+
+    /** Keeps answers as if they had just been asked for. */
+    void learn(Map<String, V> answers) {
+        answers.forEach(
+                (key, value) -> entries.tryPut(key, new Entry<>(new BrokerAnswer.Known<>(value), clock.nanoTime())));
+    }
+
+    private Duration lifetime(BrokerAnswer<V> fact, Duration validFor) {
+        if (fact instanceof BrokerAnswer.Unknown<V> unknown) {
+            return unknown.why().cause() == Cause.DENIED ? AFTER_DENIAL : AFTER_FAILURE;
+        }
+        return fact instanceof BrokerAnswer.Known<V> ? validFor : AFTER_FAILURE;
+    }
+
+    private BrokerAnswer<V> failed(String key, Throwable error) {
+        if (error instanceof UnknownTopicOrPartitionException || error instanceof GroupIdNotFoundException) {
+            return new BrokerAnswer.Absent<>();
+        }
+        if (error instanceof AuthorizationException) {
+            String reason = "Topoxy may not read " + subject + ". Allow its user " + right + ".";
+            return new BrokerAnswer.Unknown<>(new BrokerAnswer.Why(Cause.DENIED, reason, Optional.of(right)));
+        }
+        BrokerAnswer<V> last = get(key);
+        // A risk must not come and go with the restart of a broker.
+        if (error instanceof RetriableException && last instanceof BrokerAnswer.Known<V>) {
+            return last;
+        }
+        String reason = error instanceof UnsupportedVersionException
+                ? "These brokers do not show " + subject + "."
+                : "The brokers have not told Topoxy " + subject + " ("
+                        + error.getClass().getSimpleName() + ").";
+        return new BrokerAnswer.Unknown<>(BrokerAnswer.Why.of(Cause.UNANSWERED, reason));
+    }
+}

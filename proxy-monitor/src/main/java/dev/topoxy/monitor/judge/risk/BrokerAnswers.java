@@ -1,0 +1,340 @@
+package dev.topoxy.monitor.judge.risk;
+
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.monitor.judge.risk.RecordAges.OldRecords;
+import dev.topoxy.monitor.judge.risk.RiskQuestions.Subject;
+import dev.topoxy.monitor.judge.risk.UncheckedRisks.Cause;
+import dev.topoxy.monitor.observe.offset.BrokerQueries;
+import dev.topoxy.monitor.observe.offset.BrokerQueries.Answers;
+import dev.topoxy.monitor.observe.offset.CleanupPolicy;
+import dev.topoxy.monitor.observe.offset.LogSettings;
+import dev.topoxy.monitor.observe.offset.RequestedTopics;
+import dev.topoxy.monitor.observe.offset.TopicQueries;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Asks the brokers for the data that the risk rules need, such as the settings, replicas and sizes of topics, and
+ * caches the answers. Each kind of query is one batch for all applications. One thread updates, while others read.
+ */
+final class BrokerAnswers {
+
+    private static final String CLUSTER = TopicQueries.CLUSTER;
+
+    /** For what an operator changes to remove a risk, and then waits to see. */
+    private static final Duration OFTEN = Duration.ofMinutes(1);
+
+    private static final Duration SOMETIMES = Duration.ofMinutes(5);
+
+    /** For questions about the whole cluster. */
+    private static final Duration RARELY = Duration.ofMinutes(10);
+
+    /** The age of waiting records is asked for this often within their retention. */
+    private static final int LOOKS_PER_RETENTION = 32;
+
+    private static final BrokerAnswer.Why SIDECAR = BrokerAnswer.Why.of(
+            Cause.UNANSWERED,
+            "A sidecar does not list the topics of the whole cluster. Use a viewer, or `topoxy audit`.");
+
+    private static final BrokerAnswer.Why TIERED = BrokerAnswer.Why.of(
+            Cause.UNCERTAIN,
+            "These topics are limited in size, and the brokers do not show how much of them is in remote storage.");
+
+    private final BrokerQueries queries;
+    private final TopicQueries topics;
+    private final boolean listsCluster;
+    private final ModelClock clock;
+
+    private final BrokerAnswerCache<Set<Integer>> brokers;
+    private final BrokerAnswerCache<Duration> offsetsRetention;
+    private final BrokerAnswerCache<LogSettings> settings;
+    private final BrokerAnswerCache<Integer> replicas;
+    private final BrokerAnswerCache<RequestedTopics> requestedTopics;
+    private final BrokerAnswerCache<Set<String>> topicsWithPrefix;
+    private final BrokerAnswerCache<Map<String, Long>> sizes;
+    private final BrokerAnswerCache<List<OldRecords>> oldRecords;
+    private final BrokerAnswerCache<Double> bytesPerOffset;
+    private final ClusterWideQuery<Set<String>> allNames;
+    private final ClusterWideQuery<Map<TopicPartition, Long>> allSizes;
+
+    /** A cluster does not become one for development while a broker restarts. */
+    private volatile int mostBrokers;
+
+    /**
+     * Creates an object that knows nothing yet.
+     *
+     * @param listsCluster false for sidecars: there are too many of them, and they have too little memory
+     */
+    BrokerAnswers(BrokerQueries queries, boolean listsCluster, HeapShare share, ModelClock clock) {
+        this.queries = queries;
+        this.topics = queries.topics();
+        this.listsCluster = listsCluster;
+        this.clock = clock;
+        allNames = new ClusterWideQuery<>(topics::topicNames, Set::size, clock);
+        allSizes = new ClusterWideQuery<>(() -> topics.sizes(brokerIds()), Map::size, clock);
+        brokers = new BrokerAnswerCache<>("the list of brokers", "DESCRIBE on the cluster", queries, share, clock);
+        offsetsRetention = new BrokerAnswerCache<>(
+                "the settings of brokers", "DESCRIBE_CONFIGS on the cluster", queries, share, clock);
+        settings = new BrokerAnswerCache<>(
+                "the settings of topics", "DESCRIBE_CONFIGS on the topic", queries, share, clock);
+        replicas = new BrokerAnswerCache<>("the replicas of topics", "DESCRIBE on the topic", queries, share, clock);
+        requestedTopics = new BrokerAnswerCache<>(
+                "the topology of the group", "DESCRIBE on the group and its topics", queries, share, clock);
+        topicsWithPrefix =
+                new BrokerAnswerCache<>("the list of topics", "DESCRIBE on the topic", queries, share, clock);
+        sizes = new BrokerAnswerCache<>("the sizes of topics", "DESCRIBE on the cluster", queries, share, clock);
+        oldRecords = new BrokerAnswerCache<>("the age of records", "DESCRIBE on the topic", queries, share, clock);
+        bytesPerOffset =
+                new BrokerAnswerCache<>("the sizes of topics", "DESCRIBE on the cluster", queries, share, clock);
+    }
+
+    /** Asks for what is missing or out of date. Blocks, unless all is known. */
+    void update(List<RiskQuestions> questions) {
+        brokers.update(cluster(questions, Subject.BROKERS), any -> SOMETIMES, any -> topics.brokers());
+        mostBrokers = Math.max(mostBrokers, brokerIds().size());
+        updateRequestedTopics(questions);
+        updateTopics(questions);
+        updateAges(questions);
+        if (brokerIds().isEmpty()) {
+            return;
+        }
+        offsetsRetention.update(
+                cluster(questions, Subject.OFFSETS_RETENTION),
+                any -> RARELY,
+                any -> topics.offsetsRetention(Collections.min(brokerIds())));
+        if (listsCluster) {
+            updateSizes(questions);
+            allNames.release();
+            allSizes.release();
+        }
+    }
+
+    /** Asks for the topics of groups with the streams protocol, on which the other questions depend. Blocks. */
+    void updateRequestedTopics(List<RiskQuestions> questions) {
+        requestedTopics.update(names(questions, Subject.REQUESTED_TOPICS), any -> OFTEN, topics::requestedTopics);
+    }
+
+    /** Returns the known answers to the questions of a sidecar, or empty while it cannot renew them. */
+    Optional<SidecarAnswerExchange.Answered> answersTo(RiskQuestions questions) {
+        if (queries.whyUnavailable().isPresent() || brokerIds().isEmpty()) {
+            return Optional.empty();
+        }
+        Set<String> cluster = Set.of(CLUSTER);
+        Set<String> application = Set.of(questions.application());
+        Set<String> withSettings = new HashSet<>(questions.withSettings());
+        withSettings.addAll(questions.written());
+        return Optional.of(new SidecarAnswerExchange.Answered(
+                brokers.known(cluster),
+                offsetsRetention.known(questions.subjects().contains(Subject.OFFSETS_RETENTION) ? cluster : Set.of()),
+                settings.known(withSettings),
+                replicas.known(questions.written()),
+                requestedTopics.known(application),
+                oldRecords.known(questions.unread().isEmpty() ? Set.of() : application)));
+    }
+
+    /** Takes the answers that another sidecar has got, so that they are not due here. */
+    void learn(SidecarAnswerExchange.Answered answers) {
+        brokers.learn(answers.brokers());
+        offsetsRetention.learn(answers.offsetsRetention());
+        settings.learn(answers.settings());
+        replicas.learn(answers.replicas());
+        requestedTopics.learn(answers.requestedTopics());
+        oldRecords.learn(answers.oldRecords());
+    }
+
+    private static List<String> names(List<RiskQuestions> questions, Subject subject) {
+        return questions.stream()
+                .filter(each -> each.subjects().contains(subject))
+                .map(RiskQuestions::application)
+                .toList();
+    }
+
+    private static List<String> cluster(List<RiskQuestions> questions, Subject subject) {
+        return names(questions, subject).isEmpty() ? List.of() : List.of(CLUSTER);
+    }
+
+    private Set<Integer> brokerIds() {
+        return brokers.get(CLUSTER).value().orElse(Set.of());
+    }
+
+    private void updateTopics(List<RiskQuestions> questions) {
+        Set<String> written = new HashSet<>();
+        if (mostBrokers >= ReplicationRules.MIN_BROKERS) {
+            questions.forEach(each -> written.addAll(each.written()));
+        }
+        Set<String> needed = new HashSet<>(written);
+        questions.forEach(each -> needed.addAll(each.withSettings()));
+        settings.update(needed, any -> OFTEN, topics::settings);
+        replicas.update(written, any -> SOMETIMES, topics::replicas);
+    }
+
+    private Optional<CleanupPolicy> cleanup(String topic) {
+        return settings(topic).value().map(LogSettings::cleanup);
+    }
+
+    private void updateAges(List<RiskQuestions> questions) {
+        Map<String, List<RecordAges.Waiting>> waiting = new HashMap<>();
+        Map<String, Duration> intervals = new HashMap<>();
+        for (RiskQuestions each : questions) {
+            for (UnreadRecords unread : each.unread()) {
+                cleanup(unread.topic()).flatMap(CleanupPolicy::retention).ifPresent(retention -> {
+                    waiting.computeIfAbsent(each.application(), first -> new ArrayList<>())
+                            .add(new RecordAges.Waiting(unread, retention));
+                    intervals.merge(
+                            each.application(),
+                            Collections.min(List.of(SOMETIMES, retention.dividedBy(LOOKS_PER_RETENTION))),
+                            BinaryOperator.minBy(Duration::compareTo));
+                });
+            }
+        }
+        oldRecords.update(List.copyOf(waiting.keySet()), name -> intervals.getOrDefault(name, SOMETIMES), due -> {
+            waiting.keySet().retainAll(due);
+            return RecordAges.ask(queries, waiting, clock.instant());
+        });
+    }
+
+    /** A response describes the whole cluster, so it serves all applications, and not only those that are due. */
+    private void updateSizes(List<RiskQuestions> questions) {
+        List<String> running = names(questions, Subject.TOPICS_WITH_PREFIX);
+        topicsWithPrefix.update(
+                running,
+                any -> RARELY,
+                due -> forEach(running, allNames.ask(), all -> {
+                    NavigableSet<String> sorted = new TreeSet<>(all);
+                    return name -> Set.copyOf(withPrefix(sorted, name));
+                }));
+        List<String> stateful = names(questions, Subject.SIZES);
+        sizes.update(
+                stateful,
+                any -> RARELY,
+                due -> forEach(stateful, allSizes.ask(), all -> {
+                    NavigableMap<String, Long> byTopic = new TreeMap<>();
+                    all.forEach((partition, bytes) -> byTopic.merge(partition.topic(), bytes, Long::sum));
+                    return name -> withPrefix(byTopic.navigableKeySet(), name).stream()
+                            .collect(Collectors.toMap(topic -> topic, topic -> byTopic.getOrDefault(topic, 0L)));
+                }));
+        Map<String, List<UnreadRecords>> limited = questions.stream()
+                .flatMap(each -> each.unread().stream())
+                .filter(each -> settings(each.topic())
+                        .value()
+                        .filter(known -> !known.isTiered() && each.mayOutgrow(known))
+                        .isPresent())
+                .collect(Collectors.groupingBy(UnreadRecords::topic));
+        bytesPerOffset.update(
+                limited.keySet(),
+                any -> RARELY,
+                due -> forEach(limited.keySet(), allSizes.ask(), all -> bytesPerOffset(limited, all)));
+    }
+
+    private Function<String, Double> bytesPerOffset(
+            Map<String, List<UnreadRecords>> unread, Map<TopicPartition, Long> bytes) {
+        Set<TopicPartition> partitions = unread.values().stream()
+                .flatMap(List::stream)
+                .map(each -> each.partition().name())
+                .collect(Collectors.toSet());
+        Map<TopicPartition, Long> starts =
+                queries.offsets(partitions, BrokerQueries.Bound.START).values();
+        Map<TopicPartition, Long> ends =
+                queries.offsets(partitions, BrokerQueries.Bound.END).values();
+        return topic -> {
+            List<UnreadRecords> all = unread.getOrDefault(topic, List.of());
+            return all.stream()
+                            .mapToDouble(
+                                    each -> bytes.getOrDefault(each.partition().name(), 0L))
+                            .sum()
+                    / Math.max(
+                            1,
+                            all.stream()
+                                    .mapToLong(each ->
+                                            ends.getOrDefault(each.partition().name(), each.end())
+                                                    - starts.getOrDefault(
+                                                            each.partition().name(), 0L))
+                                    .sum());
+        };
+    }
+
+    /** Returns the topics whose names look like those of an application's internal topics. */
+    private static List<String> withPrefix(NavigableSet<String> names, String application) {
+        return names.subSet(application + '-', application + (char) ('-' + 1)).stream()
+                .filter(topic -> InternalTopics.isChangelog(application, topic)
+                        || InternalTopics.isRepartitionTopic(application, topic))
+                .toList();
+    }
+
+    /** Divides an answer about the whole cluster into one for each key. */
+    private static <A, V> Answers<String, V> forEach(
+            Collection<String> keys, Answers<String, A> cluster, Function<A, Function<String, V>> divide) {
+        Map<String, V> values = new HashMap<>();
+        Map<String, Throwable> errors = new HashMap<>();
+        cluster.values().values().stream()
+                .map(divide)
+                .forEach(part -> keys.forEach(key -> values.put(key, part.apply(key))));
+        cluster.errors().values().forEach(error -> keys.forEach(key -> errors.put(key, error)));
+        return new Answers<>(values, errors);
+    }
+
+    /** Returns the number of brokers, including those that have been seen and are down now. */
+    BrokerAnswer<Integer> brokers() {
+        return brokers.get(CLUSTER) instanceof BrokerAnswer.Unknown<Set<Integer>> unknown
+                ? new BrokerAnswer.Unknown<>(unknown.why())
+                : new BrokerAnswer.Known<>(Math.max(mostBrokers, brokerIds().size()));
+    }
+
+    BrokerAnswer<Duration> offsetsRetention() {
+        return offsetsRetention.get(CLUSTER);
+    }
+
+    BrokerAnswer<LogSettings> settings(String topic) {
+        return settings.get(topic);
+    }
+
+    BrokerAnswer<Integer> replicas(String topic) {
+        return replicas.get(topic);
+    }
+
+    /** Only known for groups with the streams protocol. */
+    BrokerAnswer<RequestedTopics> requestedTopics(String application) {
+        return requestedTopics.get(application);
+    }
+
+    /** Returns the topics of the cluster whose names look like those of the application's internal topics. */
+    BrokerAnswer<Set<String>> topicsWithPrefix(String application) {
+        return listsCluster ? topicsWithPrefix.get(application) : new BrokerAnswer.Unknown<>(SIDECAR);
+    }
+
+    /** Returns the bytes in one replica of each of {@link #topicsWithPrefix}. */
+    BrokerAnswer<Map<String, Long>> sizes(String application) {
+        return listsCluster ? sizes.get(application) : new BrokerAnswer.Unknown<>(SIDECAR);
+    }
+
+    /** Returns the unread records that have used up much of their retention. */
+    BrokerAnswer<List<OldRecords>> oldRecords(String application) {
+        return oldRecords.get(application);
+    }
+
+    /** Only known for topics that are limited by size, and in which records wait. */
+    BrokerAnswer<Double> bytesPerOffset(String topic) {
+        if (settings(topic).value().filter(LogSettings::isTiered).isPresent()) {
+            return new BrokerAnswer.Unknown<>(TIERED);
+        }
+        return listsCluster ? bytesPerOffset.get(topic) : new BrokerAnswer.Unknown<>(SIDECAR);
+    }
+}

@@ -1,0 +1,127 @@
+package dev.topoxy.monitor.judge.risk;
+
+import dev.topoxy.filters.group.GroupKind;
+import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.monitor.judge.risk.Risk.Kind;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.discovery.DiscoveredGroup;
+import dev.topoxy.monitor.observe.offset.LogSettings;
+import dev.topoxy.monitor.observe.offset.RequestedTopics;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The working state of one check of an application for risks. It gives the rules their input, and collects the risks
+ * that they find and those that they could not check. Not thread-safe.
+ */
+final class RiskInspection {
+
+    private final Application application;
+    private final ClientSettings clients;
+    private final BrokerAnswers facts;
+    private final TopicRoles roles;
+    private final List<Risk> risks = new ArrayList<>();
+    private final Map<BrokerAnswer.Why, Omitted> omitted = new LinkedHashMap<>();
+    private boolean hasWindows;
+
+    private record Omitted(Set<Kind> kinds, Set<String> topics) {}
+
+    RiskInspection(Application application, ClientSettings clients, BrokerAnswers facts) {
+        this.application = application;
+        this.clients = clients;
+        this.facts = facts;
+        roles = TopicRoles.of(application, requestedTopics().value());
+    }
+
+    Application application() {
+        return application;
+    }
+
+    ClientSettings clients() {
+        return clients;
+    }
+
+    BrokerAnswers facts() {
+        return facts;
+    }
+
+    TopicRoles roles() {
+        return roles;
+    }
+
+    /** Returns whether this is a Streams application. A proxy that has seen no member only knows that from the topics. */
+    boolean isStreams() {
+        return application
+                .membership()
+                .kind()
+                .map(GroupKind.STREAMS::equals)
+                .orElseGet(() -> application.topology().topology().isPresent()
+                        || !roles.written().isEmpty());
+    }
+
+    boolean hasStreamsProtocol() {
+        return application.membership().protocol().equals(Optional.of(Protocol.STREAMS));
+    }
+
+    /** Returns whether the coordinator has a topology. Without one, Kafka's admin client fails for all groups of a request. */
+    boolean canAskForTopology() {
+        return hasStreamsProtocol()
+                && (application.hasActiveTasks()
+                        || application
+                                .discovered()
+                                .flatMap(DiscoveredGroup::topology)
+                                .isPresent());
+    }
+
+    BrokerAnswer<RequestedTopics> requestedTopics() {
+        BrokerAnswer<RequestedTopics> fact = facts.requestedTopics(application.name());
+        return canAskForTopology() || (hasStreamsProtocol() && fact.value().isPresent())
+                ? fact
+                : new BrokerAnswer.Absent<>();
+    }
+
+    void found(Risk risk) {
+        risks.add(risk.goingByName(roles.onlyByName()::contains));
+    }
+
+    /** Returns a fact that some kinds of risks depend on. If it is unknown, they are listed as not checked. */
+    <T> Optional<T> need(BrokerAnswer<T> fact, Kind... kinds) {
+        return need(fact, List.of(), kinds);
+    }
+
+    <T> Optional<T> need(BrokerAnswer<T> fact, Collection<String> topics, Kind... kinds) {
+        if (fact instanceof BrokerAnswer.Unknown<T> unknown) {
+            omit(unknown.why(), topics, kinds);
+        }
+        return fact.value();
+    }
+
+    /** Like {@link #need}, for the settings of a topic. */
+    Optional<LogSettings> settings(String topic, Kind... kinds) {
+        return need(facts.settings(topic), List.of(topic), kinds);
+    }
+
+    /** Lists kinds of risks as not checked. */
+    void omit(BrokerAnswer.Why why, Collection<String> topics, Kind... kinds) {
+        Omitted all = omitted.computeIfAbsent(why, first -> new Omitted(new HashSet<>(), new HashSet<>()));
+        all.kinds.addAll(List.of(kinds));
+        all.topics.addAll(topics);
+    }
+
+    void foundWindows() {
+        hasWindows = true;
+    }
+
+    RiskReport report() {
+        List<UncheckedRisks> notChecked = new ArrayList<>();
+        omitted.forEach((why, what) -> notChecked.add(new UncheckedRisks(
+                why.cause(), List.copyOf(what.kinds), List.copyOf(what.topics), why.reason(), why.right())));
+        return new RiskReport(risks, notChecked, hasWindows);
+    }
+}

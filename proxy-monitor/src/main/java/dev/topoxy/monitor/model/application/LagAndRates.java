@@ -1,0 +1,79 @@
+package dev.topoxy.monitor.model.application;
+
+import dev.topoxy.monitor.model.offset.GroupOffsets;
+import dev.topoxy.monitor.observe.offset.ObservedOffsets;
+import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Direction;
+import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Lag;
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+
+/**
+ * Computes an application's lag and its records per second for a selection of its topics. Each number comes from the
+ * best source that has it: the offsets, the metrics that clients report, or the growth of the output topics.
+ */
+public final class LagAndRates {
+
+    private final Application application;
+    private final Predicate<String> topics;
+    private final GroupOffsets offsets;
+
+    LagAndRates(Application application, Predicate<String> topics) {
+        this.application = application;
+        this.topics = topics;
+        this.offsets = application.offsets().only(each -> topics.test(each.topic()));
+    }
+
+    public GroupOffsets offsets() {
+        return offsets;
+    }
+
+    /** Returns the records that wait. What clients report never replaces an unknown lag, because it freezes with them. */
+    public OptionalLong lag() {
+        if (!offsets.partitions().isEmpty()) {
+            return offsets.lag();
+        }
+        return application.metrics().lags().stream()
+                .filter(lag -> topics.test(lag.topic()))
+                .mapToLong(Lag::records)
+                .reduce(Long::sum);
+    }
+
+    /** Returns whether the lag is the one that clients report, which leaves out what they have buffered. */
+    public boolean isLagEstimated() {
+        return offsets.partitions().isEmpty() && lag().isPresent();
+    }
+
+    /** Returns the records per second that the application reads or writes. */
+    public OptionalDouble rate(Direction direction) {
+        OptionalDouble exact = exactRate(direction);
+        return exact.isPresent() ? exact : direction == Direction.CONSUMED ? reportedRate(direction) : growth();
+    }
+
+    /** Returns whether the input is only known from clients, or the output only from the growth of its topics. */
+    public boolean isRateEstimated(Direction direction) {
+        return exactRate(direction).isEmpty() && rate(direction).isPresent();
+    }
+
+    private OptionalDouble exactRate(Direction direction) {
+        if (direction == Direction.CONSUMED) {
+            return offsets.consumedPerSecond();
+        }
+        // Nobody else writes to an internal topic. Its growth is averaged like its reading, so the two can be compared.
+        boolean isInternal = offsets.partitions().stream().allMatch(each -> application.isInternal(each.topic()));
+        return isInternal && offsets.arrivingPerSecond().isPresent()
+                ? offsets.arrivingPerSecond()
+                : reportedRate(direction);
+    }
+
+    private OptionalDouble reportedRate(Direction direction) {
+        return application.rate(flow -> flow.direction() == direction && topics.test(flow.topic()));
+    }
+
+    private OptionalDouble growth() {
+        return offsets.outputs().stream()
+                .filter(output -> topics.test(output.topic()))
+                .mapToDouble(ObservedOffsets.Output::perSecond)
+                .reduce(Double::sum);
+    }
+}

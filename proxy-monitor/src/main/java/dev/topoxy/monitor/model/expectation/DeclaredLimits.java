@@ -1,0 +1,39 @@
+package dev.topoxy.monitor.model.expectation;
+
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The limits that an operator has declared for one application in the configuration: how long its records may wait, how
+ * long it may be stopped, and which problems and risks to ignore.
+ *
+ * @param maxDelay how long its records may wait while it runs
+ * @param maxStopped how long it may be stopped while records wait
+ * @param ignored kinds of problems and risks that raise no alarm, in lower case
+ */
+public record DeclaredLimits(Optional<Duration> maxDelay, Optional<Duration> maxStopped, Set<String> ignored) {
+
+    /** Leaves all to what Topoxy learns. */
+    public static final DeclaredLimits NONE = new DeclaredLimits(Optional.empty(), Optional.empty(), Set.of());
+
+    public DeclaredLimits {
+        ignored = Set.copyOf(ignored);
+    }
+
+    /** Returns whether a kind of problem or risk raises no alarm. */
+    public boolean ignores(Enum<?> kind) {
+        return ignored.contains(kind.name().toLowerCase(Locale.ROOT));
+    }
+
+    /** Returns these limits with the durations that the others set, and with the ignored kinds of both. */
+    DeclaredLimits refinedBy(DeclaredLimits other) {
+        return new DeclaredLimits(
+                other.maxDelay.or(() -> maxDelay),
+                other.maxStopped.or(() -> maxStopped),
+                Stream.concat(ignored.stream(), other.ignored.stream()).collect(Collectors.toSet()));
+    }
+}

@@ -1,0 +1,143 @@
+package dev.topoxy.monitor.model.expectation;
+
+import dev.topoxy.monitor.observe.traffic.InstanceHeartbeats;
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * The timeouts of the diagnosis: how long a condition, such as missing heartbeats, may last before Topoxy draws a
+ * conclusion from it. States and rules take their durations from here. The table of these times in the manual is
+ * generated from this enum.
+ */
+public enum DiagnosisTimeouts {
+    // Members.
+    HEARTBEAT(
+            Duration.ofSeconds(20),
+            "A member without heartbeats is silent. Two of its own intervals count if they are longer."),
+    RESTART(
+            Duration.ofMinutes(1),
+            "An application that neither runs a member nor fetches has stopped, and a silent member is missed. A job gets its usual pause and a quarter on top."),
+
+    // Partitions.
+    OFFSETS(Duration.ofSeconds(20), "An offset that no broker has confirmed is unknown."),
+    COMMIT(Duration.ofSeconds(30), "A commit is due. The application's own interval counts if it is longer."),
+    OVERDUE(Duration.ofSeconds(15), "A record is overdue if it had waited this long when a commit was due."),
+    BLOCKED(
+            Duration.ofMinutes(1),
+            "A member that commits none of its waiting records is blocked. Twice the group's usual wait for a commit counts if it is longer."),
+    BUSY(
+            Duration.ofMinutes(15),
+            "Waiting records are a problem even during a restore that advances, or if a reader whose commit interval is not known yet keeps fetching."),
+    TRANSACTION(
+            Duration.ofSeconds(90),
+            "An open transaction holds back a partition. Twice the usual time counts if it is longer."),
+    BEHIND(Duration.ofSeconds(45), "Overdue records are a problem if more arrive than are processed."),
+    WAITING(Duration.ofMinutes(2), "Overdue records are a problem unless they are being caught up."),
+    USUAL_DELAY(Duration.ofMinutes(30), "A delay that is constant from the start is normal up to this length."),
+    LEARNED(Duration.ofDays(7), "Topoxy forgets a learned rhythm that the application has not shown again."),
+
+    STREAM_TIME(
+            Duration.ofMinutes(1),
+            "A stream time is ahead, trails or stands if it is this far from the clock. For the last two, two commit intervals count if they are longer."),
+
+    // Errors.
+    ATTEMPT(
+            Duration.ofSeconds(10),
+            "A fatal error is a problem if no success follows, and so is a join if no assignment follows."),
+    TRANSIENT(
+            Duration.ofSeconds(15),
+            "What often passes by itself is reported: a missing topic or replica, a quota, a slow broker or proxy, a transaction timeout, mixed topologies, a restore, or half of an application reset."),
+    OUTAGE(
+            Duration.ofMinutes(1),
+            "Any other error that clients keep retrying is a problem. After an outage, silent members get this long to reconnect."),
+    STEADY_RUN(InstanceHeartbeats.STEADY, "An error is over once an instance that joined after it has run this long."),
+    TAKEOVER(Duration.ofSeconds(90), "An error is over once an older instance has outlived it by this long."),
+
+    // Brokers.
+    RESPONSE(
+            Duration.ofSeconds(1),
+            "A broker is slow if its responses take this long, beyond the wait that a fetch asks for."),
+
+    // Repetitions.
+    SIMULTANEOUS(
+            Duration.ofSeconds(10), "Events within this time count as one, such as the failures of several threads."),
+    REPETITION(Duration.ofMinutes(2), "Three rejoins or aborts are a loop if each follows the last within this time."),
+    SLOW_REPETITION(
+            Duration.ofMinutes(10),
+            "Timeouts, and failures without a commit in between, are a loop even if they are this far apart."),
+    LOOP_END(
+            Duration.ofSeconds(45),
+            "A loop ends when its next failure is this late. With a failure every 30 s, that is 75 s after the last."),
+    SHORT_RUN(
+            Duration.ofSeconds(90),
+            "Three restarts are a loop if the runs, and the pauses between them, are shorter than this."),
+
+    // Reports of clients.
+
+    POLL(Duration.ofMinutes(3), "A stream thread that does not poll is a problem."),
+    IMBALANCE(Duration.ofMinutes(10), "A hot partition and uneven tasks are problems."),
+
+    // Risks.
+    LOSS_AHEAD(
+            Duration.ofHours(6),
+            "Unread records or committed offsets that can be deleted within this time are a problem."),
+    FAILOVER(Duration.ofMinutes(1), "A failover that would restore state for longer is a risk."),
+
+    // Problems.
+    VERDICT(Duration.ofMinutes(1), "All applications are unknown if Topoxy has not completed a diagnosis."),
+    RECOVERY(Duration.ofSeconds(10), "A problem that is no longer found has ended."),
+    RELAPSE(
+            Duration.ofMinutes(2),
+            "The same for slowness or an imbalance that has returned within this time, so that it does not flap."),
+
+    STATE_LOSS_SHOWN(Duration.ofDays(1), "State that a new version has left behind is reported."),
+
+    AFTER_PAUSE(Duration.ofMinutes(1), "After a proxy was paused, only events and waiting records are new problems."),
+    LOSS_SHOWN(
+            Duration.ofSeconds(330),
+            "Lost records are reported, unless the application catches up. Brokers delete records every five minutes."),
+    EVENT_SHOWN(
+            Duration.ofSeconds(30),
+            "A single event, such as the death of a thread or the removal of a member, is shown this long."),
+
+    // Webhooks.
+    FIRST_MESSAGE(Duration.ofSeconds(6), "A new problem is sent."),
+    SYMPTOM_MESSAGE(Duration.ofSeconds(16), "The same for a problem whose cause may still appear."),
+    NEXT_MESSAGE(Duration.ofSeconds(30), "A change or a recovery is sent."),
+    SAME_OUTAGE(Duration.ofMinutes(5), "Applications that lose or regain brokers within this time share one message."),
+    BEFORE_START(
+            Duration.ofHours(1),
+            "A problem from before Topoxy started ends unless it is found again, and an older stop is not sent.");
+
+    private final Duration duration;
+    private final String meaning;
+
+    DiagnosisTimeouts(Duration duration, String meaning) {
+        this.duration = duration;
+        this.meaning = meaning;
+    }
+
+    public Duration duration() {
+        return duration;
+    }
+
+    /** Returns what Topoxy concludes after this time, as sentences for the manual. */
+    public String meaning() {
+        return meaning;
+    }
+
+    /** Returns this duration, or a limit of the application itself if that is longer. */
+    public Duration orLonger(Duration own) {
+        return own.compareTo(duration) > 0 ? own : duration;
+    }
+
+    /** Returns whether something that has lasted for a time has reached this timeout. */
+    public boolean isOverAfter(Duration lasted) {
+        return lasted.compareTo(duration) >= 0;
+    }
+
+    /** Returns whether this much time lies between two instants. */
+    public boolean hasPassed(Instant since, Instant until) {
+        return isOverAfter(Duration.between(since, until));
+    }
+}

@@ -1,0 +1,72 @@
+package dev.topoxy.monitor.model.member;
+
+import dev.topoxy.filters.group.RebalanceTrigger;
+import dev.topoxy.monitor.model.member.MemberHistory.Run;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The recent joins and leaves of a group's members, as proxies have seen them. Proxies exchange this record by its
+ * component names, so do not rename them.
+ *
+ * @param changes oldest first
+ * @param lastSeen the last heartbeats of the members in these changes, by member id
+ */
+record MemberChanges(List<MemberChange> changes, Map<String, Instant> lastSeen) {
+
+    static final MemberChanges NONE = new MemberChanges(List.of(), Map.of());
+
+    private static final int MAX_CHANGES = 200;
+
+    MemberChanges {
+        changes = List.copyOf(changes.subList(Math.max(0, changes.size() - MAX_CHANGES), changes.size()));
+        lastSeen = Map.copyOf(lastSeen);
+    }
+
+    /** Merges what several proxies have seen. The result depends neither on their order nor on repeats. */
+    static MemberChanges of(List<MemberChanges> parts) {
+        Map<String, Instant> lastSeen = new HashMap<>();
+        parts.forEach(part -> part.lastSeen.forEach(
+                (member, time) -> lastSeen.merge(member, time, (one, other) -> one.isAfter(other) ? one : other)));
+        return new MemberChanges(
+                parts.stream()
+                        .flatMap(part -> part.changes.stream())
+                        .distinct()
+                        // The changes of a member within one millisecond have passed one proxy, and keep their order.
+                        .sorted(Comparator.comparing(MemberChange::time).thenComparing(MemberChange::member))
+                        .toList(),
+                lastSeen);
+    }
+
+    /** Returns the facts behind the runs that an older proxy has sent. */
+    static MemberChanges ofRuns(List<Run> runs) {
+        List<MemberChange> changes = new ArrayList<>();
+        Map<String, Instant> lastSeen = new HashMap<>();
+        for (Run run : runs) {
+            changes.add(change(run, MemberChange.Type.JOINED, RebalanceTrigger.STARTED, run.start()));
+            run.left().ifPresent(trigger -> changes.add(change(run, MemberChange.Type.LEFT, trigger, run.end())));
+            lastSeen.put(run.member(), run.end());
+        }
+        return new MemberChanges(changes, lastSeen);
+    }
+
+    private static MemberChange change(Run run, MemberChange.Type type, RebalanceTrigger trigger, Instant time) {
+        return new MemberChange(type, trigger, run.client(), run.member(), time, run.leavesOnClose(), Duration.ZERO);
+    }
+
+    MemberChanges with(MemberChange change) {
+        return new MemberChanges(
+                Stream.concat(changes.stream(), Stream.of(change)).toList(), lastSeen);
+    }
+
+    Optional<MemberChange> lastOf(String member) {
+        return changes.stream().filter(each -> each.member().equals(member)).reduce((earlier, later) -> later);
+    }
+}

@@ -1,0 +1,400 @@
+package dev.topoxy.monitor.model.progress;
+
+import static dev.topoxy.monitor.observe.offset.ObservedPartition.SAME_TIME;
+
+import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.monitor.model.offset.OffsetBreak;
+import dev.topoxy.monitor.model.offset.OffsetBreak.Cause;
+import dev.topoxy.monitor.model.offset.OffsetBreak.Effect;
+import dev.topoxy.monitor.model.offset.PartitionPosition;
+import dev.topoxy.monitor.model.offset.PartitionTime;
+import dev.topoxy.monitor.observe.offset.ObservedPartition;
+import dev.topoxy.monitor.observe.offset.ObservedPartition.Commit;
+import dev.topoxy.monitor.observe.offset.ObservedPartition.Fetch;
+import dev.topoxy.monitor.observe.offset.RecentReads;
+import dev.topoxy.monitor.observe.offset.RecentReads.Beginning;
+import dev.topoxy.monitor.observe.offset.RecentReads.Point;
+import dev.topoxy.monitor.observe.traffic.TopicUse;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the records that an application has skipped, repeated or lost in one partition. It advances the application's
+ * last known position (a {@link PartitionPosition}) through the latest commits and starts of consumers, in the order of their
+ * times. The rule: a consumer or a restore must start where the application had got to, in the topic with the same id.
+ * Each difference is an {@link OffsetBreak}.
+ *
+ * <p>For example, a group has committed offset 1,000.
+ * <ul>
+ *   <li>A consumer fetches up to 1,200 and crashes, and the next starts at 1,000. The offsets 1,000 to 1,199 are
+ *       repeated with the cause {@code INTERRUPTED}, which is normal.
+ *   <li>A consumer is told that there is no committed offset, and starts at 0. The offsets 0 to 999 are repeated with
+ *       the cause {@code COMMIT_LOST}.
+ *   <li>Retention moves the start of the log to 1,500 before anything more is fetched. The offsets 1,000 to 1,499 are
+ *       skipped with the cause {@code RECORDS_DELETED}.
+ * </ul>
+ *
+ * <p>Each diagnosis creates a new check, and sees mostly the same observations again. So these invariants matter:
+ * <ul>
+ *   <li>Each start of a consumer is checked once. The position keeps the ids of the checked ones.
+ *   <li>A start or a reset is only checked when the reports of all proxies cover its time.
+ *   <li>Times are compared with a margin, because they may come from the clocks of different proxies.
+ *   <li>A gap of very few offsets is no loss, because they may be the markers of transactions.
+ * </ul>
+ */
+final class OffsetContinuityCheck {
+    private final GroupSituation group;
+    private final ObservedPartition facts;
+    private final RecentReads reads;
+    private final Instant now;
+    private final boolean isChangelog;
+    private final List<Beginning> beginnings;
+    private final Set<Long> judged;
+    private final List<OffsetBreak> breaks = new ArrayList<>();
+
+    // See Bookmark.
+    private String topicId;
+    private Instant recreatedAt;
+    private Point reached;
+    private Point former;
+    private Instant formerUntil;
+    private Point fetched;
+    private long emptyTo;
+    private long deletedTo;
+    private long end;
+    private double recordShare;
+    private PartitionTime time;
+
+    OffsetContinuityCheck(PartitionPosition last, ObservedPartition facts, RecentReads reads, GroupSituation group) {
+        this.group = group;
+        this.facts = facts;
+        this.reads = reads;
+        now = group.now().wall();
+        isChangelog = InternalTopics.isChangelog(group.application().name(), last.topic())
+                && facts.commit().isEmpty();
+        judged = last.judged();
+        beginnings = reads.beginnings().stream()
+                .filter(each -> judged.contains(each.id()) || isObservedByAllProxies(each.at()))
+                .toList();
+        topicId = last.topicId();
+        recreatedAt = notInFuture(last.recreatedAt());
+        reached = notInFuture(last.reached());
+        former = last.former();
+        formerUntil = last.formerUntil();
+        fetched = notInFuture(last.fetched());
+        emptyTo = last.emptyTo();
+        deletedTo = last.deletedTo();
+        end = last.end();
+        recordShare = last.recordShare();
+        time = last.time();
+    }
+
+    /** The reason for a jump may have passed another proxy, whose summary is still on its way. */
+    private boolean isObservedByAllProxies(Instant at) {
+        return !at.isAfter(group.application().observed().to());
+    }
+
+    /** After the clock was set back, all new observations would seem older than the position. */
+    private Instant notInFuture(Instant at) {
+        return at.isAfter(now) ? now : at;
+    }
+
+    private Point notInFuture(Point point) {
+        return point.at().isAfter(now) ? new Point(point.offset(), now) : point;
+    }
+
+    /**
+     * Applies the observations, and returns the breaks. Call it once.
+     *
+     * @param topic what is known about the present topic of this name
+     * @param isReadHere whether the group reads the partition, and only through proxies
+     */
+    List<OffsetBreak> follow(Optional<TopicUse.Size> topic, boolean isReadHere) {
+        topic.filter(known -> !known.id().isEmpty()).ifPresent(this::checkTopic);
+        for (Beginning beginning : beginnings) {
+            if (!judged.contains(beginning.id()) && !beginning.at().isBefore(recreatedAt)) {
+                // Compare each start with the position at its own time, and not with later commits.
+                advanceUntil(beginning.at());
+                if (isChangelog) {
+                    checkRestore(beginning);
+                } else {
+                    checkReading(beginning);
+                }
+            }
+        }
+        checkDeletedRecords(isReadHere);
+        advanceUntil(Instant.MAX);
+        checkCommitExists();
+        return breaks;
+    }
+
+    PartitionPosition position() {
+        return new PartitionPosition(
+                facts.topic(),
+                facts.partition(),
+                topicId,
+                recreatedAt,
+                reached,
+                former,
+                formerUntil,
+                fetched,
+                emptyTo,
+                deletedTo,
+                end,
+                recordShare,
+                beginnings.stream().map(Beginning::id).collect(Collectors.toSet()),
+                time);
+    }
+
+    /** Offsets mean nothing in another topic of the same name. What was unread or logged in the old one is gone. */
+    private void checkTopic(TopicUse.Size topic) {
+        if (topicId.isEmpty()) {
+            topicId = topic.id();
+        } else if (!topicId.equals(topic.id()) && topic.seen().isAfter(recreatedAt)) {
+            recreatedAt = notInFuture(topic.seen());
+            long read = Math.max(Math.max(reached.offset(), emptyTo), fetched.offset());
+            if (isChangelog) {
+                add(Cause.RECREATED, Effect.MISSING, 0, reached.offset(), reached, recreatedAt);
+            } else if (end - read > ProcessedOffset.LIKELY_MARKERS) {
+                add(Cause.RECREATED, Effect.SKIPPED, read, end, reached, recreatedAt);
+            } else {
+                add(Cause.RECREATED, Effect.NONE, read, read, reached, recreatedAt);
+            }
+            topicId = topic.id();
+            former = reached;
+            reached = new Point(0, recreatedAt);
+            fetched = Point.NONE;
+            emptyTo = -1;
+            deletedTo = -1;
+            end = -1;
+            time = PartitionTime.UNKNOWN;
+        }
+    }
+
+    /** A store is restored from the start of its changelog up to the end, which must enclose all that was written. */
+    private void checkRestore(Beginning restore) {
+        logged(restore.previous());
+        // A proxy that resumes after a pause passes on ends that the broker named before the latest writes.
+        boolean isFresh = isClearlyBefore(group.application().observed().from(), restore.at());
+        if (restore.rejected() >= 0) {
+            add(Cause.TRIMMED, Effect.MISSING, Math.max(0, deletedTo), restore.offset(), reached, restore.at());
+            deletedTo = Math.max(deletedTo, restore.offset());
+        } else if (isFresh && restore.offset() < reached.offset() && isClearlyBefore(reached.at(), restore.at())) {
+            add(Cause.TRUNCATED, Effect.MISSING, restore.offset(), reached.offset(), reached, restore.at());
+            reached = new Point(restore.offset(), restore.at());
+        } else {
+            logged(new Point(restore.offset(), restore.at()));
+        }
+    }
+
+    /** A consumer must begin at the committed offset, or at a later one that it had fetched. */
+    private void checkReading(Beginning reading) {
+        Point before = reachedAt(reading.at());
+        Optional<Cause> cause = before.isKnown() ? causeOfJump(before, reading) : Optional.empty();
+        if (hasGoneBackToCut(before, reading)) {
+            add(Cause.TRUNCATED, Effect.SKIPPED, reading.offset(), end, before, reading.at());
+            end = reading.offset();
+            reached = reached.orLater(new Point(Math.min(before.offset(), end), reading.at()));
+        } else if (cause.isPresent()) {
+            // A log that was cut off no longer has all that was read.
+            long expected = cause.get() == Cause.TRUNCATED
+                    ? Math.min(
+                            reading.rejected(),
+                            facts.log().map(ObservedPartition.Log::end).orElse(0L))
+                    : before.offset();
+            if (cause.get() == Cause.RESET
+                    && facts.lookup().stream().allMatch(lookup -> lookup.at().isBefore(before.at()))) {
+                // Nobody has asked where to begin. The log may have been cut off, and have grown again.
+                add(Cause.TRUNCATED, Effect.NONE, reading.offset(), expected, before, reading.at());
+            } else {
+                addJump(cause.get(), expected, reading.offset(), before, reading.at());
+            }
+            former = Point.NONE;
+            reached = reached.orLater(new Point(reading.offset(), reading.at()));
+        } else if (reading.rejected() < 0) {
+            checkRepeat(before, reading);
+        }
+        fetched = fetched.at().isAfter(reading.at()) ? fetched : Point.NONE;
+    }
+
+    /** Returns whether a log has lost records that were read. A Java consumer goes back to the cut without an error. */
+    private boolean hasGoneBackToCut(Point before, Beginning reading) {
+        long read = Math.min(end, Math.max(before.offset(), reading.previous().offset()));
+        return !topicId.isEmpty()
+                && facts.log()
+                        .filter(log -> log.end() < read
+                                && reading.offset() <= log.end()
+                                && reading.offset() > log.start().orElse(0))
+                        .isPresent();
+    }
+
+    private Point reachedAt(Instant at) {
+        if (!reached.at().isAfter(at)) {
+            return reached;
+        }
+        return former.at().isAfter(at) || isClearlyBefore(formerUntil, at) ? Point.NONE : former;
+    }
+
+    /** Returns why a consumer may not have begun at the committed offset. Deleted records have a check of their own. */
+    private Optional<Cause> causeOfJump(Point before, Beginning reading) {
+        if (before.at().equals(recreatedAt)) {
+            return Optional.of(Cause.RECREATED);
+        } else if (reading.rejected() > reading.offset()) {
+            // Without its id, this may also be a new topic, of which nothing is read twice.
+            return Optional.of(Cause.TRUNCATED).filter(any -> !topicId.isEmpty());
+        } else if (facts.log().filter(log -> log.end() < before.offset()).isPresent()) {
+            // This is a new topic whose id no proxy has seen, as with old clients.
+            return Optional.empty();
+        } else if (reading.rejected() < 0 && foundNoCommit(before, reading.at())) {
+            return Optional.of(Cause.COMMIT_LOST);
+        }
+        // After a pause of the proxy, a beginning may have the same time as the commits that followed it.
+        return Optional.of(Cause.RESET)
+                .filter(any -> reading.offset() < before.offset() && isClearlyBefore(before.at(), reading.at()));
+    }
+
+    /** Returns whether a member was told that there is no committed offset, after there had been one. */
+    private boolean foundNoCommit(Point commit, Instant until) {
+        return reads.noCommitAt()
+                .filter(at -> isClearlyBefore(commit.at(), at) && !isClearlyBefore(until, at))
+                .isPresent();
+    }
+
+    /** Finds records that were fetched but not committed. In an orderly rebalance, a commit follows the last fetch. */
+    private void checkRepeat(Point before, Beginning reading) {
+        boolean isAtKnownCommit = reading.offset() == before.offset();
+        Point last = isAtKnownCommit && fetched.at().isBefore(reading.at())
+                ? fetched.orLater(reading.previous())
+                : reading.previous();
+        if (last.at().isAfter(before.at())
+                && last.offset() - Math.max(reading.offset(), emptyTo) > ProcessedOffset.LIKELY_MARKERS) {
+            add(Cause.INTERRUPTED, Effect.REPEATED, reading.offset(), last.offset(), before, reading.at());
+        }
+    }
+
+    /** Reading cannot begin before the start of the log. That is known before a stopped consumer tries. */
+    private void checkDeletedRecords(boolean isReadHere) {
+        facts.loss()
+                .filter(loss -> loss.noticedAt().isAfter(recreatedAt))
+                .ifPresent(loss -> deleted(
+                        loss.from() == reached.offset() ? Math.max(emptyTo, loss.from()) : loss.from(),
+                        loss.to(),
+                        loss.noticedAt()));
+        ProcessedOffset position = ProcessedOffset.of(facts, group.commits());
+        if (position.isCommit() && isReadHere) {
+            long read = Math.max(
+                    position.processedTo(), facts.fetch().map(Fetch::offset).orElse(-1L));
+            facts.log().ifPresent(log -> deleted(read, log.start().orElse(-1), log.knownAt()));
+        }
+    }
+
+    private void deleted(long from, long to, Instant at) {
+        if (to - from > ProcessedOffset.LIKELY_MARKERS && to > deletedTo) {
+            add(Cause.RECORDS_DELETED, Effect.SKIPPED, Math.max(from, deletedTo), to, reached, at);
+            deletedTo = to;
+        }
+    }
+
+    /** Nothing is read twice yet when the offset of a stopped group vanishes. A deployment restores it. */
+    private void checkCommitExists() {
+        boolean isStopped =
+                !group.hasMembers() && group.application().deployment().isEmpty();
+        facts.commit()
+                .filter(commit -> commit.offset() < 0 && reached.offset() > 0 && isStopped)
+                .map(Commit::since)
+                .filter(since -> isClearlyBefore(reached.at(), since))
+                .ifPresent(since ->
+                        add(Cause.COMMIT_LOST, Effect.NONE, reached.offset(), reached.offset(), reached, since));
+    }
+
+    /** Moves the position to where the group had got at a time. */
+    private void advanceUntil(Instant until) {
+        Point last = reads.reached().at().isAfter(until) ? Point.NONE : reads.reached();
+        if (isChangelog) {
+            logged(last);
+            return;
+        }
+        fetched = fetched.orLater(last);
+        facts.commit()
+                .filter(commit -> facts.committed() >= 0 && !commit.since().isAfter(until))
+                .filter(commit -> !commit.confirmedAt().isBefore(reached.at()))
+                .filter(commit -> !isOfDeletedTopic(commit))
+                .ifPresent(this::committed);
+        fetched = fetched.at().isAfter(reached.at()) ? fetched : Point.NONE;
+    }
+
+    /** A running consumer commits its old offset again, until it has begun in the new topic. */
+    private boolean isOfDeletedTopic(Commit commit) {
+        return commit.since().isBefore(recreatedAt)
+                || (reached.at().equals(recreatedAt) && commit.offset() == former.offset());
+    }
+
+    private void logged(Point point) {
+        if (point.offset() > reached.offset() && !point.at().isBefore(reached.at())) {
+            reached = point;
+        }
+    }
+
+    private void committed(Commit commit) {
+        long previous = reached.offset();
+        if (commit.offset() != previous) {
+            if (reached.isKnown() && isReset(commit)) {
+                if (!isObservedByAllProxies(commit.since())) {
+                    return;
+                }
+                addJump(Cause.RESET, previous, commit.offset(), reached, commit.since());
+            } else if (commit.offset() < previous
+                    || reached.at().equals(recreatedAt)
+                    || foundNoCommit(reached, commit.since())) {
+                former = reached;
+                formerUntil = commit.since();
+            }
+            // The same offset may have been committed before a jump.
+            Instant at = commit.since().isAfter(reached.at()) ? commit.since() : commit.confirmedAt();
+            reached = new Point(commit.offset(), at);
+            emptyTo = -1;
+        }
+        emptyTo = Math.max(emptyTo, ProcessedOffset.of(facts, true).skipEmpty(commit.offset()));
+        facts.fetch().filter(fetch -> fetch.recordsTo() >= 0).ifPresent(fetch -> recordShare = fetch.recordShare());
+        facts.log().ifPresent(log -> end = Math.max(end, log.end()));
+        time = time.after(
+                commit, previous, facts.log().map(log -> log.start().orElse(0)).orElse(0L));
+    }
+
+    /** A tool that uses no proxy shows in an offset that goes back, or that has lost the time that Kafka Streams adds. */
+    private boolean isReset(Commit commit) {
+        if (group.isCommitOfReader(facts) || group.isCommitOfTool(facts)) {
+            return group.isCommitOfTool(facts);
+        }
+        return !foundNoCommit(reached, commit.since())
+                && (commit.offset() < reached.offset()
+                        || (time.isKnown() && commit.streamTime() < 0 && !group.hasLiveMembers()));
+    }
+
+    private void addJump(Cause cause, long expected, long actual, Point before, Instant at) {
+        if (actual < expected) {
+            add(cause, Effect.REPEATED, actual, expected, before, at);
+        } else {
+            long from = expected == reached.offset() ? Math.max(expected, emptyTo) : expected;
+            if (actual - from > (cause == Cause.RESET ? 0 : ProcessedOffset.LIKELY_MARKERS)) {
+                add(cause, Effect.SKIPPED, from, actual, before, at);
+            }
+        }
+    }
+
+    private void add(Cause cause, Effect effect, long from, long to, Point before, Instant at) {
+        if (to > from || effect == Effect.NONE) {
+            long records = Math.round((double) (to - from) * recordShare);
+            breaks.add(new OffsetBreak(
+                    facts.topic(), facts.partition(), cause, effect, from, to, records, before.at(), at));
+        }
+    }
+
+    private static boolean isClearlyBefore(Instant one, Instant other) {
+        return one.plus(SAME_TIME).isBefore(other);
+    }
+}

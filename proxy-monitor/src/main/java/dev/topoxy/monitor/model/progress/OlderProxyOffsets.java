@@ -1,0 +1,85 @@
+package dev.topoxy.monitor.model.progress;
+
+import dev.topoxy.monitor.model.offset.GroupOffsets;
+import dev.topoxy.monitor.model.offset.PartitionOffsets;
+import dev.topoxy.monitor.model.offset.PartitionOffsets.Backlog;
+import dev.topoxy.monitor.observe.offset.ObservedOffsets;
+import dev.topoxy.monitor.observe.offset.ObservedPartition;
+import dev.topoxy.monitor.observe.offset.ObservedPartition.Log;
+import dev.topoxy.monitor.observe.offset.ObservedPartition.Request;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Converts the offsets that proxies of older releases send. Those proxies share the computed lag and state of each
+ * partition ({@link GroupOffsets}), while newer ones share the commits and fetches that they have observed
+ * ({@link ObservedOffsets}).
+ */
+final class OlderProxyOffsets {
+
+    private OlderProxyOffsets() {}
+
+    /** Returns the commits and fetches that an older proxy's results imply. */
+    static ObservedOffsets factsOf(GroupOffsets shared) {
+        return new ObservedOffsets(
+                // It cannot know that another proxy exports its partitions, so it must win that choice.
+                Long.MAX_VALUE,
+                shared.partitions().stream()
+                        .filter(each -> !each.readElsewhere())
+                        .map(OlderProxyOffsets::factsOf)
+                        .toList(),
+                shared.outputs(),
+                List.of(),
+                shared.partitions().stream()
+                        .flatMap(each -> each.log().stream())
+                        .anyMatch(log -> log.lastStable().isPresent()),
+                shared.partitions().stream().anyMatch(each -> each.member().isPresent()),
+                false,
+                Optional.empty(),
+                shared.incomplete(),
+                shared.whyUnknown());
+    }
+
+    private static ObservedPartition factsOf(PartitionOffsets shared) {
+        Instant knownAt =
+                shared.unknownSince().or(() -> shared.log().map(Log::knownAt)).orElse(shared.readAt());
+        return new ObservedPartition(
+                shared.topic(),
+                shared.partition(),
+                shared.commit()
+                        .map(commit -> new ObservedPartition.Commit(commit.offset(), -1, commit.since(), knownAt)),
+                shared.member()
+                        .map(member -> new Request(
+                                member,
+                                shared.commit()
+                                        .map(PartitionOffsets.Commit::since)
+                                        .orElse(Instant.EPOCH))),
+                Optional.empty(),
+                Optional.of(new Request("", shared.readAt())),
+                shared.backlog()
+                        .map(Backlog::offset)
+                        .or(() -> shared.commit().map(PartitionOffsets.Commit::offset))
+                        .map(offset -> fetchFrom(offset, shared)),
+                shared.log(),
+                shared.loss(),
+                shared.openTransaction()
+                        .map(open -> new ObservedPartition.Transaction(open.offset(), open.transactionalId())));
+    }
+
+    /** Such a proxy asks for the partitions of its members, whichever proxy carries their fetches. */
+    private static ObservedPartition.Fetch fetchFrom(long offset, PartitionOffsets shared) {
+        long order =
+                shared.member().isPresent() ? Long.MAX_VALUE : shared.readAt().toEpochMilli();
+        return new ObservedPartition.Fetch(
+                "",
+                offset,
+                shared.readAt(),
+                order,
+                new ObservedPartition.Seek(offset, shared.readAt(), false),
+                -1,
+                1,
+                false,
+                0);
+    }
+}

@@ -1,0 +1,98 @@
+package dev.topoxy.monitor.model.progress;
+
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.monitor.model.offset.GroupOffsets;
+import dev.topoxy.monitor.model.offset.OffsetBreak;
+import dev.topoxy.monitor.model.offset.PartitionPosition;
+import dev.topoxy.monitor.model.offset.PositionHistory;
+import dev.topoxy.monitor.observe.group.GroupRegistry;
+import dev.topoxy.monitor.observe.group.RetentionPeriods;
+import dev.topoxy.monitor.share.checkpoint.Checkpoints;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Holds the positions of each application of a cluster in its inputs and changelogs (its {@link PositionHistory}), and saves
+ * them in checkpoints, so that lost records are also noticed across a restart of the proxy. One thread updates them,
+ * while others read.
+ */
+final class PositionHistories {
+    private static final int SHARE_BYTES_PER_PARTITION = 700;
+
+    /** So many partitions fit into a checkpoint. */
+    private static final int MAX_SAVED = 1_000;
+
+    /** A position history, and whether its application ran at the last update. */
+    private record Entry(PositionHistory positionHistory, boolean runs) {}
+
+    private final BoundedMap<String, Entry> entries;
+    private final int maxPartitions;
+
+    /** Gets the name of an application whose history has changed in a way that a crash should not undo. */
+    private volatile Consumer<String> onNews = name -> {};
+
+    PositionHistories(HeapShare share, ModelClock clock) {
+        entries = BoundedMap.firstCome(share, RetentionPeriods.BEYOND_OFFSETS, clock::nanoTime);
+        maxPartitions = (int) Math.min(Integer.MAX_VALUE, share.capacity() / SHARE_BYTES_PER_PARTITION);
+    }
+
+    /** Saves the histories in checkpoints. A restored history is then updated with the observations that it lacks. */
+    void keepIn(Checkpoints checkpoints) {
+        checkpoints.register(
+                "ledger",
+                PositionHistory.class,
+                name -> find(name).map(positionHistory -> positionHistory.limitedTo(MAX_SAVED)),
+                (name, saved, savedAt) -> replace(name, saved));
+        onNews = checkpoints::saveSoon;
+    }
+
+    Optional<PositionHistory> find(String name) {
+        return Optional.ofNullable(entries.get(name)).map(Entry::positionHistory);
+    }
+
+    private void replace(String name, PositionHistory positionHistory) {
+        entries.put(name, new Entry(positionHistory, false));
+    }
+
+    void update(GroupSituation group, GroupOffsets offsets) {
+        String name = group.application().name();
+        Entry last = Optional.ofNullable(entries.use(name)).orElse(new Entry(PositionHistory.EMPTY, false));
+        Entry next = new Entry(
+                PositionHistoryUpdate.after(last.positionHistory, group, offsets, maxPartitions),
+                group.hasLiveMembers());
+        if (next.positionHistory.bookmarks().isEmpty() || (GroupRegistry.isSingleUse(name) && !group.hasMembers())) {
+            entries.remove(name);
+        } else if (!next.equals(last)) {
+            entries.put(name, next);
+            if ((last.runs && !next.runs) || hasNews(last.positionHistory, next.positionHistory)) {
+                onNews.accept(name);
+            }
+        }
+    }
+
+    private static boolean hasNews(PositionHistory last, PositionHistory next) {
+        return begun(next) > begun(last)
+                || next.breaks().stream()
+                        .anyMatch(each -> each.cause() != OffsetBreak.Cause.INTERRUPTED
+                                && !last.breaks().contains(each));
+    }
+
+    private static long begun(PositionHistory positionHistory) {
+        return positionHistory.bookmarks().stream()
+                .filter(each -> each.reached().offset() > 0)
+                .map(PartitionPosition::topic)
+                .distinct()
+                .count();
+    }
+
+    /** Records that a tool has deleted committed offsets of an application, which may no longer be diagnosed. */
+    void deletedByTool(String name, Instant time) {
+        find(name).ifPresent(positionHistory -> {
+            replace(name, positionHistory.clearedAt(time));
+            onNews.accept(name);
+        });
+    }
+}

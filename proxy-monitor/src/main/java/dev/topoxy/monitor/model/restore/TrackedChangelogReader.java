@@ -1,0 +1,241 @@
+package dev.topoxy.monitor.model.restore;
+
+import dev.topoxy.monitor.model.restore.ChangelogReader.Gain;
+import dev.topoxy.monitor.model.restore.ChangelogReader.Owner;
+import dev.topoxy.monitor.model.restore.ChangelogReader.Read;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the progress of a restore consumer or a global consumer on one connection, as its requests and responses pass.
+ * {@link ChangelogReader} is the immutable snapshot. Times are milliseconds since the epoch. Thread-safe. It allocates
+ * nothing for a partition that it knows.
+ */
+final class TrackedChangelogReader {
+    private static final int MAX_PARTITIONS = 256;
+    private static final int SAMPLES = 8;
+    private static final long SAMPLE_MILLIS = RestoreSpeed.WINDOW.toMillis() / (SAMPLES - 2);
+
+    private static final class Partition {
+        private final String topic;
+        private final int number;
+        private long start = -1;
+        private long from = -1;
+        private long position = -1;
+        private long delivered = -1;
+        private long end = -1;
+        private long since;
+        private long askedAt;
+
+        /** The place of its last records among all that the connection has delivered. */
+        private long delivery;
+
+        Partition(String topic, int number) {
+            this.topic = topic;
+            this.number = number;
+        }
+
+        boolean isUnfinished() {
+            return Math.max(0, position) < end;
+        }
+    }
+
+    private final Owner owner;
+    private final String instance;
+    private final List<Partition> partitions = new ArrayList<>();
+
+    // The last sample is the present one. Each of the others is at least SAMPLE_MILLIS after the one before it.
+    private final long[] sampleTimes = new long[SAMPLES];
+    private final long[] sampleGains = new long[SAMPLES];
+    private int samples;
+
+    private long gain;
+    private long deliveries;
+    private long caughtUpAt;
+
+    TrackedChangelogReader(Owner owner, String instance) {
+        this.owner = owner;
+        this.instance = instance;
+    }
+
+    synchronized int size() {
+        return partitions.size();
+    }
+
+    private @Nullable Partition find(String topic, int number) {
+        for (int i = 0; i < partitions.size(); i++) {
+            Partition each = partitions.get(i);
+            if (each.number == number && each.topic.equals(topic)) {
+                return each;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Partition findOrAdd(String topic, int number) {
+        Partition known = find(topic, number);
+        if (known == null && (partitions.size() < MAX_PARTITIONS || dropFinished())) {
+            known = new Partition(topic, number);
+            partitions.add(known);
+        }
+        return known;
+    }
+
+    private boolean dropFinished() {
+        return partitions.removeIf(each -> each.end >= 0 && !each.isUnfinished());
+    }
+
+    /** Records the end up to which a global consumer is about to load a partition. */
+    synchronized void listed(String topic, int number, long end, long now) {
+        Partition partition = findOrAdd(topic, number);
+        if (partition != null && partition.position < 0) {
+            begin(partition, now);
+            partition.end = end;
+        }
+    }
+
+    /**
+     * Records a request.
+     *
+     * @param mayHaveBegun whether earlier requests of the connection were missed
+     */
+    synchronized void asked(String topic, int number, long offset, boolean mayHaveBegun, long now) {
+        Partition partition = findOrAdd(topic, number);
+        if (partition == null || offset == partition.position) {
+            return;
+        }
+        partition.askedAt = now;
+        if (partition.position < offset && offset <= partition.delivered) {
+            advance(partition, offset, now);
+            return;
+        }
+        // The consumer has got the partition, or starts over.
+        partition.from = mayHaveBegun ? -1 : offset;
+        partition.position = offset;
+        partition.delivered = -1;
+        partition.end = owner.isGlobal() ? partition.end : -1;
+    }
+
+    private void advance(Partition partition, long offset, long now) {
+        moveTo(partition, offset, now);
+        // A consumer passes on records in the order of their arrival, and may not ask again at the end of a partition.
+        for (int i = 0; i < partitions.size(); i++) {
+            Partition other = partitions.get(i);
+            if (other.delivery < partition.delivery && other.isUnfinished() && other.delivered >= other.end) {
+                moveTo(other, other.delivered, now);
+            }
+        }
+        sample(now);
+    }
+
+    private void moveTo(Partition partition, long offset, long now) {
+        gain += offset - partition.position;
+        partition.position = offset;
+        if (!partition.isUnfinished() && now - partition.since >= SAMPLE_MILLIS) {
+            caughtUpAt = now;
+        }
+    }
+
+    /**
+     * Records a response.
+     *
+     * @param delivered the offset after its last batch, or a negative number
+     */
+    synchronized void served(String topic, int number, long start, long end, long delivered, long now) {
+        Partition partition = find(topic, number);
+        if (partition == null || partition.position < 0) {
+            return;
+        }
+        partition.start = start;
+        if (delivered >= 0) {
+            partition.delivered = delivered;
+            partition.delivery = ++deliveries;
+        }
+        // A global table is only loaded up to the end that it had at first.
+        if (owner.isGlobal() && partition.end >= 0) {
+            return;
+        }
+        if (partition.isUnfinished()) {
+            gain -= end - partition.end;
+        } else {
+            partition.from = partition.end < 0 ? partition.from : partition.position;
+            begin(partition, now);
+        }
+        partition.end = end;
+    }
+
+    private void begin(Partition partition, long now) {
+        partition.since = now;
+        partition.askedAt = now;
+        if (!hasUnfinished()) {
+            samples = 0;
+            sample(now);
+        }
+    }
+
+    /** Forgets a partition that this broker does not serve to the reader. */
+    synchronized void refused(String topic, int number) {
+        partitions.remove(find(topic, number));
+    }
+
+    private void sample(long now) {
+        boolean keepsLast = samples < 2 || sampleTimes[samples - 1] - sampleTimes[samples - 2] >= SAMPLE_MILLIS;
+        if (keepsLast && samples == SAMPLES) {
+            System.arraycopy(sampleTimes, 1, sampleTimes, 0, SAMPLES - 1);
+            System.arraycopy(sampleGains, 1, sampleGains, 0, SAMPLES - 1);
+        } else if (keepsLast) {
+            samples++;
+        }
+        sampleTimes[samples - 1] = now;
+        sampleGains[samples - 1] = gain;
+    }
+
+    synchronized boolean hasUnfinished() {
+        for (int i = 0; i < partitions.size(); i++) {
+            if (partitions.get(i).isUnfinished()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    Owner owner() {
+        return owner;
+    }
+
+    /** Returns when it last reached the end of a changelog after being behind for a while. */
+    synchronized Optional<Instant> caughtUpAt() {
+        return caughtUpAt == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(caughtUpAt));
+    }
+
+    synchronized ChangelogReader snapshot(Optional<Instant> closedAt) {
+        return new ChangelogReader(
+                owner,
+                instance,
+                partitions.stream()
+                        .filter(each -> each.end >= 0)
+                        .map(TrackedChangelogReader::snapshot)
+                        .toList(),
+                IntStream.range(0, samples)
+                        .mapToObj(index -> new Gain(Instant.ofEpochMilli(sampleTimes[index]), sampleGains[index]))
+                        .toList(),
+                closedAt);
+    }
+
+    private static Read snapshot(Partition partition) {
+        return new Read(
+                partition.topic,
+                partition.number,
+                partition.start,
+                partition.from,
+                partition.position,
+                partition.delivered,
+                partition.end,
+                Instant.ofEpochMilli(partition.since),
+                Instant.ofEpochMilli(partition.askedAt));
+    }
+}

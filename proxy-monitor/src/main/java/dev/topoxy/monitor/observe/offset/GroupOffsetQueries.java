@@ -1,0 +1,86 @@
+package dev.topoxy.monitor.observe.offset;
+
+import dev.topoxy.monitor.observe.offset.BrokerQueries.Answers;
+import dev.topoxy.monitor.observe.offset.BrokerQueries.Bound;
+import dev.topoxy.monitor.observe.offset.BrokerQueries.ShareOffset;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Asks the brokers for the committed offsets of groups, and derives an equivalent for share groups. A share group
+ * commits nothing, so the end of a partition minus the group's lag takes the place of its committed offset. The group's
+ * start offset would not do: the brokers store it one acknowledgement late, so an idle group would never reach the end.
+ */
+record GroupOffsetQueries(OffsetTracker tracker, BrokerQueries brokers) {
+
+    /** Like {@link BrokerQueries#commits}, for all kinds of groups. Blocks. */
+    Answers<String, Map<TopicPartition, Optional<OffsetAndMetadata>>> ask(
+            Map<String, Set<TopicPartition>> partitions, Predicate<String> isShareGroup) {
+        Map<String, Set<TopicPartition>> committing = new HashMap<>();
+        Map<String, Set<TopicPartition>> sharing = new HashMap<>();
+        partitions.forEach((id, asked) -> (isShareGroup.test(id) ? sharing : committing).put(id, asked));
+        var commits = brokers.commits(committing);
+        if (sharing.isEmpty()) {
+            return commits;
+        }
+        var all = new Answers<>(new HashMap<>(commits.values()), new HashMap<>(commits.errors()));
+        addShareGroups(sharing, all);
+        return all;
+    }
+
+    /** No response has both the lag and the end. They belong together if the lag is the same before and after the end. */
+    private void addShareGroups(
+            Map<String, Set<TopicPartition>> partitions,
+            Answers<String, Map<TopicPartition, Optional<OffsetAndMetadata>>> all) {
+        var first = brokers.shareOffsets(partitions);
+        Set<TopicPartition> begun = new HashSet<>();
+        first.values()
+                .values()
+                .forEach(offsets -> offsets.forEach((name, offset) -> offset.ifPresent(any -> begun.add(name))));
+        Map<TopicPartition, Long> ends = brokers.offsets(begun, Bound.END).values();
+        var second = brokers.shareOffsets(partitions);
+
+        all.errors().putAll(second.errors());
+        second.values().forEach((id, offsets) -> {
+            Map<TopicPartition, Optional<OffsetAndMetadata>> positions = new HashMap<>();
+            offsets.forEach((name, after) -> {
+                Optional<ShareOffset> before =
+                        first.values().getOrDefault(id, Map.of()).getOrDefault(name, Optional.empty());
+                Long end = ends.get(name);
+                if (after.isEmpty()) {
+                    positions.put(name, Optional.empty());
+                } else if (before.isPresent() && end != null) {
+                    positions.put(
+                            name,
+                            Optional.of(
+                                    new OffsetAndMetadata(position(before.get(), end, after.get(), last(id, name)))));
+                }
+            });
+            // An empty answer would mean that the group is gone.
+            if (!positions.isEmpty() || offsets.isEmpty()) {
+                all.values().put(id, positions);
+            }
+        });
+    }
+
+    /** Keeps the last position while it may still be true, so that arriving records never look like progress. */
+    private static long position(ShareOffset before, long end, ShareOffset after, long last) {
+        long most = end - before.lag();
+        long least = before.equals(after) ? Math.max(after.start(), most) : after.start();
+        return least <= last && last <= most ? last : least;
+    }
+
+    private long last(String groupId, TopicPartition name) {
+        return tracker.read(groupId, group -> {
+                    TrackedPartition partition = group.find(name.topic(), name.partition());
+                    return partition == null ? -1 : partition.commit().offset();
+                })
+                .orElse(-1L);
+    }
+}

@@ -1,0 +1,126 @@
+package dev.topoxy.monitor.observe.offset;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * A snapshot of the offsets that one proxy has observed for a group: its commits, its fetches, and the ends of its
+ * partitions. The snapshots of several proxies can be merged. Proxies exchange this record, so do not rename its
+ * components.
+ *
+ * @param proxy a random number that identifies the proxy
+ * @param outputs the partitions that the group has written to recently
+ * @param trails where it has recently begun to read or restore, and how far it has got
+ * @param readsCommitted whether its consumers skip open and aborted transactions
+ * @param hasHadMembers false for consumers that assign their partitions themselves
+ * @param members what the brokers last said about its members
+ * @param incomplete whether partitions are missing for lack of memory or rights
+ * @param whyUnknown why the proxy cannot ask the brokers for missing values, and how to change that
+ */
+public record ObservedOffsets(
+        long proxy,
+        List<ObservedPartition> partitions,
+        List<Output> outputs,
+        List<RecentReads> trails,
+        boolean readsCommitted,
+        boolean hasHadMembers,
+        boolean isShareGroup,
+        Optional<Members> members,
+        boolean incomplete,
+        Optional<String> whyUnknown) {
+
+    public static final String TOO_MANY = "The group reads more partitions than fit into Topoxy's heap. Raise -Xmx.";
+
+    /** A group of which nothing is known. */
+    public static final ObservedOffsets NONE = merge(List.of());
+
+    /** The growth of a partition in offsets per second, which includes markers and the records of other producers. */
+    public record Output(String topic, int partition, double perSecond) implements PartitionScoped {}
+
+    /** Whether the group had any members when the brokers were asked. */
+    public record Members(boolean any, Instant at) {}
+
+    public ObservedOffsets {
+        partitions = List.copyOf(partitions);
+        outputs = List.copyOf(outputs);
+        trails = List.copyOf(trails);
+    }
+
+    /** Combines what several proxies have seen. Their order does not matter, and neither do repeats. */
+    public static ObservedOffsets merge(List<ObservedOffsets> parts) {
+        Map<TopicPartition, List<ObservedPartition>> partitions = new TreeMap<>(PartitionScoped.NAME_ORDER);
+        Map<TopicPartition, Output> outputs = new TreeMap<>(PartitionScoped.NAME_ORDER);
+        Map<TopicPartition, RecentReads> trails = new TreeMap<>(PartitionScoped.NAME_ORDER);
+        for (ObservedOffsets part : parts) {
+            part.trails.forEach(each -> trails.merge(each.name(), each, RecentReads::and));
+            part.partitions.forEach(each -> partitions
+                    .computeIfAbsent(each.name(), first -> new ArrayList<>(1))
+                    .add(each));
+            part.outputs.forEach(each -> outputs.merge(
+                    each.name(), each, BinaryOperator.maxBy(Comparator.comparingDouble(Output::perSecond))));
+        }
+        return new ObservedOffsets(
+                0,
+                partitions.entrySet().stream()
+                        .map(each -> each.getValue().size() == 1
+                                ? each.getValue().get(0)
+                                : ObservedPartition.merge(each.getKey(), each.getValue()))
+                        .toList(),
+                List.copyOf(outputs.values()),
+                List.copyOf(trails.values()),
+                parts.stream().anyMatch(ObservedOffsets::readsCommitted),
+                parts.stream().anyMatch(ObservedOffsets::hasHadMembers),
+                parts.stream().anyMatch(ObservedOffsets::isShareGroup),
+                parts.stream()
+                        .flatMap(part -> part.members.stream())
+                        .max(Comparator.comparing(Members::at).thenComparing(Members::any)),
+                parts.stream().anyMatch(ObservedOffsets::incomplete),
+                parts.stream().flatMap(part -> part.whyUnknown.stream()).min(Comparator.naturalOrder()));
+    }
+
+    /** Returns this snapshot without the partitions that were last seen before a time. */
+    public ObservedOffsets seenAfter(Instant time) {
+        return new ObservedOffsets(
+                proxy,
+                partitions.stream()
+                        .filter(each -> each.lastSeen().isAfter(time))
+                        .toList(),
+                outputs,
+                trails,
+                readsCommitted,
+                hasHadMembers,
+                isShareGroup,
+                members,
+                incomplete,
+                whyUnknown);
+    }
+
+    /**
+     * Returns what remains true when the proxy is gone. The next proxy only recognizes a consumer without a member at its
+     * next commit, so the end of its fetches here says nothing.
+     */
+    public ObservedOffsets withoutProxy() {
+        return new ObservedOffsets(
+                proxy,
+                hasHadMembers
+                        ? partitions
+                        : partitions.stream()
+                                .map(ObservedPartition::withoutFetch)
+                                .toList(),
+                List.of(),
+                trails,
+                readsCommitted,
+                hasHadMembers,
+                isShareGroup,
+                members,
+                false,
+                Optional.empty());
+    }
+}

@@ -1,0 +1,96 @@
+package dev.topoxy.monitor.observe.offset;
+
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.monitor.observe.offset.RecordTimestampSearch.Place;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Looks up when unprocessed records were written, if they were already waiting when this proxy started, so that it has
+ * not seen them arrive. Any thread may request the timestamps at some offsets of a group, and collect them later. One
+ * thread asks the brokers.
+ */
+public final class RecordArrivals {
+
+    private static final Duration EXPIRY = Duration.ofMinutes(10);
+
+    /** The timestamp of the record at an offset. */
+    public record Arrival(TopicPartition partition, long offset, Instant time) {}
+
+    private final BoundedMap<String, List<Place>> questions;
+    private final BoundedMap<String, List<Arrival>> answers;
+
+    RecordArrivals(HeapShare share, LongSupplier nanoTime) {
+        questions = new BoundedMap<>(share, EXPIRY, nanoTime);
+        answers = new BoundedMap<>(share, EXPIRY, nanoTime);
+    }
+
+    /** Asks once, in the next round of queries, for the records of a group at these offsets. */
+    public void request(String group, Map<TopicPartition, Long> offsets) {
+        if (!offsets.isEmpty()) {
+            List<Place> places = offsets.entrySet().stream()
+                    .map(each -> new Place(each.getKey(), each.getValue()))
+                    .toList();
+            append(questions, group, places);
+        }
+    }
+
+    /** Returns the answers that have arrived for a group, and forgets them. */
+    public List<Arrival> take(String group) {
+        return remove(answers, group);
+    }
+
+    boolean isDue() {
+        return questions.size() > 0;
+    }
+
+    /** Asks the brokers what has been requested. Blocks. */
+    void ask(BrokerQueries brokers, Instant now) {
+        Map<String, List<Place>> asked = new HashMap<>();
+        questions.keys().forEach(group -> asked.put(group, remove(questions, group)));
+        search(brokers, asked, QueryBudget.Priority.PROXIED, now).forEach(this::add);
+    }
+
+    void add(String group, List<Arrival> found) {
+        if (!found.isEmpty()) {
+            append(answers, group, found);
+        }
+    }
+
+    /** Returns the arrivals by group. Blocks. */
+    static Map<String, List<Arrival>> search(
+            BrokerQueries brokers, Map<String, List<Place>> asked, QueryBudget.Priority priority, Instant now) {
+        Map<Place, Instant> times = RecordTimestampSearch.find(
+                brokers, asked.values().stream().flatMap(List::stream).toList(), priority, now);
+        Map<String, List<Arrival>> found = new HashMap<>();
+        asked.forEach((group, places) -> found.put(
+                group,
+                places.stream()
+                        .flatMap(place -> Optional.ofNullable(times.get(place))
+                                .map(time -> new Arrival(place.partition(), place.offset(), time))
+                                .stream())
+                        .toList()));
+        return found;
+    }
+
+    private synchronized <T> void append(BoundedMap<String, List<T>> lists, String group, List<T> more) {
+        lists.tryPutQuietly(
+                group,
+                Stream.concat(remove(lists, group).stream(), more.stream()).toList());
+    }
+
+    private synchronized <T> List<T> remove(BoundedMap<String, List<T>> lists, String group) {
+        List<T> all = Objects.requireNonNullElse(lists.get(group), List.of());
+        lists.remove(group);
+        return all;
+    }
+}

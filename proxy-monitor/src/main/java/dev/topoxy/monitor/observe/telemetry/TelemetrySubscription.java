@@ -1,0 +1,48 @@
+package dev.topoxy.monitor.observe.telemetry;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.GetTelemetrySubscriptionsResponseData;
+
+/**
+ * The KIP-714 subscription that Topoxy gives to all clients of a cluster: which metrics to push, and how often. Its id
+ * depends only on the settings, so a client can push through any proxy with the same settings.
+ */
+final class TelemetrySubscription {
+
+    private final int intervalMs;
+    private final List<String> metrics;
+    private final int id;
+
+    TelemetrySubscription(TelemetrySettings settings) {
+        intervalMs = (int) settings.interval().toMillis();
+        metrics = settings.metrics().contains(TelemetrySettings.ALL_METRICS)
+                ? List.of(TelemetrySettings.ALL_METRICS)
+                : Stream.concat(ClientMetric.names().stream(), settings.metrics().stream())
+                        .distinct()
+                        .toList();
+        CRC32C checksum = new CRC32C();
+        checksum.update((intervalMs + " " + String.join(" ", metrics)).getBytes(StandardCharsets.UTF_8));
+        id = (int) checksum.getValue();
+    }
+
+    /** Returns the id that clients send with their metrics. */
+    int id() {
+        return id;
+    }
+
+    /** Returns the response to a client. Totals are cumulative, so that a lost push does not make them wrong. */
+    GetTelemetrySubscriptionsResponseData response(Uuid clientInstanceId) {
+        return new GetTelemetrySubscriptionsResponseData()
+                .setClientInstanceId(clientInstanceId)
+                .setSubscriptionId(id)
+                .setAcceptedCompressionTypes(List.of(TelemetryPayload.GZIP))
+                .setPushIntervalMs(intervalMs)
+                .setTelemetryMaxBytes(PushTelemetryFilter.MAX_BYTES)
+                .setDeltaTemporality(false)
+                .setRequestedMetrics(metrics);
+    }
+}

@@ -1,0 +1,238 @@
+package dev.topoxy.monitor.observe.traffic;
+
+import dev.topoxy.core.filter.Client;
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.LoginObserver;
+import dev.topoxy.core.filter.MessageObserver;
+import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.filter.ObservingFeature;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.group.MemberEvent;
+import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.monitor.limit.MonitorHeapParts;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/**
+ * Tracks which application each client of a cluster belongs to, which topics it uses, and which errors, throttling and
+ * transaction results it gets from the brokers. This is the entry point of the package: it creates the observers of
+ * each connection, and returns their findings by group. Thread-safe; no method blocks.
+ */
+public final class TrafficTracker implements ObservingFeature {
+    /** A member's claim to its name is renewed once in this time, and not with every heartbeat. */
+    private static final long RENEWAL_SECONDS = 30;
+
+    private static final Duration RECENTLY = Duration.ofMinutes(1);
+    private static final int MAX_TOPIC_LENGTH = 249;
+
+    private final TopicNames names;
+    private final ClientAttribution attribution;
+    private final TrafficRegistry store;
+    private final OpenTransactions transactions;
+    private final InstantSource clock;
+
+    /**
+     * Creates an object that knows no clients, until it gets events for {@link #record}.
+     *
+     * @param groups the share for groups, of which this object fills a part
+     */
+    public TrafficTracker(HeapShare groups, LongSupplier nanoTime, InstantSource clock) {
+        HeapShare share = groups.part(MonitorHeapParts.TRAFFIC);
+        this.names = new TopicNames(share.part(MonitorHeapParts.TOPIC_NAMES), nanoTime, clock);
+        this.attribution = new ClientAttribution(share, nanoTime);
+        this.store = new TrafficRegistry(attribution, share, nanoTime);
+        this.transactions = new OpenTransactions(share.part(MonitorHeapParts.OPEN_TRANSACTIONS), nanoTime);
+        this.clock = clock;
+    }
+
+    public TopicNames names() {
+        return names;
+    }
+
+    public ClientAttribution attribution() {
+        return attribution;
+    }
+
+    public OpenTransactions transactions() {
+        return transactions;
+    }
+
+    TrafficRegistry store() {
+        return store;
+    }
+
+    InstantSource clock() {
+        return clock;
+    }
+
+    @Override
+    public List<Observer> observers(ClientConnection connection) {
+        ConnectionTraffic client = new ConnectionTraffic(this, connection);
+        List<Observer> observers = new ArrayList<>();
+        TopicObserver.Fields.ALL.forEach(fields -> observers.add(new TopicObserver(fields, names, client.link())));
+        ResultFields.ALL.forEach(fields -> observers.add(new ResultObserver(fields, client)));
+        observers.addAll(TransactionObservers.of(client));
+        observers.add(MessageObserver.of(ApiKeys.STREAMS_GROUP_HEARTBEAT, client::heartbeatAnswered));
+        observers.add((LoginObserver) client::loginFailed);
+        return observers;
+    }
+
+    /** Learns from what a coordinator has said about a member. */
+    public void record(MemberEvent event) {
+        Client client = event.origin().client();
+        ClientName name = ClientName.of(client.id());
+        Instant now = Instant.ofEpochMilli(clock.millis());
+        if (event instanceof MemberEvent.Accepted accepted) {
+            accepted(accepted, client, name, now);
+        } else if (event instanceof MemberEvent.Rejected rejected
+                && event.origin().protocol() != Protocol.STREAMS) {
+            Failure.Target target =
+                    Failure.Target.of(Operation.JOIN, event.origin().groupId());
+            store.failed(name, Failure.of(target, rejected.error().name(), "", name.source(client), now));
+        }
+    }
+
+    private void accepted(MemberEvent.Accepted event, Client client, ClientName name, Instant now) {
+        String groupId = event.origin().groupId();
+        Failure.Source member = name.source(client);
+        GroupTraffic group = store.group(groupId);
+        Optional<MemberEvent.Profile> joining = event.join().map(MemberEvent.Join::profile);
+        joining.ifPresent(profile -> group.joined(
+                event.origin(),
+                profile.topics().stream()
+                        .filter(topic -> topic.length() <= MAX_TOPIC_LENGTH)
+                        .toList(),
+                now));
+        Optional<Instant> before = group.alive(member, client, joining, now);
+        if (event.join().isPresent()
+                || before.filter(time -> period(time) == period(now)).isEmpty()) {
+            attribution.accepted(groupId, name, member);
+            store.adopt(name, member, names, now);
+        }
+        group.assignmentChanged(event, member, names, now);
+    }
+
+    /**
+     * Learns from a commit without a member, which is how a consumer that assigns its partitions itself names its group.
+     * Call it only for groups that have had no members, because tools commit in the same way.
+     */
+    public void committedWithoutMember(String groupId, Client client, Collection<String> topics) {
+        ClientName name = ClientName.of(client.id());
+        if (name.isStreams() || name.isTool()) {
+            return;
+        }
+        Instant now = Instant.ofEpochMilli(clock.millis());
+        Failure.Source reader = name.source(client);
+        GroupTraffic group = store.group(groupId);
+        topics.forEach(topic -> group.used(topic, TopicUse.Kind.SUBSCRIBED, now.toEpochMilli()));
+        group.active(name.role(), now.toEpochMilli());
+        if (group.alive(reader, client, Optional.empty(), now)
+                .filter(time -> period(time) == period(now))
+                .isEmpty()) {
+            attribution.committed(groupId, name, reader);
+        }
+    }
+
+    private static long period(Instant time) {
+        return time.getEpochSecond() / RENEWAL_SECONDS;
+    }
+
+    /** Learns which transactional ids have committed offsets for an application at another proxy, or before a restart. */
+    public void learnProducers(String groupId, List<String> transactionalIds) {
+        transactionalIds.forEach(id -> transactions.learn(id, groupId));
+    }
+
+    /**
+     * Learns what other proxies have seen of an application. Behind a load balancer, the other connections of its processes
+     * may come here.
+     *
+     * @param balanced whether this proxy is one of several that share the connections of their clients
+     */
+    public void learn(String groupId, GroupErrors errors, TopicUse use, boolean balanced) {
+
+        Instant now = clock.instant();
+        List<InstanceHeartbeats> members = errors.instances().stream()
+                .filter(instance -> instance.seen().isAfter(now.minus(RECENTLY)))
+                .filter(instance -> balanced
+                        || ClientName.of(instance.clientId()).isUnique()
+                        || !isLoopback(instance.source().address()))
+                .toList();
+        if (members.isEmpty()) {
+            return;
+        }
+        members.forEach(member -> attribution.accepted(groupId, ClientName.of(member.clientId()), member.source()));
+        Set<String> inputs = use.inputs();
+        boolean hasNews = members.stream().anyMatch(store::wasUnknownClient)
+                || (balanced && inputs.stream().anyMatch(input -> knowsBetter(input, use)));
+        if (hasNews || store.find(groupId) != null) {
+            GroupTraffic group = store.group(groupId);
+            group.learn(errors, inputs, names);
+            members.forEach(member -> store.adopt(ClientName.of(member.clientId()), member.source(), names, now));
+            if (hasNews) {
+                group.active(ClientRole.OTHER, now.toEpochMilli());
+            }
+        }
+    }
+
+    /** Learns the consumers of a group without members, whose commits have passed other proxies. */
+    public void learnReaders(String groupId, GroupErrors errors) {
+        errors.instances()
+                .forEach(each -> attribution.committed(groupId, ClientName.of(each.clientId()), each.source()));
+    }
+
+    /** Returns whether the number of partitions of a topic has passed this proxy, and the others lack it. */
+    private boolean knowsBetter(String topic, TopicUse elsewhere) {
+        return names.topic(topic)
+                .filter(here -> elsewhere
+                        .size(topic)
+                        .filter(size -> size.partitions() == here.partitions()
+                                || size.seen().toEpochMilli() > here.learnedMillis())
+                        .isEmpty())
+                .isPresent();
+    }
+
+    /** Such an address means another host at each sidecar. */
+    private static boolean isLoopback(String address) {
+        return address.startsWith("127.") || address.equals("0:0:0:0:0:0:0:1");
+    }
+
+    /** Returns the groups whose clients have just used this proxy. */
+    public List<String> groupIds() {
+        return store.groupIds().stream().filter(this::isActive).toList();
+    }
+
+    /** Returns whether clients of a group have just used this proxy. */
+    public boolean isActive(String groupId) {
+        return lastActive(groupId)
+                .filter(clock.instant().minus(RECENTLY)::isBefore)
+                .isPresent();
+    }
+
+    /** Returns when a client of an application last got a response through this proxy. */
+    public Optional<Instant> lastActive(String groupId) {
+        return Optional.ofNullable(store.find(groupId)).map(group -> Instant.ofEpochMilli(group.lastActive()));
+    }
+
+    /** Returns the topics that an application uses through this proxy. */
+    public Optional<TopicUse> topicUse(String groupId) {
+        return Optional.ofNullable(store.find(groupId)).map(group -> group.topicUse(names, clock.millis()));
+    }
+
+    /** Returns what brokers have told an application through this proxy. */
+    public Optional<GroupErrors> errors(String groupId) {
+        return Optional.ofNullable(store.find(groupId)).map(GroupTraffic::errors);
+    }
+
+    /** Returns the latest clients that brokers have kept out, and that are not known to be members. */
+    public List<RejectedClient> rejectedClients() {
+        return store.rejectedClients(names);
+    }
+}

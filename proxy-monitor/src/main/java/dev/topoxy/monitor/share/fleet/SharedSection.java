@@ -1,0 +1,89 @@
+package dev.topoxy.monitor.share.fleet;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Gives a feature the snapshots of a group that the same feature has sent from other proxies. The feature gets this
+ * object when it registers with {@link Fleet#share}. Times in the snapshots are converted to this proxy's clock.
+ * Thread-safe; no method blocks.
+ *
+ * @param <T> what one proxy knows about one group
+ */
+public final class SharedSection<T extends Record> {
+
+    /**
+     * What this proxy itself knows. Any thread may call the functions, which must not block.
+     *
+     * @param groupIds returns the groups that may have a snapshot
+     * @param lists returns whether a group is among them, without the cost of listing all
+     * @param snapshot returns the snapshot of a group, without what other proxies have sent
+     */
+    public record Source<T>(
+            Supplier<? extends Collection<String>> groupIds,
+            Predicate<String> lists,
+            Function<String, Optional<T>> snapshot) {
+
+        /** Creates a source whose snapshots only go with the summaries that the members or other sources cause. */
+        public Source(Function<String, Optional<T>> snapshot) {
+            this(List::of, groupId -> false, snapshot);
+        }
+    }
+
+    /**
+     * The last snapshot of one other proxy.
+     *
+     * @param age time since it arrived
+     * @param old whether the proxy has stopped sending summaries of the group, for example because it has crashed
+     */
+    public record Snapshot<T>(T value, Duration age, boolean old) {}
+
+    private final String name;
+    private final Class<T> type;
+    private final Fleet fleet;
+
+    SharedSection(String name, Class<T> type, Fleet fleet) {
+        this.name = name;
+        this.type = type;
+        this.fleet = fleet;
+    }
+
+    String name() {
+        return name;
+    }
+
+    /** Returns the last snapshot of each other proxy, oldest first. Old ones stay for an hour. */
+    public List<Snapshot<T>> snapshots(String groupId) {
+        return fleet.snapshots(groupId, name, type);
+    }
+
+    /** Returns the values of all {@link #snapshots}, including old ones. */
+    public List<T> all(String groupId) {
+        return values(groupId, any -> true);
+    }
+
+    /** Returns the values of the {@link #snapshots} that are not old. */
+    public List<T> current(String groupId) {
+        return values(groupId, snapshot -> !snapshot.old());
+    }
+
+    private List<T> values(String groupId, Predicate<Snapshot<T>> which) {
+        List<Snapshot<T>> all = snapshots(groupId);
+        return all.isEmpty()
+                ? List.of()
+                : all.stream().filter(which).map(Snapshot::value).toList();
+    }
+
+    /** Returns what other proxies have seen, followed by what this one has. */
+    public static <T> List<T> both(Optional<T> here, List<T> elsewhere) {
+        List<T> all = new ArrayList<>(elsewhere);
+        here.ifPresent(all::add);
+        return all;
+    }
+}

@@ -1,0 +1,129 @@
+package dev.topoxy.monitor.share.fleet;
+
+import dev.topoxy.monitor.observe.group.Membership;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Registers, writes and reads the named sections that features add to a summary, the message about a group that a proxy
+ * sends to other proxies. Each section is one Java record. The sections are preceded by the time on the sender's clock,
+ * so that the receiver can convert their times to its own clock. Thread-safe.
+ */
+final class SummarySections {
+
+    /** The section with the whole {@link Membership}. {@link MembershipCodec} only has the fields that all proxies know. */
+    static final String MEMBERSHIP = "membership";
+
+    /** Limit for times in the future, such as deadlines. */
+    private static final Duration MAX_FUTURE = Duration.ofDays(365);
+
+    /**
+     * A section. If a newer section has replaced it, that is its successor. It is then only sent together with the
+     * successor, and only read from summaries that lack the successor.
+     */
+    record Section(
+            Class<? extends Record> type, SharedSection.Source<? extends Record> source, Optional<String> successor) {}
+
+    private final Map<String, Section> sections = new ConcurrentHashMap<>();
+
+    void register(String name, Section section) {
+        RecordCodec.check(section.type());
+        Section known = sections.get(name);
+        if (name.equals(MEMBERSHIP) || (known != null && known.type() != section.type())) {
+            throw new IllegalArgumentException("Another feature shares a section with the name " + name);
+        }
+        sections.put(name, section);
+    }
+
+    /** Returns the groups for which a feature of this proxy may have a snapshot, in a new set. */
+    Set<String> groupIds() {
+        Set<String> ids = new HashSet<>();
+        sections.values()
+                .forEach(section -> ids.addAll(section.source().groupIds().get()));
+        return ids;
+    }
+
+    /** Returns whether a feature lists the group. */
+    boolean hasGroup(String groupId) {
+        return sections.values().stream()
+                .map(Section::source)
+                .anyMatch(source -> source.lists().test(groupId));
+    }
+
+    /** Returns this proxy's snapshots of a group by the names of their sections. */
+    Map<String, Record> snapshots(String groupId) {
+        Map<String, Record> snapshots = new TreeMap<>();
+        sections.forEach((name, section) -> {
+            if (section.successor().isEmpty()) {
+                addSnapshot(snapshots, name, section, groupId);
+            }
+        });
+        sections.forEach((name, section) -> {
+            if (section.successor().filter(snapshots::containsKey).isPresent()) {
+                addSnapshot(snapshots, name, section, groupId);
+            }
+        });
+        return snapshots;
+    }
+
+    private static void addSnapshot(Map<String, Record> snapshots, String name, Section section, String groupId) {
+        section.source().snapshot().apply(groupId).ifPresent(snapshot -> snapshots.put(name, snapshot));
+    }
+
+    /** Returns the types of the sections that no other one has replaced, by name. */
+    Map<String, Class<? extends Record>> types() {
+        Map<String, Class<? extends Record>> types = new HashMap<>(Map.of(MEMBERSHIP, Membership.class));
+        sections.forEach((name, section) -> {
+            if (section.successor().isEmpty()) {
+                types.put(name, section.type());
+            }
+        });
+        return types;
+    }
+
+    static void write(Map<String, Record> snapshots, Instant now, MessageOutput out) throws IOException {
+        out.writeLong(now.toEpochMilli());
+        RecordCodec.write(snapshots, out);
+    }
+
+    /** Returns the sections that this proxy knows and can read, in a new map. Summaries of older proxies have none. */
+    Map<String, Record> read(MessageInput in, Instant now) throws IOException {
+        Map<String, Record> snapshots = new HashMap<>();
+        if (in.available() == 0) {
+            return snapshots;
+        }
+        Instant sent = Instant.ofEpochMilli(in.readLong());
+        RecordCodec codec = new RecordCodec(time -> localTime(time, sent, now));
+        if (in.readValue() instanceof Map<?, ?> plain) {
+            codec.read(plain.get(MEMBERSHIP), Membership.class).ifPresent(read -> snapshots.put(MEMBERSHIP, read));
+            sections.forEach((name, section) -> {
+                if (section.successor().filter(plain::containsKey).isEmpty()) {
+                    codec.read(plain.get(name), section.type()).ifPresent(read -> snapshots.put(name, read));
+                }
+            });
+        }
+        return snapshots;
+    }
+
+    /**
+     * Converts a time of the sender's clock. The difference between the clocks is rounded to seconds, so that a time does
+     * not move with the latency of each message. The past stays the past, and {@link Instant#EPOCH} stays what it is.
+     */
+    private static Instant localTime(Instant time, Instant sent, Instant now) {
+        Instant local =
+                time.plusSeconds(Duration.between(sent, now).plusMillis(500).toSeconds());
+        if (!time.isAfter(Instant.EPOCH) || local.isBefore(Instant.EPOCH)) {
+            return Instant.EPOCH;
+        }
+        Instant latest = time.isAfter(sent) ? now.plus(MAX_FUTURE) : now;
+        return local.isAfter(latest) ? latest : local;
+    }
+}
