@@ -335,9 +335,9 @@ public final class RestoreAssessment {
 
     private Restore restore(Role role, Optional<Member> member, List<Part> parts, Instant since, boolean isAllKnown) {
         RestoreSpeed speed = new RestoreSpeed(connections, since);
-        Duration patience =
+        Duration timeout =
                 DiagnosisTimeouts.BLOCKED.orLonger(speed.longestStep().multipliedBy(2));
-        boolean isStuck = application.observed().since(speed.movedAt()).compareTo(patience) >= 0;
+        boolean isStuck = application.observed().since(speed.movedAt()).compareTo(timeout) >= 0;
         Instant now = application.time();
         return new Restore(
                 role,

@@ -99,14 +99,14 @@ public record TaskTime(String task, List<TopicPartition> partitions, Instant tim
                 .time();
         Instant time = Instant.ofEpochMilli(Math.min(latest.millis(), MAX_MILLIS));
         Instant now = application.time();
-        Duration patience = tolerance(application);
+        Duration tolerance = tolerance(application);
         State state;
         if (latest.jumpAhead(now).isPresent()) {
             state = State.AHEAD;
-        } else if (latest.since().plus(patience).isBefore(now)) {
+        } else if (latest.since().plus(tolerance).isBefore(now)) {
             state = State.STANDING;
         } else {
-            state = time.plus(patience).isBefore(latest.since()) ? State.TRAILING : State.CURRENT;
+            state = time.plus(tolerance).isBefore(latest.since()) ? State.TRAILING : State.CURRENT;
         }
         return new TaskTime(
                 task, partitions.stream().map(PartitionPosition::name).toList(), time, latest.since(), state);

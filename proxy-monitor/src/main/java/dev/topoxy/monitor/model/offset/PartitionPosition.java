@@ -46,7 +46,7 @@ public record PartitionPosition(
         judged = Set.copyOf(judged);
     }
 
-    /** Returns the bookmark of a partition of which nothing is known. */
+    /** Returns the position in a partition of which nothing is known. */
     public static PartitionPosition blank(TopicPartition name) {
         return new PartitionPosition(
                 name.topic(),

@@ -207,13 +207,13 @@ final class GroupProgress {
             waits.accept(new Wait(Math.max(0, group.observedUntil() - uncommittedSince), 0, false));
         }
         if (move == Move.ADVANCED) {
-            long patience =
+            long timeout =
                     rhythm.blockedAfter(fetchedSince != ClockReading.NEVER).toMillis();
             if (position.isCommit() && group.application().observed().isComplete()) {
                 long unprocessed = untilMove(progress, unprocessedSince);
                 long fetched = untilMove(progress, fetchedSince);
                 if (!isSeenInPart || unprocessed > rhythm.usualWait().toMillis()) {
-                    waits.accept(new Wait(unprocessed, fetched, unprocessed >= patience));
+                    waits.accept(new Wait(unprocessed, fetched, unprocessed >= timeout));
                 }
             }
             Duration waited =
@@ -223,7 +223,7 @@ final class GroupProgress {
                 stalledTo = Math.max(stalledTo, progress.movedAt());
             }
             long stood = untilMove(progress, waitingSince);
-            if (stood >= patience) {
+            if (stood >= timeout) {
                 progress.resume();
             } else if (stood >= rhythm.blockedAfter(false).toMillis()) {
                 // It may only commit rarely, so what its fetches show stays true.

@@ -56,7 +56,7 @@ final class OffsetContinuityCheck {
     private final Set<Long> judged;
     private final List<OffsetBreak> breaks = new ArrayList<>();
 
-    // See Bookmark.
+    // The components of the next PartitionPosition, which documents them.
     private String topicId;
     private Instant recreatedAt;
     private Point reached;

@@ -102,11 +102,11 @@ final class PartitionAssessment {
      * </ol>
      */
     private boolean isBlocked() {
-        Duration patience = rhythm.blockedAfter(figures.partition().isFetched(group));
+        Duration timeout = rhythm.blockedAfter(figures.partition().isFetched(group));
         return group.isCurrent(figures.commitKnownAt())
                 && figures.hasRecordsForCertain()
-                && figures.unprocessedFor().compareTo(patience) >= 0
-                && figures.memberWithoutProgress().compareTo(patience) >= 0
+                && figures.unprocessedFor().compareTo(timeout) >= 0
+                && figures.memberWithoutProgress().compareTo(timeout) >= 0
                 && figures.ageMillis()
                         >= figures.normalDelay().orElse(Duration.ZERO).toMillis();
     }

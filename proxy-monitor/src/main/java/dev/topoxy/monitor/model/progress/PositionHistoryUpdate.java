@@ -46,8 +46,8 @@ final class PositionHistoryUpdate {
         Application application = group.application();
         Map<TopicPartition, ObservedPartition> facts = new HashMap<>();
         group.facts().partitions().forEach(each -> facts.put(each.name(), each));
-        Map<TopicPartition, RecentReads> trails = new HashMap<>();
-        group.facts().trails().forEach(each -> trails.put(each.name(), each));
+        Map<TopicPartition, RecentReads> reads = new HashMap<>();
+        group.facts().trails().forEach(each -> reads.put(each.name(), each));
         Map<String, TopicUse.Size> topics = new HashMap<>();
         application.topicUse().sizes().forEach(each -> topics.put(each.topic(), each));
         Set<TopicPartition> readHere = offsets.partitions().stream()
@@ -60,7 +60,7 @@ final class PositionHistoryUpdate {
         positionHistory.bookmarks().forEach(each -> known.put(each.name(), each));
         Stream.concat(
                         offsets.partitions().stream().map(PartitionOffsets::name),
-                        trails.keySet().stream().filter(name -> application.isInternal(name.topic())))
+                        reads.keySet().stream().filter(name -> application.isInternal(name.topic())))
                 .takeWhile(any -> known.size() < maxPartitions)
                 .forEach(name -> known.computeIfAbsent(name, PartitionPosition::blank));
 
@@ -70,7 +70,7 @@ final class PositionHistoryUpdate {
             OffsetContinuityCheck continuity = new OffsetContinuityCheck(
                     last,
                     facts.containsKey(name) ? facts.get(name) : ObservedPartition.unknown(name),
-                    trails.containsKey(name) ? trails.get(name) : RecentReads.none(name),
+                    reads.containsKey(name) ? reads.get(name) : RecentReads.none(name),
                     group);
             found.addAll(continuity.follow(Optional.ofNullable(topics.get(name.topic())), readHere.contains(name)));
             PartitionPosition position = continuity.position();

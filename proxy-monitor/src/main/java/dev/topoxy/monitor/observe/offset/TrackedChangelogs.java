@@ -30,13 +30,13 @@ final class TrackedChangelogs {
     @Nullable
     TrackedReads add(String topic, int partition) {
         IntObjectHashMap<TrackedReads> partitions = topics.get(topic);
-        TrackedReads trail = partitions == null ? null : partitions.get(partition);
-        if (trail == null && size < capacity && partition >= 0 && LegalTopicNames.isLegal(topic)) {
-            trail = new TrackedReads();
-            topics.computeIfAbsent(topic, first -> new IntObjectHashMap<>()).put(partition, trail);
+        TrackedReads reads = partitions == null ? null : partitions.get(partition);
+        if (reads == null && size < capacity && partition >= 0 && LegalTopicNames.isLegal(topic)) {
+            reads = new TrackedReads();
+            topics.computeIfAbsent(topic, first -> new IntObjectHashMap<>()).put(partition, reads);
             size++;
         }
-        return trail;
+        return reads;
     }
 
     /** Forgets what is old. Returns whether that has freed memory. */
@@ -56,9 +56,9 @@ final class TrackedChangelogs {
     }
 
     List<RecentReads> snapshot(ClockReading now) {
-        List<RecentReads> trails = new ArrayList<>();
+        List<RecentReads> all = new ArrayList<>();
         topics.forEach((topic, partitions) -> partitions.forEach((partition, each) ->
-                each.snapshot(new TopicPartition(topic, partition), now).ifPresent(trails::add)));
-        return trails;
+                each.snapshot(new TopicPartition(topic, partition), now).ifPresent(all::add)));
+        return all;
     }
 }

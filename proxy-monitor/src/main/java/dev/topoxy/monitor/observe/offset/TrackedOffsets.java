@@ -128,18 +128,18 @@ final class TrackedOffsets {
     /** Records that the group has written a batch to one of its changelogs at an offset. */
     void logged(String changelog, int partition, long offset, long now) {
         int before = changelogs.size();
-        TrackedReads trail = changelogs.add(changelog, partition);
-        if (trail != null) {
-            trail.reach(offset + 1, now);
+        TrackedReads reads = changelogs.add(changelog, partition);
+        if (reads != null) {
+            reads.reach(offset + 1, now);
         }
         grown |= changelogs.size() > before;
     }
 
     /** Records the start or the end of a changelog, between which the group restores its store. */
     void restores(String changelog, int partition, long offset, boolean isStart, long now) {
-        TrackedReads trail = changelogs.add(changelog, partition);
-        if (trail != null && (offset > 0 || !isStart)) {
-            trail.begin(offset, isStart ? 0 : -1, now);
+        TrackedReads reads = changelogs.add(changelog, partition);
+        if (reads != null && (offset > 0 || !isStart)) {
+            reads.begin(offset, isStart ? 0 : -1, now);
             grown = true;
         }
     }

@@ -166,12 +166,12 @@ final class TrafficRegistry {
     void adopt(ClientName client, Failure.Source member, TopicNames names, Instant now) {
         ClientAttribution.Key key = ClientAttribution.Key.of(Match.SAME_PROCESS, client, member);
 
-        GroupTraffic stranger = unknownClients.get(key);
-        if (stranger == null) {
+        GroupTraffic unknownClient = unknownClients.get(key);
+        if (unknownClient == null) {
             return;
         }
         unknownClients.remove(key);
-        for (Failure failure : stranger.failures()) {
+        for (Failure failure : unknownClient.failures()) {
             if (!(failure.succeededSince() && ErrorCategories.isRetriable(failure))
                     && !failure.operation().precedesMembership()
                     && failure.last().isAfter(now.minus(BEFORE_JOIN))) {
@@ -180,7 +180,8 @@ final class TrafficRegistry {
                 unknownClient(key).failed(failure);
             }
         }
-        List<TopicUse.Use> uses = stranger.topicUse(names, now.toEpochMilli()).uses();
+        List<TopicUse.Use> uses =
+                unknownClient.topicUse(names, now.toEpochMilli()).uses();
         attribution
                 .group(key)
                 .map(this::group)
@@ -213,10 +214,10 @@ final class TrafficRegistry {
      */
     List<RejectedClient> rejectedClients(TopicNames names) {
         List<Rejection> all = new ArrayList<>();
-        for (Map.Entry<ClientAttribution.Key, GroupTraffic> stranger : unknownClients.entries()) {
-            ClientAttribution.Key key = stranger.getKey();
+        for (Map.Entry<ClientAttribution.Key, GroupTraffic> unknownClient : unknownClients.entries()) {
+            ClientAttribution.Key key = unknownClient.getKey();
             ClientName name = ClientName.of(key.streams() ? ClientRole.CONSUMER : ClientRole.OTHER, key.name());
-            stranger.getValue().failures().stream()
+            unknownClient.getValue().failures().stream()
                     .filter(failure -> ErrorCategories.keepsOut(failure) && !failure.succeededSince())
                     .filter(failure -> !hasGotIn(name, failure) && !isHarmless(name, failure, names))
                     .forEach(failure -> all.add(new Rejection(name, failure)));
