@@ -27,6 +27,10 @@ public final class HumanReadable {
      * The web page has the same format in {@code lib/format.js}.
      */
     public static String duration(Duration duration) {
+        // The clock of another proxy may be slightly ahead, so that its event lies in the future.
+        if (duration.isNegative()) {
+            return duration(Duration.ZERO);
+        }
         long seconds = duration.toSeconds();
         if (seconds == 0 && !duration.isZero()) {
             return Math.max(1, duration.toMillis()) + " ms";

@@ -99,7 +99,7 @@ class RollingDeploymentsTest extends DeploymentFixture {
         }
 
         StreamsGroupHeartbeatResponseData expired = beat("new");
-        assertThat(expired.errorMessage()).contains("after 1800 s", "topology.changes.timeout.ms", "'client-of-old'");
+        assertThat(expired.errorMessage()).contains("after 30 min", "topology.changes.timeout.ms", "'client-of-old'");
         assertThat(deployments.find(AppVersion.APPLICATION))
                 .map(Deployment::state)
                 .contains(State.EXPIRED);
