@@ -6,11 +6,11 @@ metadata:
   name: topoxy
   namespace: "streams"
   labels:
-    helm.sh/chart: topoxy-0.2.0
+    helm.sh/chart: topoxy-0.3.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: sidecar
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 automountServiceAccountToken: false
@@ -22,11 +22,11 @@ metadata:
   name: topoxy-viewer
   namespace: "streams"
   labels:
-    helm.sh/chart: topoxy-0.2.0
+    helm.sh/chart: topoxy-0.3.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: viewer
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
     topoxy.dev/service: admin
@@ -48,11 +48,11 @@ metadata:
   name: topoxy-viewer
   namespace: "streams"
   labels:
-    helm.sh/chart: topoxy-0.2.0
+    helm.sh/chart: topoxy-0.3.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: viewer
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -65,11 +65,11 @@ spec:
   template:
     metadata:
       labels:
-        helm.sh/chart: topoxy-0.2.0
+        helm.sh/chart: topoxy-0.3.0
         app.kubernetes.io/name: "topoxy"
         app.kubernetes.io/instance: "topoxy"
         app.kubernetes.io/component: viewer
-        app.kubernetes.io/version: "0.2.0"
+        app.kubernetes.io/version: "0.3.0"
         app.kubernetes.io/part-of: topoxy
         app.kubernetes.io/managed-by: Helm
     spec:
@@ -78,7 +78,7 @@ spec:
       enableServiceLinks: false
       containers:
         - name: topoxy
-          image: localhost/topoxy:0.2.0
+          image: localhost/topoxy:0.3.0
           imagePullPolicy: IfNotPresent
           command:
             - java
@@ -165,11 +165,11 @@ kind: MutatingAdmissionPolicy
 metadata:
   name: topoxy.streams.topoxy.dev
   labels:
-    helm.sh/chart: topoxy-0.2.0
+    helm.sh/chart: topoxy-0.3.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: sidecar
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -269,7 +269,7 @@ spec:
             ? []
             : [JSONPatch{op: "add", path: "/spec/initContainers", value: []}])
           + [JSONPatch{op: "add", path: "/spec/initContainers/0", value:
-            Object.spec.initContainers{command: ["java", "-XX:NewSize=2m", "-XX:MinHeapFreeRatio=20", "-XX:TrimNativeHeapInterval=30000", "-Xlog:trimnative=off", "-XX:ActiveProcessorCount=2", "-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0", "@topoxy"], env: [Object.spec.initContainers.env{name: "TOPOXY_CONFIG", value: "admin:\n  applications: own\n  listen: 0.0.0.0:9190\n  open: metrics\n  token: $${TOPOXY_ADMIN_TOKEN}\nclusters:\n- listen: 127.0.0.1:19092\n  name: main\n  topology.description:\n    group.streams.topology.description.class: kafka\n  upstream:\n    client.login: own\n    command.config: /etc/topoxy/command-config/client.properties\nmode: sidecar\nshutdown.deadline.ms: 20000\nshutdown.delay.ms: 0\n"}, Object.spec.initContainers.env{name: "TOPOXY_ADMIN_TOKEN", valueFrom: Object.spec.initContainers.env.valueFrom{secretKeyRef: Object.spec.initContainers.env.valueFrom.secretKeyRef{key: "token", name: "topoxy-token"}}}, Object.spec.initContainers.env{name: "TOPOXY_LOG_LEVEL", value: "INFO"}, Object.spec.initContainers.env{name: "TOPOXY_LOG_FORMAT", value: "text"}], image: "localhost/topoxy:0.2.0", imagePullPolicy: "IfNotPresent", livenessProbe: Object.spec.initContainers.livenessProbe{failureThreshold: 6, httpGet: Object.spec.initContainers.livenessProbe.httpGet{path: "/livez", port: 9190}, periodSeconds: 10, timeoutSeconds: 5}, name: "topoxy", ports: [Object.spec.initContainers.ports{containerPort: 9190, name: "topoxy-admin"}], resources: Object.spec.initContainers.resources{limits: {"memory": "512Mi"}, requests: {"cpu": "50m", "memory": "160Mi"}}, restartPolicy: "Always", securityContext: Object.spec.initContainers.securityContext{allowPrivilegeEscalation: false, capabilities: Object.spec.initContainers.securityContext.capabilities{drop: ["ALL"]}, readOnlyRootFilesystem: true, runAsGroup: 65532, runAsNonRoot: true, runAsUser: 65532, seccompProfile: Object.spec.initContainers.securityContext.seccompProfile{type: "RuntimeDefault"}}, startupProbe: Object.spec.initContainers.startupProbe{failureThreshold: 300, httpGet: Object.spec.initContainers.startupProbe.httpGet{path: "/startupz", port: 9190}, periodSeconds: 1, timeoutSeconds: 2}, terminationMessagePolicy: "FallbackToLogsOnError", volumeMounts: [Object.spec.initContainers.volumeMounts{mountPath: "/etc/topoxy/command-config", name: "topoxy-command-config", readOnly: true}]}
+            Object.spec.initContainers{command: ["java", "-XX:NewSize=2m", "-XX:MinHeapFreeRatio=20", "-XX:TrimNativeHeapInterval=30000", "-Xlog:trimnative=off", "-XX:ActiveProcessorCount=2", "-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0", "@topoxy"], env: [Object.spec.initContainers.env{name: "TOPOXY_CONFIG", value: "admin:\n  applications: own\n  listen: 0.0.0.0:9190\n  open: metrics\n  token: $${TOPOXY_ADMIN_TOKEN}\nclusters:\n- listen: 127.0.0.1:19092\n  name: main\n  topology.description:\n    group.streams.topology.description.class: kafka\n  upstream:\n    client.login: own\n    command.config: /etc/topoxy/command-config/client.properties\nmode: sidecar\nshutdown.deadline.ms: 20000\nshutdown.delay.ms: 0\n"}, Object.spec.initContainers.env{name: "TOPOXY_ADMIN_TOKEN", valueFrom: Object.spec.initContainers.env.valueFrom{secretKeyRef: Object.spec.initContainers.env.valueFrom.secretKeyRef{key: "token", name: "topoxy-token"}}}, Object.spec.initContainers.env{name: "TOPOXY_LOG_LEVEL", value: "INFO"}, Object.spec.initContainers.env{name: "TOPOXY_LOG_FORMAT", value: "text"}], image: "localhost/topoxy:0.3.0", imagePullPolicy: "IfNotPresent", livenessProbe: Object.spec.initContainers.livenessProbe{failureThreshold: 6, httpGet: Object.spec.initContainers.livenessProbe.httpGet{path: "/livez", port: 9190}, periodSeconds: 10, timeoutSeconds: 5}, name: "topoxy", ports: [Object.spec.initContainers.ports{containerPort: 9190, name: "topoxy-admin"}], resources: Object.spec.initContainers.resources{limits: {"memory": "512Mi"}, requests: {"cpu": "50m", "memory": "160Mi"}}, restartPolicy: "Always", securityContext: Object.spec.initContainers.securityContext{allowPrivilegeEscalation: false, capabilities: Object.spec.initContainers.securityContext.capabilities{drop: ["ALL"]}, readOnlyRootFilesystem: true, runAsGroup: 65532, runAsNonRoot: true, runAsUser: 65532, seccompProfile: Object.spec.initContainers.securityContext.seccompProfile{type: "RuntimeDefault"}}, startupProbe: Object.spec.initContainers.startupProbe{failureThreshold: 300, httpGet: Object.spec.initContainers.startupProbe.httpGet{path: "/startupz", port: 9190}, periodSeconds: 1, timeoutSeconds: 2}, terminationMessagePolicy: "FallbackToLogsOnError", volumeMounts: [Object.spec.initContainers.volumeMounts{mountPath: "/etc/topoxy/command-config", name: "topoxy-command-config", readOnly: true}]}
           }]
     - patchType: JSONPatch
       jsonPatch:
@@ -335,11 +335,11 @@ kind: MutatingAdmissionPolicy
 metadata:
   name: limit-ranges.topoxy.streams.topoxy.dev
   labels:
-    helm.sh/chart: topoxy-0.2.0
+    helm.sh/chart: topoxy-0.3.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: sidecar
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -431,11 +431,11 @@ kind: MutatingAdmissionPolicy
 metadata:
   name: meshes.topoxy.streams.topoxy.dev
   labels:
-    helm.sh/chart: topoxy-0.2.0
+    helm.sh/chart: topoxy-0.3.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: sidecar
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -477,11 +477,11 @@ kind: MutatingAdmissionPolicyBinding
 metadata:
   name: topoxy.streams.topoxy.dev
   labels:
-    helm.sh/chart: topoxy-0.2.0
+    helm.sh/chart: topoxy-0.3.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: sidecar
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -493,11 +493,11 @@ kind: MutatingAdmissionPolicyBinding
 metadata:
   name: limit-ranges.topoxy.streams.topoxy.dev
   labels:
-    helm.sh/chart: topoxy-0.2.0
+    helm.sh/chart: topoxy-0.3.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: sidecar
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -512,11 +512,11 @@ kind: MutatingAdmissionPolicyBinding
 metadata:
   name: meshes.topoxy.streams.topoxy.dev
   labels:
-    helm.sh/chart: topoxy-0.2.0
+    helm.sh/chart: topoxy-0.3.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: sidecar
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -528,11 +528,11 @@ kind: ValidatingAdmissionPolicy
 metadata:
   name: annotations.topoxy.streams.topoxy.dev
   labels:
-    helm.sh/chart: topoxy-0.2.0
+    helm.sh/chart: topoxy-0.3.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: sidecar
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -577,11 +577,11 @@ kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: annotations.topoxy.streams.topoxy.dev
   labels:
-    helm.sh/chart: topoxy-0.2.0
+    helm.sh/chart: topoxy-0.3.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: sidecar
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
