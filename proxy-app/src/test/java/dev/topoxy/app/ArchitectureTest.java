@@ -83,7 +83,7 @@ class ArchitectureTest {
                     "FieldLayout FilterCall DescriptionCodec PushErrorMapping PushOutcomes",
                     "InitialRebalanceDelay WaitingResponses ResultObserver TrainingScript",
                     // Logins and certificates, which must work as in Kafka's clients and brokers
-                    "ClientSecurity PasswordCredentials TokenCredentials SaslProperties ServerTls TlsSection",
+                    "ClientSecurityValidator PasswordCredentials TokenCredentials SaslProperties ServerTls TlsSection",
                     // Clients that do what the public ones cannot
                     "ExistingTopicsProducer BrokerClient Brokers ClusterQueries",
                     // Client metrics, with the shaded Protobuf

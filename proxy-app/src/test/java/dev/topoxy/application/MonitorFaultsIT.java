@@ -203,7 +203,7 @@ class MonitorFaultsIT {
     @Test
     @Order(8)
     void a_full_heap_share_of_the_monitor_takes_no_room_from_descriptions() throws Exception {
-        try (var fault = new Debugger(DEBUG_PORT, "Snapshots", "advance", MonitorFaultsIT::fillShare)) {
+        try (var fault = new Debugger(DEBUG_PORT, "ApplicationSnapshots", "advance", MonitorFaultsIT::fillShare)) {
             await(() -> assertThat(metric("topoxy_heap_share_rejections_total", "owner=\"groups\""))
                     .isPositive());
         }
