@@ -142,11 +142,15 @@ final class PluginService extends AbstractDescriptionService {
             boolean refresh) {
         String groupId = topology.groupId();
         Uuid newest = newestId(topology);
-        Optional<String> stored = replacesInPlace && !refresh ? Optional.empty() : readDigest(context, groupId, newest);
-        boolean isEqual = stored.equals(Optional.of(digest));
-        // A refresh is only needed for a change. Any other push must not change what is stored under its id.
-        if (refresh ? isEqual : (stored.isPresent() && !isEqual)) {
+        Optional<StreamsGroupTopologyDescription> stored =
+                replacesInPlace && !refresh ? Optional.empty() : read(context, groupId, newest);
+        boolean isEqual = stored.map(DescriptionDigest::of).equals(Optional.of(digest));
+        if (refresh && isEqual) {
             return CompletableFuture.completedFuture(null);
+        }
+        if (!refresh && stored.isPresent() && !isEqual) {
+            // The data of an id must not change. But the plugin has asked for a push, and would ask again without one.
+            return plugin.setTopology(context, groupId, newest, stored.get());
         }
         if (replacesInPlace || isEqual || (stored.isEmpty() && newest.equals(topology.id()))) {
             return plugin.setTopology(context, groupId, newest, description);
@@ -159,10 +163,10 @@ final class PluginService extends AbstractDescriptionService {
     }
 
     /** Returns empty if the read fails, because some plugins only forward descriptions. */
-    private Optional<String> readDigest(AuthorizableRequestContext context, String groupId, Uuid id) {
+    private Optional<StreamsGroupTopologyDescription> read(
+            AuthorizableRequestContext context, String groupId, Uuid id) {
         try {
-            return Optional.ofNullable(plugin.getTopology(context, groupId, id).get())
-                    .map(DescriptionDigest::of);
+            return Optional.ofNullable(plugin.getTopology(context, groupId, id).get());
         } catch (InterruptedException timedOut) {
             Thread.currentThread().interrupt();
             throw new CancellationException();

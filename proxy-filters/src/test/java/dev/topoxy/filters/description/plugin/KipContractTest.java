@@ -117,6 +117,18 @@ class KipContractTest {
         plugin.storing.complete(null);
 
         assertThat(both).succeedsWithin(LONG);
+        assertThat(plugin.pushed).containsOnly(FIRST);
+    }
+
+    @Test
+    void a_plugin_that_asks_until_it_is_called_stops_asking_after_the_push_of_a_changed_description() {
+        plugin.stored.put(TOPOLOGY.id(), FIRST);
+        plugin.asks = plugin.pushed::isEmpty;
+        assertThat(members.asks(TOPOLOGY)).isTrue();
+
+        assertThat(members.push(TOPOLOGY, SECOND)).succeedsWithin(LONG);
+
+        assertThat(members.asks(TOPOLOGY)).isFalse();
         assertThat(plugin.pushed).containsExactly(FIRST);
     }
 
