@@ -311,7 +311,8 @@ final class Admission {
             log.log(
                     Level.INFO,
                     "description of " + candidate.groupId(),
-                    "A new instance of application {} waits for the description of the instances that have joined first.",
+                    "A new instance of application {} waits for the description of the instances that have joined first."
+                            + " If that was rejected, 'topoxy groups' says why.",
                     LogText.quoted(candidate.groupId()));
         }
         return startOver(member);

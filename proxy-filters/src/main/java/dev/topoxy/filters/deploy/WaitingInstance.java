@@ -85,6 +85,8 @@ final class WaitingInstance {
     private OptionalLong foundOthersAt = OptionalLong.empty();
     private boolean expectsNoDescription;
     private boolean differsFromStored;
+    private Optional<String> differingDigest = Optional.empty();
+    private Optional<String> digestOfOldTopics = Optional.empty();
     private boolean wasComparedInFull;
     private boolean rejectedByBroker;
     private boolean running;
@@ -240,9 +242,12 @@ final class WaitingInstance {
      */
     synchronized boolean compareDigests(String digest, Optional<String> storedDigest) {
         instance.describedAs(digest);
-        missing = storedDigest.isPresent() || expectsNoDescription ? Missing.NOTHING : Missing.DESCRIPTION;
-        differsFromStored =
-                storedDigest.filter(stored -> !stored.equals(digest)).isPresent();
+        differingDigest = storedDigest.filter(stored -> !stored.equals(digest));
+        differsFromStored = differingDigest.isPresent();
+        boolean isOutdated = differsFromStored && differingDigest.equals(digestOfOldTopics);
+        missing = (storedDigest.isPresent() && !isOutdated) || expectsNoDescription
+                ? Missing.NOTHING
+                : Missing.DESCRIPTION;
         if (storedDigest.isPresent() && !differsFromStored && !rejectedByBroker) {
             phase = new Unchanged();
             return false;
@@ -293,6 +298,12 @@ final class WaitingInstance {
     /** Records that the broker rejects the join because of the running version. */
     synchronized void rejectedByBroker() {
         rejectedByBroker = true;
+        if (differsFromStored && missing == Missing.NOTHING && !expectsNoDescription) {
+            // A plugin for Kafka 4.4 returns the group's description whatever the topics are. Since no member runs
+            // with the topics of this instance, that description says nothing about a member that joins with them.
+            digestOfOldTopics = differingDigest;
+            missing = Missing.DESCRIPTION;
+        }
         if (phase instanceof Unchanged || phase instanceof Unreviewable) {
             // The version has changed after all, for example in settings of internal topics, which no description has.
             phase = new Unasked();

@@ -7,6 +7,7 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -92,6 +93,26 @@ class CompetingVersionsTest extends DeploymentFixture {
         assertThat(send(SECOND.join("sibling").setProcessId("process-of-second"))
                         .memberEpoch())
                 .isEqualTo(WaitingResponses.WAITING_EPOCH);
+    }
+
+    /** A plugin for Kafka 4.4 keeps one description for each topology epoch, which a deployment does not change. */
+    @Test
+    void the_description_of_the_old_topics_does_not_pass_for_that_of_a_rival() {
+        TopologyDescriptionService builtIn = store;
+        store = (TopologyDescriptionService) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {TopologyDescriptionService.class},
+                (proxy, method, arguments) -> method.getName().equals("storedDigest")
+                        ? CompletableFuture.completedFuture(Optional.of("digest of the old version"))
+                        : method.invoke(builtIn, arguments));
+        allow(TopologyChanges.ALLOW_SAFE);
+        connection.runOn(GlobalEventExecutor.INSTANCE);
+        awaitHandover(SECOND, "second");
+        leave("old");
+        coordinator.afterJoin = () -> coordinator.members.add("a-rival");
+
+        assertThat(run(A_WHILE, SECOND, "second").memberEpoch()).isEqualTo(WaitingResponses.WAITING_EPOCH);
+        assertThat(coordinator.members).containsExactly("a-rival");
     }
 
     @Test
