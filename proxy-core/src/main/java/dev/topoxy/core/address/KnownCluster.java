@@ -44,6 +44,9 @@ final class KnownCluster {
     /** How long an address that has led to another cluster is avoided. Then one client finds out whether it still does. */
     private static final Duration AVOID = Duration.ofSeconds(10);
 
+    /** How long such an address is reported. It may have been corrected since, which only a new client would show. */
+    private static final Duration REPORT = Duration.ofMinutes(5);
+
     /** What happens to a connection that has reported a cluster id. */
     enum Decision {
         SAME_CLUSTER,
@@ -190,8 +193,9 @@ final class KnownCluster {
 
     /** Returns a problem for each of these addresses that leads to another cluster. */
     synchronized List<BrokerProblem> problemsAt(Collection<HostPort> addresses) {
+        long recently = nanoClock.getAsLong() - REPORT.toNanos();
         return others.entrySet().stream()
-                .filter(other -> addresses.contains(other.getKey()))
+                .filter(other -> addresses.contains(other.getKey()) && isSightedSince(other.getKey(), recently))
                 .map(other -> new BrokerProblem(
                         BrokerProblem.Kind.OTHER_CLUSTER, describe(other.getKey(), other.getValue().clusterId)))
                 .toList();

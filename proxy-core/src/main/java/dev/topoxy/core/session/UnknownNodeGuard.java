@@ -12,7 +12,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * any broker can answer, such as Metadata.
  *
  * <p>Some responses, such as that of FindCoordinator, are only valid in their own cluster but contain no cluster id.
- * Before the first such request, this class makes the proxy check which cluster the bootstrap server belongs to. Runs
+ * Before the first such request, this class makes the proxy check which cluster the broker belongs to. That also
+ * applies to the known address of a node, because the addresses in a response redirect all clients of the proxy. Runs
  * on the connection's event loop.
  */
 final class UnknownNodeGuard {
@@ -58,7 +59,7 @@ final class UnknownNodeGuard {
         }
         if (!clusterChecked && needsClusterCheck(apiKey, version)) {
             clusterChecked = true;
-            if (!isOfKnownCluster(connection)) {
+            if (!relay.addresses().hasReportedClusterId()) {
                 connection.checkCluster();
             }
         }
@@ -68,7 +69,7 @@ final class UnknownNodeGuard {
         // A failure is final, because no later request may overtake the one that was dropped.
         if (!failed) {
             atNode = relay.isAtRequestedNode();
-            passed = atNode && (clusterChecked || isOfKnownCluster(connection));
+            passed = atNode && (clusterChecked || relay.addresses().hasReportedClusterId());
             if (!atNode) {
                 failed = true;
                 var unused = connection.learnAddresses();
@@ -87,10 +88,5 @@ final class UnknownNodeGuard {
         return apiKey == ApiKeys.FIND_COORDINATOR.id
                 || apiKey == ApiKeys.INIT_PRODUCER_ID.id
                 || (apiKey == ApiKeys.METADATA.id && version < FIRST_METADATA_WITH_CLUSTER_ID);
-    }
-
-    /** Like a client, the proxy trusts the address that the cluster has named for a node. */
-    private boolean isOfKnownCluster(FilteredConnection connection) {
-        return relay.addresses().hasReportedClusterId() || connection.broker().isPresent();
     }
 }

@@ -102,6 +102,15 @@ class KnownClusterTest {
     }
 
     @Test
+    void an_address_that_no_client_has_tried_for_minutes_is_not_reported() {
+        assertNewIsRejectedAt(BOOTSTRAP);
+
+        nanos += Duration.ofMinutes(6).toNanos();
+
+        assertThat(book.problems()).isEmpty();
+    }
+
+    @Test
     void another_cluster_takes_over_when_all_known_brokers_have_failed() {
         assertNewIsRejectedAt(BOOTSTRAP);
         book.failures().failed(OLD_1);

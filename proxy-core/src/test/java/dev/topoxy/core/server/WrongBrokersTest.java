@@ -130,6 +130,22 @@ class WrongBrokersTest {
     }
 
     @Test
+    void a_node_whose_address_leads_to_another_cluster_does_not_teach_the_addresses_of_that_cluster() throws Exception {
+        AtomicReference<Cluster> known = new AtomicReference<>();
+        AtomicReference<Cluster> behindNode = new AtomicReference<>(new Cluster("new", new HostPort("127.0.0.1", 1)));
+        try (ScriptedBroker node = brokerOf(behindNode);
+                ScriptedBroker bootstrap = brokerOf(known);
+                ProxyServer proxy = start(settings(bootstrap.address(), Feature.NONE))) {
+            known.set(new Cluster("old", node.address()));
+            assertThat(responds(ports.get(0), METADATA)).isTrue();
+
+            assertThat(responds(ports.get(1), FIND_COORDINATOR)).isFalse();
+
+            assertThat(addresses(proxy).brokers()).containsExactly(node.address());
+        }
+    }
+
+    @Test
     void a_changed_configuration_only_changes_the_cluster_if_it_has_other_bootstrap_servers() throws Exception {
         AtomicReference<Cluster> cluster = new AtomicReference<>();
         try (ScriptedBroker first = brokerOf(cluster);
