@@ -3,6 +3,7 @@ package dev.topoxy.jmh;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.wire.Messages;
+import dev.topoxy.filters.description.plugin.PushNeed;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.topology.TopologyVersion;
@@ -161,9 +162,8 @@ public class TopologyBenchmark {
         public void groupSeen(String groupId) {}
 
         @Override
-        public boolean requiresTopologyPush(
-                AuthorizableRequestContext context, TopologyVersion topology, boolean joined) {
-            return false;
+        public PushNeed pushNeed(AuthorizableRequestContext context, TopologyVersion topology) {
+            return PushNeed.NOT_NEEDED;
         }
 
         @Override
@@ -172,11 +172,6 @@ public class TopologyBenchmark {
                 TopologyVersion topology,
                 StreamsGroupTopologyDescription description) {
             return CompletableFuture.completedFuture(null);
-        }
-
-        @Override
-        public boolean canRefresh() {
-            return true;
         }
 
         @Override
