@@ -23,9 +23,10 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Assembles what Topoxy does for one cluster in place of the broker's group coordinator: topology descriptions
- * (KIP-1331), reviewed deployments of changed topologies, and repairs of the streams protocol. These features have
- * their own share of the heap, and work without the monitor.
+ * Assembles the features that Topoxy provides for one cluster in place of the broker's group coordinator: topology
+ * descriptions (KIP-1331), reviewed deployments of changed topologies, and workarounds for faults of the streams
+ * protocol. These features keep their state in a bounded part of the heap of their own, and work without Topoxy's
+ * monitoring of applications.
  *
  * <p>Only one thread may configure a coordinator. The features and catalogs that it returns are thread-safe, and keep
  * the settings that they were created with.
@@ -56,7 +57,10 @@ public final class Coordinator {
         deployments = new RollingDeployments(TopologyChangeSettings.OFF, share, clock::nanoTime, clock);
     }
 
-    /** Applies settings, which are empty if descriptions are turned off. Groups and waiting deployments are kept. */
+    /**
+     * Applies new settings. Empty settings turn topology descriptions off. The known groups and the waiting deployments
+     * are kept.
+     */
     public void configure(Optional<CoordinatorSettings> next) {
         deployments.configure(next.map(CoordinatorSettings::changes).orElse(TopologyChangeSettings.OFF));
         if (!next.map(CoordinatorSettings::descriptions).equals(settings.map(CoordinatorSettings::descriptions))) {
@@ -75,8 +79,9 @@ public final class Coordinator {
     }
 
     /**
-     * Returns the filters that decide whether a member joins its group or waits in the proxy. They come after the
-     * repairs and before all other filters, which must not see waiting members.
+     * Returns the filters that decide whether a member joins its group or waits in the proxy. In the filter chain,
+     * these filters come after the repairs and before all other filters, because the other filters must not see waiting
+     * members.
      *
      * @param inputsOfGroup returns the topics that a group is known to read, for the advice in the log
      */
@@ -97,15 +102,15 @@ public final class Coordinator {
         return newCatalog(newVersions(new JoinedTopologies(groups, clock), share));
     }
 
-    /** Returns a catalog of the stored descriptions, and of the groups that the given versions know. */
+    /** Returns a catalog of the stored descriptions, and of the groups that the given version tracker knows. */
     public GroupCatalog newCatalog(TopologyVersions versions) {
         return new GroupCatalog(
                 cluster, history(), versions, deployments::find, deployments::allowed, summaries, clock);
     }
 
     /**
-     * Returns a tracker that compares running topologies with the stored ones. It keeps its results in the given heap
-     * share.
+     * Returns a tracker that compares running topologies with the stored ones. The tracker keeps its results in
+     * {@code results}, a bounded part of the heap.
      */
     public TopologyVersions newVersions(RunningTopologies running, HeapShare results) {
         return new TopologyVersions(
@@ -126,7 +131,9 @@ public final class Coordinator {
         return settings.isPresent();
     }
 
-    /** Returns the description store, unless it is a custom plugin. */
+    /**
+     * Returns Topoxy's built-in description store. Empty if descriptions are turned off, or a custom plugin keeps them.
+     */
     public Optional<TopologyHistory> builtInStore() {
         return settings.flatMap(each -> each.service().history());
     }

@@ -8,7 +8,8 @@ import java.util.function.BiConsumer;
 
 /**
  * The configuration of a {@link Coordinator}: a running description store or plugin, and the settings for topology
- * descriptions and deployments. The coordinator does not close the service; its creator does.
+ * descriptions and deployments. The coordinator does not close {@code service}; the code that created the service must
+ * close it.
  *
  * @param lineage gets each observed or published topology version with its group id, for export to a data catalog
  */

@@ -1,7 +1,7 @@
 /**
- * The features that Topoxy provides in place of the broker's group coordinator. {@link Coordinator} assembles them from
- * the subpackages, and from the packages {@code description} (KIP-1331) and {@code deploy}. None of them depends on the
- * monitor.
+ * The features that Topoxy provides in place of the broker's group coordinator. {@link Coordinator} assembles these
+ * features from the subpackages, and from the packages {@code description} (KIP-1331) and {@code deploy}. The features
+ * work without Topoxy's monitoring of applications.
  */
 @NullMarked
 package dev.topoxy.filters.coordinator;

@@ -20,24 +20,26 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Decides at each heartbeat what happens to a member whose join the proxy holds back during a deployment. It asks the
- * member's instance for its topology description, and has that compared with the running version. It then rejects the
- * member, sends its join to the broker, or lets it wait until the running version has stopped. Used only on event
- * loops.
+ * Decides at each heartbeat what happens to a group member whose join the proxy holds back during a deployment. This
+ * class first asks the member's application instance for its topology description. A <em>review</em> then compares that
+ * description with the running version. Depending on the result, this class rejects the member, sends its join to the
+ * broker, or lets it wait until the running version has stopped. Used only on event loops.
  *
  * <p>The state is in {@link WaitingInstance} and {@link NewVersion}. These invariants hold:
  *
  * <ul>
  *   <li>A failed step does not fail the heartbeat, because an error would stop the client. The member waits, and its
  *       next heartbeat tries again.
- *   <li>A review only rejects an instance that is known to be of another version ({@link WaitingInstance#isChanged}).
- *   <li>The client only learns that its join was accepted after expired offsets have been restored.
+ *   <li>A review only rejects an instance that is known to run a different version ({@link WaitingInstance#isChanged}).
+ *   <li>If committed offsets have expired while the group was empty, they are restored before the client learns that
+ *       its join was accepted.
  * </ul>
  *
- * <p>Example: version 2 reads one more topic than the running version 1. The response to its join asks for the
- * description, and the review allows the change. The next heartbeat sends the join, which the broker rejects because
- * the topics differ. The member now sends a heartbeat every 500 ms, and each runs {@link HandoverSteps}. It joins when
- * version 1 has left, or is rejected after 30 minutes by default.
+ * <p>Example: version 2 reads one more topic than the running version 1. The proxy answers the join of version 2 with a
+ * request for the description, and the review allows the change. At the next heartbeat, the proxy sends the join to the
+ * broker, which rejects it because the topics differ. The member then sends a heartbeat every 500 ms, and each
+ * heartbeat runs {@link HandoverSteps}. The member joins when version 1 has left, or is rejected after 30 minutes by
+ * default.
  */
 final class Admission {
 
@@ -74,7 +76,7 @@ final class Admission {
         WaitingInstance candidate = member.candidate();
         TopologyChanges allowed = deployments.allowed(candidate.groupId());
         if (allowed == TopologyChanges.REJECT) {
-            // The setting has changed, so the broker decides.
+            // topology.changes has been set to reject while the member waited, so the broker decides about the join.
             deployments.remove(member);
             StreamsGroupHeartbeatRequestData join = member.join();
             return call.<StreamsGroupHeartbeatResponseData>proceed(join)
@@ -140,8 +142,9 @@ final class Admission {
     }
 
     /**
-     * Repeats a review that had no result. If the broker's group coordinator is available, the cause is a classic group
-     * that rebalances. That may take any time, so the time limit for the description starts again.
+     * Arranges to repeat a review that had no result. If the broker's group coordinator is available, the review had no
+     * result because a classic group is rebalancing. A rebalance can take arbitrarily long, so the time limit for the
+     * description starts again.
      */
     private CompletableFuture<Void> askAgain(WaitingInstance candidate, Call call) {
         return GroupQueries.checkReadAccess(call, candidate.groupId()).thenAccept(error -> {
@@ -268,7 +271,7 @@ final class Admission {
         });
     }
 
-    /** Lets the member join if it may. Returns empty if the broker rejects it because of the running version. */
+    /** Lets the member join if it may. Returns empty if the broker rejects the join because of the running version. */
     private CompletableFuture<Optional<StreamsGroupHeartbeatResponseData>> join(WaitingMember member, Call call) {
         StreamsGroupHeartbeatRequestData join = member.join();
         if (!mustJoinAlone(member.candidate())) {
@@ -294,7 +297,8 @@ final class Admission {
             StreamsGroupHeartbeatResponseData accepted,
             Call call) {
         if (!member.candidate().lacksStore()) {
-            // Others wait for this description, and the store's own request may have gone to a member that has left.
+            // Ask this member for its description, because other instances wait to be compared with it. The regular
+            // request for the description may have gone to a member that has left.
             accepted.setTopologyDescriptionRequired(true);
         }
         return sole.stayIfAlone()
@@ -303,7 +307,10 @@ final class Admission {
                         : CompletableFuture.completedFuture(awaitComparison(member)));
     }
 
-    /** Has a member reviewed again, until it has been compared with the group's members or these have left. */
+    /**
+     * Restarts the review of a member that could not join alone. The member waits until its version has been compared
+     * with that of the group's members, or until those members have left.
+     */
     private StreamsGroupHeartbeatResponseData awaitComparison(WaitingMember member) {
         WaitingInstance candidate = member.candidate();
         if (!candidate.lacksStore()) {
@@ -340,7 +347,9 @@ final class Admission {
         });
     }
 
-    /** Passes on the response to a join. An accepted member only gets it when the group has all its offsets. */
+    /**
+     * Passes on the response to a join. An accepted member only gets the response after expired offsets are restored.
+     */
     private CompletableFuture<StreamsGroupHeartbeatResponseData> respond(
             WaitingMember member,
             StreamsGroupHeartbeatRequestData join,
@@ -400,7 +409,7 @@ final class Admission {
         return response;
     }
 
-    /** Records that the broker has accepted a candidate. */
+    /** Records that the broker has accepted a member of a waiting instance. */
     private void deployed(WaitingInstance candidate) {
         boolean isFirst = candidate.version().map(NewVersion::deploy).orElse(false);
         if (!isFirst || !candidate.isRejectedByBroker()) {

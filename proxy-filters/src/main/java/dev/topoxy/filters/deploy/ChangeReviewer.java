@@ -38,10 +38,10 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.slf4j.LoggerFactory;
 
 /**
- * Reviews whether a new version of an application may replace the running one. It gets the running topology from the
- * broker and the description store, and passes both versions to a {@link VersionComparison}. If both versions have a
- * topology description, the descriptions are compared. Otherwise only their topics are. {@link SwitchReviewer} takes
- * over if the running version uses the classic protocol.
+ * Reviews whether a new version of an application may replace the running one. The reviewer gets the running topology
+ * from the broker and from the store of topology descriptions, and passes both versions to a {@link VersionComparison}.
+ * If both versions have a topology description, the descriptions are compared. Otherwise only their topics are
+ * compared. {@link SwitchReviewer} takes over if the running version uses the classic protocol.
  */
 final class ChangeReviewer {
 
@@ -51,7 +51,10 @@ final class ChangeReviewer {
     /** The heap that a comparison needs, as a multiple of the size of both descriptions. */
     private static final int COPIES = 2;
 
-    /** Reviews read from the store and compare large graphs. Each waiting one has reserved its heap. */
+    /**
+     * The threads for reviews, which read from the description store and compare large graphs. A comparison of two
+     * descriptions reserves its heap before it enters the queue.
+     */
     private static final Executor REVIEWS = newThreads(2);
 
     private final TopologyDescriptionFilters descriptions;
@@ -88,18 +91,22 @@ final class ChangeReviewer {
         return descriptions.allowsReviewOfDescriptions();
     }
 
-    /** Returns whether descriptions that other proxies store arrive here. Only such a store can lag. */
+    /**
+     * Returns whether this proxy sees the descriptions that other proxies store. A built-in description store reports a
+     * lag only if it is shared. A plugin without a history is assumed to be shared.
+     */
     boolean isStoreShared() {
         return service.history().map(history -> history.lag().isPresent()).orElse(true);
     }
 
-    /** Returns whether a description may be stored with which that of a joining instance can be compared. */
+    /** Returns whether the description store may have a description to compare a joining instance with. */
     CompletableFuture<Boolean> mayHaveDescription(
             String groupId, StreamsGroupHeartbeatRequestData.Topology joining, Call call) {
         if (!descriptions.allowsReviewOfDescriptions() || !service.remembers(groupId)) {
             return CompletableFuture.completedFuture(false);
         }
-        // That a history has no description proves nothing, because it may be a copy that lags behind the plugin.
+        // A description that is missing from the history may still exist, because the history may be a copy that lags
+        // behind the plugin.
         if (service.history().filter(history -> !history.isLoaded()).isPresent()
                 || newest(groupId).isPresent()) {
             return CompletableFuture.completedFuture(true);
@@ -115,7 +122,7 @@ final class ChangeReviewer {
 
     /**
      * Returns the digest of the description that is stored for the topics of a join. The future completes on the event
-     * loop, and fails like that of {@link #review}.
+     * loop. It fails in the same way as the future of {@link #review} if the description store does not work.
      */
     CompletableFuture<Optional<String>> storedDigest(
             String groupId, StreamsGroupHeartbeatRequestData.Topology joining, Call call) {
@@ -135,8 +142,8 @@ final class ChangeReviewer {
      * Reviews a new version.
      *
      * @param description the description of the new version, if its client has sent one
-     * @return a future that completes on the event loop; empty if the caller should try again later. It fails with
-     *     {@link ReviewUnavailableException} while the store or plugin does not work
+     * @return a future that completes on the event loop. Its value is empty if the caller should try again later. The
+     *     future fails with {@link ReviewUnavailableException} while the description store or plugin does not work.
      */
     CompletableFuture<Optional<ReviewDecision>> review(
             TopologyChanges allowed,
@@ -154,7 +161,7 @@ final class ChangeReviewer {
                                 : review(allowed, groupId, group, joining, description, call)));
     }
 
-    /** Returns the classic group that the broker has instead of a streams group, if there is one. */
+    /** Returns the classic group with this id, if the broker has found no streams group with the id. */
     static CompletableFuture<Optional<DescribeGroupsResponseData.DescribedGroup>> classicInstead(
             DescribedGroup group, String groupId, Call call) {
         return group.errorCode() == Errors.GROUP_ID_NOT_FOUND.code()
@@ -195,8 +202,8 @@ final class ChangeReviewer {
     }
 
     /**
-     * Turns a comparison into a decision, and checks whether the client may describe the topics that a refusal can
-     * name.
+     * Turns a comparison into a decision. Also checks whether the client may describe the running version's topics,
+     * because the message of a rejection can name them.
      */
     private static CompletableFuture<ReviewDecision> toDecision(
             Compared compared, TopologyChanges allowed, Running running, Optional<String> storedDigest, Call call) {
@@ -241,7 +248,7 @@ final class ChangeReviewer {
                         true));
             case TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED ->
                 Optional.of(new Running(runningVersion(group, clusterId), Optional.empty(), false));
-            // The group is new, or was reset. In that case, the description of its last version is all that remains.
+            // The group is new, or was reset. After a reset, only the stored description of its last version remains.
             case GROUP_ID_NOT_FOUND ->
                 Optional.of(new Running(
                         newest(group.groupId())
@@ -252,12 +259,14 @@ final class ChangeReviewer {
         };
     }
 
-    /** Returns the version that the broker describes, or otherwise the one that members have joined with. */
+    /**
+     * Returns the version that the broker describes, or else the version that members have joined with at this proxy.
+     */
     private Optional<TopologyVersion> runningVersion(DescribedGroup group, String clusterId) {
         return TopologyDescriptionIds.of(clusterId, group).or(() -> groups.current(group.groupId()));
     }
 
-    /** Starts a comparison with what the broker knows about the topics of the new version. */
+    /** Creates a comparison, after asking the broker about the partitions and contents of the new version's topics. */
     private static CompletableFuture<VersionComparison> compare(
             TopologyChanges allowed,
             String groupId,
@@ -283,8 +292,8 @@ final class ChangeReviewer {
         if (running.isEmpty() || !descriptions.allowsReviewOfDescriptions()) {
             return CompletableFuture.completedFuture(Compared.topicsOf(comparison));
         }
-        // Read the store even without a new description. That may be missing only because the store was unavailable,
-        // and the review must then fail instead of comparing only topics.
+        // Read the description store even if the new version has no description. That description may be missing only
+        // because the store was unavailable, and the review must then fail instead of comparing only topics.
         return service.getTopology(call.context(), running.get())
                 .exceptionally(failure -> {
                     throw new ReviewUnavailableException();
@@ -294,7 +303,7 @@ final class ChangeReviewer {
                         return CompletableFuture.completedFuture(Compared.topicsOf(comparison));
                     }
                     if (!call.tryReserve(COPIES * HeapSize.of(List.of(before, after)))) {
-                        // If the heap remains short, the topics are compared a little later.
+                        // The error is retriable. If memory stays short, a later review compares only the topics.
                         throw Errors.COORDINATOR_LOAD_IN_PROGRESS.exception(
                                 "The proxy has too little memory to compare the descriptions of both versions. Raise"
                                         + " its -Xmx.");

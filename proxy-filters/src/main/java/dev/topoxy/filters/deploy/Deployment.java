@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A new version of an application, with a changed topology or protocol, that is waiting to replace the running version or has
- * failed to. Ids and messages may contain names from clients. Messages are escaped, ids are not.
+ * The status of a new version of an application that is waiting to replace the running version, or has failed to
+ * replace it. The new version has a changed topology or group protocol. Ids and messages may contain names from
+ * clients. Messages are escaped, but ids are not.
  *
  * @param groupId the group, which is also the application id
  * @param switchesProtocol whether the running version uses the classic protocol
@@ -17,14 +18,16 @@ import java.util.Optional;
  * @param deadline the time until which the new version waits
  * @param oldMembers ids of members of the running version, at most {@link #MAX_OLD_MEMBERS}; empty if there are none
  *     left or if the clients may not describe the group
- * @param oldInstances names of their instances, sorted. These may use other proxies, or none.
+ * @param oldInstances names of the instances of the old members, sorted. These instances may use other proxies, or no
+ *     proxy.
  * @param newMembers waiting members of the new version; usually empty if it has failed
  * @param allowed whether the change may be deployed; empty until both versions have been compared
  * @param reason why the deployment failed; empty while it waits
  * @param consequences the consequences of the change, the most serious first; empty until both versions have been
  *     compared
- * @param description the description of the new version; its id is {@link org.apache.kafka.common.Uuid#ZERO_UUID}.
- *     Empty if it cannot be compared with that of the running version, or is too large to keep.
+ * @param description the topology description of the new version, with the id
+ *     {@link org.apache.kafka.common.Uuid#ZERO_UUID}. Empty if it could not be compared with the running version's
+ *     description, or is too large to keep.
  */
 public record Deployment(
         String groupId,
@@ -47,7 +50,10 @@ public record Deployment(
     public enum State {
         /** The new version waits for the members of the running version to leave. */
         WAITING,
-        /** The change is not allowed, or the group cannot be reset. The members of the new version were rejected. */
+        /**
+         * The change is not allowed, or the broker cannot be made to forget the group's old topology. The members of
+         * the new version were rejected.
+         */
         REFUSED,
         /** The running version did not leave in time. The members of the new version were rejected. */
         EXPIRED
@@ -69,8 +75,9 @@ public record Deployment(
     }
 
     /**
-     * Returns a short account of the losses that the new version was rejected for. Returns empty if it was rejected for
-     * another reason, even if it has losses that the settings allow.
+     * Returns a short explanation if the new version was rejected because the change itself is not allowed, for example
+     * because it would lose state. Returns empty if the version was rejected for another reason, even if it would cause
+     * losses that the settings allow.
      */
     public Optional<Rejection> rejection() {
         boolean isForLosses = state == State.REFUSED && !allowed.orElse(true);

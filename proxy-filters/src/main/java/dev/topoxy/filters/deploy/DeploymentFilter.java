@@ -20,9 +20,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The StreamsGroupHeartbeat filter that holds back the joins of new application versions, and answers the heartbeats of
- * these waiting members in place of the broker. Two kinds of members wait: those of a new instance whose version has
- * not been reviewed yet, and those that the broker rejects because the topology or the group protocol has changed. They
- * get successful responses without tasks until {@link Admission} lets them join or rejects them.
+ * these waiting members in place of the broker. A member waits in two cases: its instance is new and has not been
+ * reviewed (compared with the running version) yet, or the broker rejects its join because the topology or the group
+ * protocol has changed. A waiting member gets successful responses without tasks, until {@link Admission} lets it join
+ * or rejects it.
  */
 final class DeploymentFilter implements Filter<StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData> {
     private static final RateLimitedLog log =
@@ -116,8 +117,9 @@ final class DeploymentFilter implements Filter<StreamsGroupHeartbeatRequestData,
     }
 
     /**
-     * Holds back the join of a new instance, if there is a description to compare with. The broker only compares topics, so
-     * it would accept versions that corrupt each other's state. A broker with a plugin keeps the descriptions to itself.
+     * Holds back the join of a new instance, if a stored topology description may exist to compare the instance with.
+     * The broker only compares topics, so it would accept versions that corrupt each other's state. The join is
+     * forwarded if the broker has its own description plugin, because the proxy then stores no descriptions.
      */
     private CompletableFuture<StreamsGroupHeartbeatResponseData> holdIfComparable(
             StreamsGroupHeartbeatRequestData join, Call call) {
@@ -169,7 +171,7 @@ final class DeploymentFilter implements Filter<StreamsGroupHeartbeatRequestData,
         return member;
     }
 
-    /** Returns the member if this is a later heartbeat of one that waits. */
+    /** Returns the waiting member that has sent this heartbeat. Empty for a join, and if the member is not waiting. */
     private Optional<WaitingMember> waitingMember(StreamsGroupHeartbeatRequestData request) {
         if (request.memberEpoch() == 0) {
             return Optional.empty();
@@ -207,9 +209,9 @@ final class DeploymentFilter implements Filter<StreamsGroupHeartbeatRequestData,
     }
 
     /**
-     * Corrects the response that the group does not exist, which stops the client, where the proxy has caused it. That
-     * is the case for a member of the previous version that sent no heartbeats while its group was reset, and for a
-     * waiting member that the proxy has forgotten. An unknown member joins again instead.
+     * Replaces GROUP_ID_NOT_FOUND, which stops the client, with UNKNOWN_MEMBER_ID, which makes it join again. The error
+     * is only replaced in the two cases in which the proxy has caused it. Either the proxy has reset the group while a
+     * member of the previous version sent no heartbeats, or the proxy has forgotten a waiting member.
      */
     private CompletableFuture<StreamsGroupHeartbeatResponseData> groupNotFound(
             StreamsGroupHeartbeatRequestData request, StreamsGroupHeartbeatResponseData response, Call call) {

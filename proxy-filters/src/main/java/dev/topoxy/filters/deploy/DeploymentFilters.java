@@ -9,9 +9,10 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Adds the two filters for deployments of changed topologies to each client connection of one cluster:
- * {@link DeploymentFilter} for heartbeats, and {@link ReviewFilter} for pushed topology descriptions. They must come
- * before the filters of KIP-1331, which must not see members that only wait in the proxy.
+ * Adds the two filters for deployments of changed topologies to each client connection of one cluster.
+ * {@link DeploymentFilter} handles heartbeats, and {@link ReviewFilter} handles the topology descriptions that clients
+ * send. Both must come before the filters that implement KIP-1331, because those filters must not see members whose
+ * joins the proxy is holding back.
  */
 public final class DeploymentFilters implements Feature {
     private final RollingDeployments deployments;

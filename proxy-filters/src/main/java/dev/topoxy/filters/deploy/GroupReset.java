@@ -22,8 +22,8 @@ import org.apache.kafka.common.protocol.Errors;
 public final class GroupReset {
 
     /**
-     * The first release that survives a reset. Afterwards, the group's offsets precede its other records in the
-     * compacted log, and the coordinator of 4.2.0 fails to load such a partition (KAFKA-20254).
+     * The first Kafka release whose brokers can safely handle a reset. After a reset, the group's offsets precede its
+     * other records in the compacted log, and the coordinator of 4.2.0 fails to load such a partition (KAFKA-20254).
      */
     public static final KafkaRelease FIRST_SAFE_RELEASE = new KafkaRelease(4, 2, 1);
 
@@ -33,15 +33,19 @@ public final class GroupReset {
     private static final int API_VERSIONS_VERSION = 3;
     private static final int JOIN_GROUP_VERSION = 9;
 
-    /** Brokers accept a configured range, which they do not tell. The consumer's default comes first. */
+    /**
+     * The session timeouts to try, in order, starting with the consumer's default. A broker only accepts timeouts in a
+     * configured range, and does not reveal that range.
+     */
     private static final List<Integer> SESSION_TIMEOUTS_SECONDS =
             List.of(45, 10, 30, 60, 120, 300, 600, 1_800, 6, 15, 20, 90, 180, 3_600, 1);
 
     private GroupReset() {}
 
     /**
-     * Returns whether the cluster proves that none of its brokers is older than {@link #FIRST_SAFE_RELEASE}. Each of them
-     * may become the coordinator, and none tells its patch level.
+     * Returns whether the cluster's {@code metadata.version} proves that no broker is older than
+     * {@link #FIRST_SAFE_RELEASE}. All brokers matter, because any broker may become the group's coordinator. The check
+     * is indirect, because brokers do not reveal their patch level.
      */
     public static CompletableFuture<Boolean> isKnownToBeSafe(Call call) {
         return call.connection()
@@ -52,8 +56,9 @@ public final class GroupReset {
     }
 
     /**
-     * Asks the broker for its feature levels. This is only done if the client's own ApiVersions response had none,
-     * because the broker records the software name of this request as that of the client.
+     * Asks the broker for its feature levels with an ApiVersions request. Only call this if the client's own
+     * ApiVersions response had no feature levels, because the broker records the software name in this request as the
+     * client's.
      */
     private static CompletableFuture<BrokerApis> askForFeatures(Call call) {
         ApiVersionsRequestData request =
@@ -65,8 +70,8 @@ public final class GroupReset {
     /**
      * Resets the group if it has no members.
      *
-     * @return NONE if the coordinator has processed the request, which does not tell whether the group was reset;
-     *     otherwise the broker's error
+     * @return NONE if the coordinator has processed the request, whether or not the group was reset; otherwise the
+     *     broker's error
      */
     public static CompletableFuture<Errors> resetIfEmpty(Call call, String groupId) {
         return resetIfEmpty(call, groupId, 0);

@@ -10,20 +10,29 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * The state of one handover: the time in which a new version of an application waits for the running version to leave
- * the group. It holds the running version's members and a copy of its committed offsets, and limits how often the
- * waiting members query the broker. {@link HandoverSteps} keeps it up to date. Parameters named {@code now} are on the
- * clock of {@link RollingDeployments#nanoTime}. Thread-safe.
+ * The state of one handover. A handover is the phase of a deployment in which the new version of an application waits
+ * for the running version to leave the group. This object holds the running version's members and a copy of the group's
+ * committed offsets. It also limits the requests to the broker: the waiting members take <em>turns</em>, and only the
+ * member that has the turn queries the broker.
+ *
+ * <p>{@link HandoverSteps} keeps this state up to date. Parameters named {@code now} are on the clock of
+ * {@link RollingDeployments#nanoTime}. Thread-safe.
  */
 final class Handover {
 
-    /** Limits the requests to the broker if many members are waiting. Each heartbeat of a single member gets a turn. */
+    /**
+     * The least time between two turns, which limits the requests to the broker if many members are waiting. It is
+     * shorter than the heartbeat interval, so a member that waits alone gets a turn at each heartbeat.
+     */
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(WaitingResponses.WAITING_INTERVAL_MS) * 4 / 5;
 
     /** The time for members of the running version to join again after an interruption. */
     private static final long REJOIN_NANOS = Duration.ofSeconds(10).toNanos();
 
-    /** Well below the shortest retention of offsets, which is a minute. An offset that expires is therefore in the copy. */
+    /**
+     * How often the offsets are copied. The interval is well below the shortest possible offset retention of one
+     * minute, so an offset is always copied before it can expire.
+     */
     private static final long SNAPSHOT_NANOS = Duration.ofSeconds(10).toNanos();
 
     private static final int MAX_CLIENTS = 3;
@@ -56,12 +65,12 @@ final class Handover {
         return true;
     }
 
-    /** Lets the next member ask the broker at once, because the result only applied to the caller. */
+    /** Lets the next member query the broker at once. Call this if the result of a turn applied only to the caller. */
     synchronized void passTurn() {
         turnAt = OptionalLong.empty();
     }
 
-    /** Records the members of the running version. Returns whether they differ from the last ones. */
+    /** Records the members of the running version. Returns whether they differ from the members recorded before. */
     synchronized boolean running(List<Member> running, long now) {
         if (running.isEmpty() && !oldMembers.isEmpty() && now - lookedAt > REJOIN_NANOS) {
             interruptedAt = OptionalLong.of(now);
@@ -89,7 +98,10 @@ final class Handover {
         return !oldMembers.equals(before);
     }
 
-    /** Returns whether the old members have disappeared while this version was cut off too, and may join again. */
+    /**
+     * Returns whether the old members may be about to join again. That is assumed for a short time if they disappeared
+     * while the new version could not query the broker either, as in an outage.
+     */
     synchronized boolean isInterrupted(long now) {
         return isWithin(REJOIN_NANOS, interruptedAt, now);
     }
@@ -107,7 +119,7 @@ final class Handover {
         return oldClients;
     }
 
-    /** Records that the offsets are copied, and that the broker accepts the request for the reset. */
+    /** Records that the offsets are copied, and that the broker accepts the request that will reset the empty group. */
     synchronized void prepared() {
         prepared = true;
     }
@@ -116,12 +128,15 @@ final class Handover {
         return prepared;
     }
 
-    /** Records that the group has kept its topology although it had no members. Returns how often in a row. */
+    /**
+     * Records that a reset has left the topology of the empty group in place. Returns the number of such resets in a
+     * row.
+     */
     synchronized int resetWithoutEffect() {
         return ++resetsWithoutEffect;
     }
 
-    /** Records why the last turn has failed, or that it has not. */
+    /** Records the error of the turn that has just ended. An empty value means that the turn did not fail. */
     synchronized void turnEnded(Optional<String> error) {
         lastError = error.map(text -> text.substring(0, Math.min(text.length(), MAX_ERROR_CHARS)));
     }

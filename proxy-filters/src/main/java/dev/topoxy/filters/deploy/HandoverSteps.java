@@ -14,30 +14,31 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Runs one turn of a handover, in which an allowed new version of an application replaces the running one. The broker
- * rejects the new version's joins while the group has another topology or protocol, so its members wait in the proxy,
- * and their heartbeats start the turns. Used only on the connection's event loop.
+ * Runs one step, called a <em>turn</em>, of the handover from the running version of an application to an allowed new
+ * version. The broker rejects the new version's joins while the group has a different topology or protocol. So the new
+ * members wait in the proxy, and their heartbeats start the turns. Used only on the connection's event loop.
  *
- * <p>While the running version has members, a turn copies its committed offsets and checks that the broker accepts a
- * {@link GroupReset}. When they have left, a turn resets the group and joins. A classic group needs no reset. These
+ * <p>A {@link GroupReset} makes the broker forget the topology of an empty group. While the running version has
+ * members, a turn copies the committed offsets and checks that the broker accepts the reset request. Once those members
+ * have left, a turn resets the group and sends the waiting member's join. A classic group needs no reset. These
  * invariants hold:
  *
  * <ul>
  *   <li>Nothing is reset unless all brokers are known to run {@link GroupReset#FIRST_SAFE_RELEASE} or later.
  *   <li>Offsets are read before the group is described, and the copy is only kept if the group still has members.
  *       Offsets can expire once the group is empty, so a later copy could be incomplete.
- *   <li>If the group turns out to run another version than the one that was reviewed, the review starts again.
+ *   <li>If the group no longer runs the version that the new version was compared with, the comparison starts again.
  * </ul>
  *
- * <p>Example: version 2 waits from 0 s. It describes the group every 500 ms, and copies the offsets about every 10 s.
- * Version 1 leaves at 25 s. The next turn resets the group and joins, and {@link Admission} restores any expired
- * offsets from the copy of 20 s.
+ * <p>Example: version 2 starts to wait at 0 s. Its turns describe the group every 500 ms, and copy the offsets about
+ * every 10 s. Version 1 leaves at 25 s. The next turn resets the group and joins. {@link Admission} then restores any
+ * expired offsets from the copy that was taken at 20 s.
  */
 final class HandoverSteps {
 
     /**
-     * The time after its arrival in which an instance leaves an empty group alone, unless it has a copy of the offsets.
-     * A member at another proxy may have one, and then gets its turn first.
+     * How long a newly arrived instance waits before it takes over an empty group, if this proxy has no copy of the
+     * offsets. Another proxy may have a copy, and the delay lets a member at that proxy go first.
      */
     private static final long COURTESY_NANOS = TimeUnit.MILLISECONDS.toNanos(WaitingResponses.WAITING_INTERVAL_MS) * 2;
 
@@ -54,13 +55,13 @@ final class HandoverSteps {
     /** The member continues to wait. */
     record Wait() implements Outcome {}
 
-    /** Another version is running than the one that the member was compared with. */
+    /** The group no longer runs the version that the member was compared with. */
     record Outdated() implements Outcome {}
 
-    /** The client gets this result: it has joined, or must find another coordinator. */
+    /** The client gets this response, which says that it has joined, or that it must find another coordinator. */
     record Respond(StreamsGroupHeartbeatResponseData result) implements Outcome {}
 
-    /** The version cannot be deployed. The reason names no topics. */
+    /** The version cannot be deployed. The reason contains no topic names, so any member may see it. */
     record Refuse(String reason) implements Outcome {}
 
     private final RollingDeployments deployments;
@@ -92,7 +93,7 @@ final class HandoverSteps {
         this.groupId = member.candidate().groupId();
     }
 
-    /** Takes the turn. The future fails if a request fails for now. */
+    /** Runs the turn. The future fails if a request to the broker fails temporarily. */
     CompletableFuture<Outcome> run(ReviewDecision decision) {
         return brokersSurviveReset()
                 .thenCompose(survive -> survive
@@ -156,11 +157,14 @@ final class HandoverSteps {
             return takeOver(() -> reset(() -> join(this::resetWithoutEffect)));
         }
         keep(offsets);
-        // New members may be of this version, deployed through another proxy.
+        // If the members have changed, this version may have been deployed through another proxy, so try the join.
         return prepare(() -> hasOtherMembers ? join(Wait::new) : end(new Wait()));
     }
 
-    /** The broker converts a classic group with the first join that finds it empty, and keeps its offsets. */
+    /**
+     * Handles a classic group, which needs no reset. The broker converts an empty classic group at the first join with
+     * the streams protocol, and keeps its offsets.
+     */
     private CompletableFuture<Outcome> followClassic(
             DescribeGroupsResponseData.DescribedGroup group, Optional<OffsetSnapshot> offsets) {
         handover.running(DescribedMembers.of(group, deployments.now()), deployments.nanoTime());
@@ -172,7 +176,10 @@ final class HandoverSteps {
         return end(new Wait());
     }
 
-    /** Runs the steps that make this member the first of an empty group, unless it is too early. */
+    /**
+     * Runs the steps that make this member the first of an empty group. Waits instead if a member at another proxy
+     * should go first, or if the old members may return after an outage.
+     */
     private CompletableFuture<Outcome> takeOver(Supplier<CompletableFuture<Outcome>> steps) {
         long now = deployments.nanoTime();
         boolean letsOthersGoFirst = handover.offsets().isEmpty()
@@ -196,7 +203,10 @@ final class HandoverSteps {
         deployments.changed(groupId);
     }
 
-    /** Sends the reset once while it has no effect, to learn of an error before the running version stops. */
+    /**
+     * Sends the reset request once while the group still has members. The request has no effect then, but it reveals
+     * any error before the running version stops.
+     */
     private CompletableFuture<Outcome> prepare(Supplier<CompletableFuture<Outcome>> next) {
         return handover.isPrepared()
                 ? next.get()
@@ -236,7 +246,9 @@ final class HandoverSteps {
         return join.get().thenApply(result -> result.<Outcome>map(Respond::new).orElseGet(ifRejected));
     }
 
-    /** Tells the client if the coordinator has moved. It only learns that from the response to a heartbeat. */
+    /**
+     * Tells the client if the coordinator has moved. The client can only learn of the move from a heartbeat response.
+     */
     private CompletableFuture<Outcome> failed(Throwable failure) {
         Errors error = Errors.forException(failure);
         if (error != Errors.NOT_COORDINATOR && error != Errors.COORDINATOR_NOT_AVAILABLE) {

@@ -6,9 +6,10 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 
 /**
- * Shortens the heartbeat interval of a member to 200 ms for its first 6 s in the group, if it has waited in the proxy
- * for the previous version to stop. A member only gets its tasks in a heartbeat response, and nothing is processed
- * until then. There is one object for each connection, used only on its event loop.
+ * Shortens a member's heartbeat interval to 200 ms for its first 6 s in the group. This applies only to a member that
+ * has waited in the proxy for the previous version of its application to stop. A member only gets its tasks in a
+ * heartbeat response, so faster heartbeats shorten the pause in processing. Each connection has its own object, which
+ * is used only on the connection's event loop.
  */
 final class HeartbeatSpeedup {
 
@@ -28,7 +29,7 @@ final class HeartbeatSpeedup {
         beganAt = OptionalLong.of(nanoTime.getAsLong());
     }
 
-    /** Changes the interval in a response if the handover is recent, and returns the response. */
+    /** Shortens the heartbeat interval in a response if the member has joined recently, and returns the response. */
     StreamsGroupHeartbeatResponseData apply(StreamsGroupHeartbeatResponseData response) {
         if (beganAt.isPresent() && nanoTime.getAsLong() - beganAt.getAsLong() < DURATION_NANOS) {
             response.setHeartbeatIntervalMs(Math.min(INTERVAL_MS, response.heartbeatIntervalMs()));

@@ -40,8 +40,9 @@ public final class InitialRebalanceDelay {
     private static final String SETTING = "streams.initial.rebalance.delay.ms";
 
     /**
-     * Long enough for the next heartbeat of all waiting members. The odd number marks the value as the proxy's, so that
-     * the next deployment removes it if a proxy has crashed in between.
+     * The shortened delay, which is long enough for all waiting members to send their next heartbeat. The unusual
+     * number marks the value as set by a proxy. If a proxy crashes before it removes the value, the next deployment
+     * recognizes and removes it.
      */
     private static final int SHORT_DELAY_MS = 801;
 

@@ -8,17 +8,18 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The broker's response to the heartbeat with which a member joins a streams group, and whether it is a rejection that
- * a deployment can overcome.
+ * The broker's response to the heartbeat with which a member joins a streams group. This record also says whether the
+ * broker has rejected the join only because a different version of the application is running.
  *
- * @param isRejected whether the member can only join after the running version has left, because that has another
- *     topology or uses the classic protocol
+ * @param isRejected whether the member can only join after the running version has left, because the running version
+ *     has a different topology or uses the classic protocol
  */
 record JoinResult(StreamsGroupHeartbeatResponseData response, boolean isRejected) {
 
     /**
-     * The broker's message for a changed topology. Other invalid requests have the same error code. Brokers that
-     * support changes will not send this message, so their groups will never be reset.
+     * The broker's error message for a changed topology. The message must be checked, because other invalid requests
+     * have the same error code. A broker that supports topology changes will not send this message, so the proxy will
+     * not interfere with its groups.
      */
     private static final String REJECTION = "Topology updates are not supported yet.";
 
@@ -30,7 +31,7 @@ record JoinResult(StreamsGroupHeartbeatResponseData response, boolean isRejected
                         : GroupQueries.describeClassic(call, join.groupId())
                                 .thenCompose(classic -> classic.isPresent()
                                         ? CompletableFuture.completedFuture(new JoinResult(first.response, true))
-                                        // Another instance may have changed the type since.
+                                        // Another instance may have changed the group's type since the first attempt.
                                         : sendOnce(join, call)));
     }
 
@@ -44,7 +45,10 @@ record JoinResult(StreamsGroupHeartbeatResponseData response, boolean isRejected
         return response.errorCode() == Errors.INVALID_REQUEST.code() && REJECTION.equals(response.errorMessage());
     }
 
-    /** A join creates a missing group, and converts an empty classic one. So this error means another type of group. */
+    /**
+     * Returns whether the response to a join says that the group is not a streams group. A join creates a missing group
+     * and converts an empty classic group, so GROUP_ID_NOT_FOUND can only mean a group of another type.
+     */
     static boolean hasOtherType(StreamsGroupHeartbeatResponseData response) {
         return response.errorCode() == Errors.GROUP_ID_NOT_FOUND.code();
     }

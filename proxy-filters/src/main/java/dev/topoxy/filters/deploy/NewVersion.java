@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tracks the deployment of one changed version of an application: whether it waits, has failed or is deployed, its
- * deadline and its latest review. All instances with the same topology and description share one object. Thread-safe.
+ * Tracks the deployment of one changed version of an application. This object knows whether the version is waiting, has
+ * failed or is deployed. It also holds the deadline, and the latest review (the comparison with the running version).
+ * All instances with the same topology and topology description share one object. Thread-safe.
  *
  * <pre>
  * Waiting --fail--> Failed --waiting--> Waiting     only after a refusal; an expired version stays failed
@@ -20,11 +21,11 @@ import java.util.Optional;
  */
 final class NewVersion {
 
-    /** The time for another attempt after the version has waited too long. */
+    /** The time limit for a further attempt, after an earlier attempt has expired. */
     private static final Duration RETRY = Duration.ofMinutes(1);
 
     /**
-     * What distinguishes versions.
+     * Identifies a version.
      *
      * @param topology the topology in the join requests, serialized
      * @param digest the digest of the description; empty if the clients send none
@@ -41,9 +42,9 @@ final class NewVersion {
     private record Deployed() implements Phase {}
 
     /**
-     * One attempt, from the arrival of a member while no other one was waiting.
+     * One attempt to deploy the version. An attempt starts when a member arrives while no other member is waiting.
      *
-     * @param since the start of the first attempt that has not expired
+     * @param since when the attempt started; a retry after an expired attempt keeps the earlier time
      */
     private record Attempt(Instant since, WaitingInstance.Arrival arrival, Duration timeout, Handover handover) {}
 
@@ -125,7 +126,10 @@ final class NewVersion {
         return phase instanceof Deployed;
     }
 
-    /** Returns the deployment for display, or empty if it has succeeded, is about to, or was cancelled. */
+    /**
+     * Returns the deployment for display. Empty if the deployment has succeeded, is about to succeed, or has been
+     * cancelled by stopping the waiting members.
+     */
     synchronized Optional<Deployment> view(List<WaitingMember> members) {
         boolean isHeldUp =
                 members.stream().anyMatch(member -> member.candidate().isHeldUp());

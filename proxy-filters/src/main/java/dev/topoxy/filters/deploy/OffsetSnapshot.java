@@ -25,20 +25,25 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of a group's committed offsets, which protects them during a deployment. While a group has no members, the
- * broker deletes offsets that have not been committed for {@code offsets.retention.minutes}, and Kafka Streams does not
- * commit idle partitions. {@link #restore} commits the deleted offsets again. It never overwrites an existing offset,
- * so it cannot move one back. Immutable.
+ * A copy of a group's committed offsets, which protects them during a deployment. The group is briefly empty between
+ * the old and the new version. While a group is empty, the broker deletes offsets whose last commit is older than
+ * {@code offsets.retention.minutes}. Offsets can be that old, because Kafka Streams does not commit idle partitions.
+ *
+ * <p>{@link #restore} commits the deleted offsets again. It never overwrites an existing offset, so it cannot move an
+ * offset backwards. Immutable.
  */
 public final class OffsetSnapshot {
 
     /** The last version of OffsetFetch and OffsetCommit with topic names, and the first for streams groups. */
     private static final short VERSION = 9;
 
-    /** After a longer time, another member may have committed an offset that was missing. */
+    /**
+     * How long the check for missing offsets may take. After a longer time, another member may have committed one of
+     * the missing offsets, and restoring would overwrite that commit.
+     */
     private static final long MAX_AGE_OF_GAPS_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** Errors of partitions that the application cannot read either. */
+    /** Commit errors that are ignored, because the application cannot read the affected partitions either. */
     private static final Set<Errors> UNREADABLE =
             Set.of(Errors.UNKNOWN_TOPIC_OR_PARTITION, Errors.TOPIC_AUTHORIZATION_FAILED);
 
@@ -78,7 +83,7 @@ public final class OffsetSnapshot {
      * Commits the offsets that the group no longer has, as a member that has just joined.
      *
      * @param nanoTime a clock like {@link System#nanoTime}
-     * @return the number of restored offsets; fails if the caller must try again
+     * @return the number of restored offsets; the future fails if the caller must try again
      */
     public CompletableFuture<Integer> restore(
             Call call, String memberId, @Nullable String instanceId, int memberEpoch, LongSupplier nanoTime) {

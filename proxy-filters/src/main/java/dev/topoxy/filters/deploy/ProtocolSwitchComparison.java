@@ -26,20 +26,21 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 
 /**
  * Lists the consequences of replacing an application that uses the classic group protocol with a version that uses the
- * streams protocol. The broker knows no topology of a classic group. So a published topology description is compared if
- * there is one, and otherwise the topics that the running version was seen to use.
+ * streams protocol. The broker does not know the topology of a classic group. If a user has published a topology
+ * description of the running version, the new version's description is compared with it. Otherwise the new version's
+ * topics are compared with the topics that the running version was seen to use.
  */
 final class ProtocolSwitchComparison {
 
     /**
      * What is known about the running version.
      *
-     * @param topics empty if its members have left before anything was learned
-     * @param description the published description that matches it
+     * @param topics empty if the running version's members left before its topics could be learned
+     * @param description the published description that matches the running version
      */
     record Running(Optional<PartialTopology> topics, Optional<StreamsGroupTopologyDescription> description) {
 
-        /** Returns the topics that consequences can name. */
+        /** Returns the running version's topics, whose names may appear in the text of a consequence. */
         Set<String> topicNames() {
             Set<String> names = new HashSet<>();
             topics.ifPresent(known -> Stream.of(known.sourceTopics(), known.repartitionTopics(), known.changelogs())
@@ -80,7 +81,9 @@ final class ProtocolSwitchComparison {
                         true));
     }
 
-    /** Returns the internal topics of both versions. The settings that the running version has requested are unknown. */
+    /**
+     * Returns the internal topics of both versions. The settings that the running version has requested are unknown.
+     */
     InternalTopicSettings settings() {
         Map<String, Map<String, String>> requested = InternalTopicSettings.of(
                         JoinTopologyConverter.asDescribed(joining), joining)
@@ -95,7 +98,11 @@ final class ProtocolSwitchComparison {
         return new InternalTopicSettings(used, requested);
     }
 
-    /** The input topic of a table can also be its changelog, which is never seen as one. */
+    /**
+     * Returns whether the running version may use a changelog topic of the new version, although it was not seen to.
+     * For example, a table can use its input topic as its changelog, and the traffic never shows that topic as a
+     * changelog.
+     */
     private boolean mayBeInUse(String changelog) {
         return !InternalTopics.isChangelog(groupId, changelog) || (!before.changelogsComplete() && exists(changelog));
     }
@@ -140,7 +147,7 @@ final class ProtocolSwitchComparison {
                 }
             }
         }
-        // As in any deployment, equal topics are taken for the same version.
+        // As in any deployment, two versions with equal topics are assumed to be the same version.
         if (!consequences.isEmpty()) {
             Stream.concat(after.repartitionTopics().stream(), after.changelogs().stream())
                     .filter(topic ->

@@ -12,8 +12,9 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs a warning with advice when the broker rejects a member's join because its group has another topology or
- * protocol. Used for groups in which {@code topology.changes} is {@code reject}, so that the proxy does not intervene.
+ * Logs a warning with advice when the broker rejects a member's join because the group has a different topology or
+ * protocol. This applies to groups for which {@code topology.changes} is {@code reject}. In those groups, the proxy
+ * passes the broker's rejection on to the client.
  *
  * @param inputsOfGroup returns the topics that a group is known to read
  */
@@ -34,7 +35,10 @@ record RejectedJoins(Function<String, Set<String>> inputsOfGroup) {
         }
     }
 
-    /** A version that drops all inputs is not safe, so the setting would not let it in either. */
+    /**
+     * Returns what the operator should do. Does not recommend {@code allow-safe} for a version that drops all input
+     * topics, because that setting would reject the version too.
+     */
     private String advice(String groupId, List<Subtopology> joining) {
         Set<String> running = inputsOfGroup.apply(groupId);
         boolean readsOtherTopics = !running.isEmpty()

@@ -13,9 +13,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rejects a member that waits in the proxy, because its new version is not allowed, cannot be deployed or has waited
- * too long. It builds the heartbeat's error response, and records the reason for operators in the log, the metrics and
- * the group's topology history.
+ * Rejects a group member whose join the proxy has held back during a deployment. A member is rejected if its new
+ * version is not allowed, cannot be deployed or has waited too long. This class builds the heartbeat's error response.
+ * It also records the rejection for operators: in the log, the metrics and the group's topology history.
  */
 final class Rejections {
 
@@ -79,7 +79,7 @@ final class Rejections {
                                     history -> history.addRejected(groupId, new RejectedVersion(description, reason))));
         });
         deployments.remove(member);
-        // One line for all threads of an instance.
+        // The key limits the log to one line for all threads of an instance.
         log.warn(
                 groupId + System.identityHashCode(member.candidate().instance()),
                 "Rejected a new version of application {} in process {}. {}",

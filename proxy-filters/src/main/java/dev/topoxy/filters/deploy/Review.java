@@ -27,23 +27,25 @@ record Review(
         List<Consequence> consequences,
         Optional<DescriptionVersion> description) {
 
-    /** Most descriptions need less than a tenth. */
+    /** The largest description that a review keeps. Most descriptions need less than a tenth of this size. */
     private static final int MAX_DESCRIPTION_BYTES = 64 << 10;
 
-    /** Any more are dropped, so that a review cannot evict the state of other groups. */
+    /**
+     * Further consequences are dropped, so that one large review cannot evict the state of other groups from memory.
+     */
     private static final int MAX_CONSEQUENCES = 100;
 
     Review {
         consequences = consequences.stream().limit(MAX_CONSEQUENCES).toList();
     }
 
-    /** Decides about a version that replaces one with the streams protocol. */
+    /** Returns the review of a new version, if the running version uses the streams protocol. */
     static Review of(TopologyChanges allowed, String groupId, Optional<Uuid> running, List<Consequence> consequences) {
         return new Review(
                 running, false, refusal(allowed, groupId, consequences), bySeverity(consequences), Optional.empty());
     }
 
-    /** Decides about a version that replaces one with the classic protocol. */
+    /** Returns the review of a new version, if the running version uses the classic protocol. */
     static Review ofSwitch(TopologyChanges allowed, String groupId, List<Consequence> consequences) {
         return new Review(
                 Optional.empty(),
@@ -71,7 +73,7 @@ record Review(
                 .toList();
     }
 
-    /** Returns this review with the description of the new version, unless that is too large to keep. */
+    /** Returns this review with the description of the new version, unless the description is too large to keep. */
     Review with(DescriptionVersion pushed) {
         return new Review(
                 running,
@@ -81,7 +83,7 @@ record Review(
                 Optional.of(pushed).filter(version -> HeapSize.of(version) <= MAX_DESCRIPTION_BYTES));
     }
 
-    /** Returns this review without what is only displayed. */
+    /** Returns this review without the consequences and the description, which are only needed for display. */
     Review withoutDetails() {
         return new Review(running, switchesProtocol, refusal, List.of(), Optional.empty());
     }

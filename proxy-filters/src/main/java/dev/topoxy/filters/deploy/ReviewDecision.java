@@ -3,13 +3,16 @@ package dev.topoxy.filters.deploy;
 import java.util.Optional;
 
 /**
- * The decision whether one waiting instance ({@link WaitingInstance}) may be deployed, with the settings and the stored
- * description that the decision was based on. If either changes, the instance is reviewed again.
+ * The decision whether an application instance that waits in the proxy ({@link WaitingInstance}) may be deployed. The
+ * record includes the setting and the stored topology description that the decision was based on. If the setting or the
+ * description changes, the instance is reviewed again.
  *
  * @param allowed the changes that were allowed in the group
- * @param storedDigest the digest of the group's newest description at that time, if the store knows it
+ * @param storedDigest the digest of the group's newest description at the time of the decision, if the description
+ *     store has one
  * @param ofDescriptions whether the descriptions of both versions were compared, and not only their topics
- * @param mayDescribe whether the client may describe the topics of the running version that the review can name
+ * @param mayDescribe whether the client has DESCRIBE on the running version's topics, whose names may appear in the
+ *     review
  */
 record ReviewDecision(
         Review review,

@@ -12,9 +12,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
- * Intercepts the topology descriptions that members push while they wait in the proxy, and passes them to
- * {@link Admission} for comparison with the running version. They are not stored as the group's description, because
- * the new version may never run. Pushes of other members pass through.
+ * Intercepts the topology descriptions (KIP-1331) that members send while the proxy holds back their joins. The filter
+ * passes each description to {@link Admission} for comparison with the running version. Such a description is not
+ * stored as the group's description, because the new version may never run. Descriptions from members that are not
+ * waiting pass through.
  */
 final class ReviewFilter
         implements Filter<
@@ -43,7 +44,10 @@ final class ReviewFilter
                 .orElseGet(() -> call.proceed(request));
     }
 
-    /** Completes when the versions have been compared. A push that was not asked for is ignored. */
+    /**
+     * Reviews a description, and completes when the versions have been compared. Ignores a description that no member
+     * was asked for.
+     */
     private CompletableFuture<Void> review(
             WaitingMember member, CompletableFuture<StreamsGroupTopologyDescription> description, Call call) {
         WaitingInstance candidate = member.candidate();

@@ -23,18 +23,20 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 
 /**
  * The registry of one cluster's deployments of changed topologies. It holds the settings, the counters, and a
- * {@link WaitingRoom} for each group with members that wait in this proxy. A failed deployment is kept until its
- * members have not tried to join for ten minutes.
+ * {@link WaitingRoom} for each group with members whose joins this proxy holds back. A failed deployment is forgotten
+ * ten minutes after its members last tried to join.
  *
- * <p>The state may be lost when the process ends. The broker then rejects waiting members as unknown, so they join and
- * wait again. Thread-safe; no method blocks.
+ * <p>The state is only in memory. After a restart of the proxy, the broker rejects the waiting members as unknown, so
+ * they join and wait again. Thread-safe; no method blocks.
  */
 public final class RollingDeployments {
 
-    /** Longer than Kubernetes waits before it restarts a container in a crash loop. */
+    /**
+     * How long an unused group is kept. Longer than Kubernetes waits before it restarts a container in a crash loop.
+     */
     private static final Duration EXPIRY = Duration.ofMinutes(10);
 
-    /** A join, or a copy of a group's offsets, may use at most the heap share divided by this number. */
+    /** One join request, or one copy of a group's offsets, may use at most a quarter of the registry's heap limit. */
     private static final int LARGEST_PART = 4;
 
     private volatile TopologyChangeSettings settings;
@@ -50,7 +52,7 @@ public final class RollingDeployments {
     /**
      * Creates an empty registry.
      *
-     * @param share the heap share that is charged for the waiting members
+     * @param share the bounded part of the heap in which the waiting members are kept
      * @param nanoTime a clock like {@link System#nanoTime}
      * @param clock the clock for times that are displayed
      */
@@ -63,7 +65,7 @@ public final class RollingDeployments {
         this.clock = clock;
     }
 
-    /** Applies changed settings. Members that are waiting are reviewed again if the setting of their group differs. */
+    /** Applies changed settings. Waiting members are reviewed again if the setting for their group has changed. */
     public void configure(TopologyChangeSettings changed) {
         settings = changed;
     }
@@ -141,7 +143,7 @@ public final class RollingDeployments {
         long decodedBytes = HeapSize.of(join);
         ByteBuffer topology = WaitingMember.serialize(Objects.requireNonNull(join.topology()));
         ByteBuffer rest = WaitingMember.serialize(join.duplicate().setTopology(null));
-        // A join is only decoded for a moment, so it may then be larger than the share.
+        // A join is kept serialized and only decoded briefly, so its decoded form may exceed the heap limit.
         if (decodedBytes > 2 * share.capacity() || !canKeep(List.of(topology, rest))) {
             return Optional.empty();
         }
@@ -166,9 +168,9 @@ public final class RollingDeployments {
     }
 
     /**
-     * Records the review of a candidate, which tells its version.
+     * Records the review of a waiting instance, and assigns the instance to its version.
      *
-     * @param digest the digest of its description; empty if it has sent none
+     * @param digest the digest of the instance's topology description; empty if the instance has sent none
      * @return false if too many other versions are in progress
      */
     boolean reviewed(WaitingInstance candidate, Optional<String> digest, ReviewDecision decision) {
@@ -192,7 +194,9 @@ public final class RollingDeployments {
         });
     }
 
-    /** Changes the state of a group, which is added first if it is not known, and updates its size. */
+    /**
+     * Changes the state of a group, and measures the group's heap size again. Adds the group first if it is unknown.
+     */
     private <T> T change(String groupId, Function<WaitingRoom, T> change) {
         List<T> result = new ArrayList<>(1);
         groups.compute(groupId, known -> {
@@ -203,7 +207,7 @@ public final class RollingDeployments {
         return result.get(0);
     }
 
-    /** Updates the size of a group after one of its versions has changed. */
+    /** Measures the heap size of a group again, after one of its versions has changed. */
     void changed(String groupId) {
         groups.compute(groupId, room -> room);
     }

@@ -17,16 +17,17 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatRequest;
 
 /**
- * Ensures that an instance only joins a group that has no members of other processes. This applies to an instance that
- * could not be compared with running instances of the same topics, and so may be of an incompatible version.
+ * Ensures that an application instance only joins a group that has no members from other processes. The proxy requires
+ * this if it could not compare the instance's topology description with that of the running instances. The instance may
+ * then be an incompatible version, even though it has the same topics.
  *
- * <p>Kafka cannot make a join depend on an empty group, and two proxies may see the group empty at the same time. So the
- * group is described again after the join, and the client only gets the response if no other process is a member. Otherwise
- * the member leaves, without having heard of any task. Of two members that join, the later one always sees the earlier
- * one, so at most one stays.
+ * <p>Kafka cannot make a join depend on an empty group, and two proxies may see the group empty at the same time. So
+ * the proxy describes the group again after the join. The client only gets the join response if no other process is a
+ * member. Otherwise the proxy makes the member leave, before the client has learned of any task. If two members join,
+ * the later one always sees the earlier one, so at most one stays.
  *
- * <p>If they see each other, both would leave. So the one with the lowest id gives the others a moment to go first.
- * Used only on the connection's event loop.
+ * <p>If two members see each other, both would leave. To avoid that, the member with the lowest id waits briefly for
+ * the others to leave. Used only on the connection's event loop.
  */
 final class SoleJoin {
 
@@ -42,8 +43,9 @@ final class SoleJoin {
     }
 
     /**
-     * Returns whether the join must not be sent, because it would disturb other processes. If these have other topics, or
-     * if the coordinator has an error, the response to the join says so.
+     * Returns whether the join must not be sent, because it would disturb other processes in the group. Returns false
+     * if those processes have different topics, or if the coordinator has an error, because the broker then rejects the
+     * join itself.
      */
     CompletableFuture<Boolean> isGroupTaken() {
         return describe().thenCompose(group -> {
@@ -58,7 +60,10 @@ final class SoleJoin {
         });
     }
 
-    /** Returns whether the member stays, after the broker has accepted its join. If it does not, it has left. */
+    /**
+     * Checks whether the member is alone, after the broker has accepted its join. If the result is false, the member
+     * has been made to leave the group.
+     */
     CompletableFuture<Boolean> stayIfAlone() {
         return stayIfAlone(MAX_POLLS);
     }

@@ -33,17 +33,22 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Reviews whether an application may switch from the classic group protocol to the streams protocol. It collects the
- * running version's topology for a {@link ProtocolSwitchComparison}. The running members may never have used this proxy, so
- * their assignments come from the broker. The description store adds changelog topics and a published description, if
- * these match the assignments.
+ * Reviews whether an application may switch from the classic group protocol to the streams protocol. The reviewer
+ * collects what is known about the running version's topology, and passes it to a {@link ProtocolSwitchComparison}.
+ *
+ * <p>The running members may never have used this proxy, so the reviewer asks the broker for their assignments. The
+ * group's stored topology history can add the changelog topics, and a topology description that a user has published.
+ * The history is only used if it matches the assignments.
  */
 final class SwitchReviewer {
 
     private static final RateLimitedLog log =
             new RateLimitedLog(LoggerFactory.getLogger(SwitchReviewer.class), Duration.ofMinutes(1));
 
-    /** The heap that a comparison needs, as a multiple of the size of the new description. The other one is similar. */
+    /**
+     * The heap that a comparison needs, as a multiple of the size of the new description. The running version's
+     * description is assumed to be about as large.
+     */
     private static final int COPIES = 4;
 
     private final TopologyDescriptionService service;
@@ -57,7 +62,8 @@ final class SwitchReviewer {
     /**
      * Reviews a new version that uses the streams protocol.
      *
-     * @return a future that completes on the event loop; empty while the group rebalances, which hides its assignments
+     * @return a future that completes on the event loop. Its value is empty while the group rebalances, because the
+     *     broker does not return assignments during a rebalance.
      */
     CompletableFuture<Optional<ReviewDecision>> review(
             TopologyChanges allowed,
@@ -144,7 +150,10 @@ final class SwitchReviewer {
         });
     }
 
-    /** Completes a review with whether the client may learn about the topics that it can name. */
+    /**
+     * Turns a review into a decision. Also checks whether the client may describe the given topics, because the message
+     * of a rejection can name them.
+     */
     private static CompletableFuture<Optional<ReviewDecision>> toDecision(
             Review review, TopologyChanges allowed, Set<String> topics, Call call) {
         return GroupQueries.deniedTopics(call, review.isAllowed() ? Set.of() : topics)

@@ -8,9 +8,9 @@ import java.util.Optional;
 /**
  * Settings for deploying changed topologies under the same application id.
  *
- * @param changes the changes that are allowed in groups without a pattern
- * @param groups the changes that are allowed in some groups, by patterns in which {@code *} stands for any text; of
- *     several patterns that match, the most specific one applies
+ * @param changes the changes that are allowed in a group that matches no pattern in {@code groups}
+ * @param groups the changes that are allowed in particular groups, keyed by a pattern for the group id. In a pattern,
+ *     {@code *} stands for any text. If several patterns match, the most specific one applies.
  * @param timeout how long a new version waits for the members of the running version to leave
  * @param minBrokerVersion the oldest release that any broker of the cluster runs, if the operator has stated it
  */

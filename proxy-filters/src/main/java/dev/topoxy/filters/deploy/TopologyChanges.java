@@ -2,9 +2,9 @@ package dev.topoxy.filters.deploy;
 
 /** Which changed topologies may replace the running topology of a group. */
 public enum TopologyChanges {
-    /** None, as with Kafka alone. */
+    /** No changed topology, as with Kafka alone. */
     REJECT,
-    /** Those that keep all state and skip no records. */
+    /** Changed topologies that keep all state and skip no records. */
     ALLOW_SAFE,
     /** Any topology that can run. */
     ALLOW

@@ -32,8 +32,9 @@ final class TopologyFromTopics {
     }
 
     /**
-     * Connects all sources to one processor, and this processor to all stores and sinks. The comparison takes nodes of
-     * equal names for the same, so names come from topics and never from the subtopology's number.
+     * Builds a subtopology that connects all sources to one processor, and that processor to all stores and sinks. The
+     * comparison treats nodes with equal names as the same node. Node names are therefore derived from topics, and
+     * never from the subtopology's number, which can change.
      */
     private static Subtopology subtopology(String applicationId, PartialTopology.Subtopology topics) {
         List<Node> nodes = new ArrayList<>();
@@ -41,7 +42,8 @@ final class TopologyFromTopics {
         sources.addAll(topics.repartitionSources());
         String hub = "merge " + sources;
         for (String topic : sources) {
-            // A named branch for each topic reveals a store that moves from one repartition topic to another.
+            // Each topic gets its own named processor, so that the comparison notices a store that moves from one
+            // repartition topic to another.
             String branch = "records of " + topic;
             nodes.add(new Source("read " + topic, Set.of(topic), Set.of(branch)));
             nodes.add(new Processor(branch, Set.of(), Set.of(hub)));

@@ -46,7 +46,8 @@ record VersionComparison(
     /**
      * The running version.
      *
-     * @param topology the topology, unless the client may not describe it or the broker has not initialized it
+     * @param topology the running topology; empty if the client may not describe it, or the broker has not initialized
+     *     it
      */
     record Running(
             Optional<TopologyVersion> version,
@@ -129,7 +130,10 @@ record VersionComparison(
         return decide(consequences);
     }
 
-    /** Topics do not show which inputs of a subtopology feed a store. */
+    /**
+     * Replaces a finding about a store's inputs with "cannot be checked". Without topology descriptions, it is unknown
+     * which input topics of a subtopology feed the store.
+     */
     private static Consequence withoutDescriptions(Consequence consequence) {
         return consequence.rule().filter(ABOUT_STORE_INPUTS::contains).isPresent()
                 ? ChangeRule.STORE_INPUTS_UNCHECKED.ofStore(consequence.stores().get(0))

@@ -9,8 +9,9 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 
 /**
- * The review state of one application instance whose members wait in the proxy to join their group. Each instance is
- * reviewed separately, because instances with the same topics can be of different versions. Parameters named
+ * The review state of one application instance whose members wait in the proxy to join their group. A review asks the
+ * instance to send (push) its topology description, and compares the description with the running version. Each
+ * instance is reviewed separately, because instances with the same topics can run different versions. Parameters named
  * {@code now} are on the clock of {@link RollingDeployments#nanoTime}. Thread-safe.
  *
  * <pre>
@@ -20,12 +21,12 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
  *              +-----------------> Reviewed       by its topics, if it sends no description
  * </pre>
  *
- * A candidate starts over if the running version or the setting changes while it waits, and if it finds members that it
- * has not been compared with.
+ * The review starts over if the running version or the setting {@code topology.changes} changes while the instance
+ * waits. It also starts over if the group has members that the instance has not been compared with.
  *
- * <p>Only one member of the instance is asked for the topology description at a time. Example: member A is asked at 0
- * s. If A falls silent, member B is asked at its first heartbeat after 5 s. The review goes on without a description
- * after 20 s, or as soon as the asked member has sent four more heartbeats without a push.
+ * <p>Only one member of the instance is asked for the topology description at a time. Example: member A is asked at
+ * time zero. If A falls silent, member B is asked at its first heartbeat after 5 seconds. The review goes on without a
+ * description after 20 seconds, or as soon as the asked member has sent four more heartbeats without a push.
  */
 final class WaitingInstance {
 
@@ -35,7 +36,10 @@ final class WaitingInstance {
     /** The time after which the versions are compared without the description. */
     private static final long DESCRIPTION_NANOS = Duration.ofSeconds(20).toNanos();
 
-    /** A client pushes before its next heartbeat, on the same connection. After this many, it never will. */
+    /**
+     * The number of heartbeats without a push after which the client is assumed never to push. A client normally pushes
+     * before its next heartbeat, on the same connection.
+     */
     private static final int MAX_HEARTBEATS_WITHOUT_PUSH = 4;
 
     /** The time of the instance's first join. */
@@ -52,7 +56,10 @@ final class WaitingInstance {
     /** What has kept the instance from being compared with members that have the same topics. */
     private enum Missing {
         NOTHING,
-        /** No description is stored for its topics. A version that joins an empty group only pushes it afterwards. */
+        /**
+         * No description is stored for the instance's topics. This is normal for a short time, because a version that
+         * joins an empty group only pushes its description after the join.
+         */
         DESCRIPTION,
         STORE
     }
@@ -92,10 +99,10 @@ final class WaitingInstance {
     private boolean running;
 
     /**
-     * Creates a candidate.
+     * Creates the state of an instance that has not been asked for its description yet.
      *
-     * @param topology the topology in its join requests, serialized
-     * @param canDescribe whether its client supports the API version in which it can be asked for the description
+     * @param topology the topology in the instance's join requests, serialized
+     * @param canDescribe whether the client supports the heartbeat version in which it can be asked for its description
      */
     WaitingInstance(String groupId, Instance instance, ByteBuffer topology, Arrival arrival, boolean canDescribe) {
         this.groupId = groupId;
@@ -119,7 +126,7 @@ final class WaitingInstance {
         return arrival;
     }
 
-    /** Returns the start of the time limit for a handover, which does not include a wait for the store. */
+    /** Returns when the time limit of the deployment starts. Waiting for the description store does not count. */
     synchronized Arrival timeoutStart() {
         return timeoutStart;
     }
@@ -132,17 +139,23 @@ final class WaitingInstance {
         return WaitingMember.topology(topology);
     }
 
-    /** Records the join of a member. If it has joined before, it may have missed the request for the description. */
+    /**
+     * Records the join of a member. If the member was asked for the description and joins again, it may have missed the
+     * request, so the request is repeated.
+     */
     synchronized void joins(String memberId) {
         if (phase instanceof Asked asked && asked.memberId().equals(memberId)) {
             phase = new Unasked();
         }
     }
 
-    /** Returns the next step towards a description. The caller must ask its member if that is the step. */
+    /**
+     * Returns the next step towards getting a description. If the step is {@code ASK}, the caller must ask this member.
+     */
     synchronized Step nextStep(String memberId, long now) {
         if (phase instanceof Described) {
-            // However slow the store is, the review of the push ends with a result or a failure.
+            // No time limit applies here. However slow the description store is, the review of the push ends with a
+            // result or a failure.
             return Step.WAIT;
         }
         if (!canDescribe
@@ -176,20 +189,24 @@ final class WaitingInstance {
         return true;
     }
 
-    /** Records that the push could not be reviewed for now. */
+    /** Records that the pushed description could not be reviewed this time, so that a member is asked for it again. */
     synchronized void askAgain() {
         phase = new Unasked();
     }
 
-    /** Like {@link #askAgain}, but the time so far does not count towards a review without the description. */
+    /**
+     * Like {@link #askAgain}, but also restarts the time limit after which the review goes on without a description.
+     */
     synchronized void postponeReview(long now) {
         phase = new Unasked();
         reviewStartedAt = now;
     }
 
     /**
-     * Records that the push could not be reviewed without the store. A version that is known to differ waits for it. So
-     * does any instance at first while the store is loading, because a sidecar starts together with its application.
+     * Records that the push could not be reviewed, because the description store is unavailable. An instance that is
+     * known to run a changed version waits for the store. While the store is loading, any instance waits for up to 20
+     * seconds, because a proxy in a sidecar starts together with its application. All other instances may only join an
+     * empty group.
      */
     synchronized void storeUnavailable(boolean isLoading, Instant time, long now) {
         missing = Missing.STORE;
@@ -213,9 +230,10 @@ final class WaitingInstance {
     /**
      * Returns whether the instance may only join a group without members of other instances.
      *
-     * <p>If their description is missing, the instance normally waits 20 s for it, because these members may use an old
-     * client, or a proxy with its own memory store. It waits without a limit if the description is certain to come: the
-     * previous version has pushed one, and all proxies share the store.
+     * <p>If the description of those members is missing, the restriction normally ends after 20 seconds. The
+     * description may never arrive, because those members may use an old client, or a proxy that keeps descriptions
+     * only in its own memory. The restriction has no time limit if the description is certain to arrive: the previous
+     * version has pushed one, and all proxies share the description store.
      */
     synchronized boolean mustJoinAlone(boolean isStoreShared, long now) {
         return switch (missing) {
@@ -231,7 +249,7 @@ final class WaitingInstance {
         foundOthersAt = OptionalLong.of(foundOthersAt.orElse(now));
     }
 
-    /** Records that another push would fail too. */
+    /** Records that the push has failed permanently, so that the review goes on without a description. */
     synchronized void cannotDescribe(String memberId, long now) {
         phase = new Asked(memberId, now, MAX_HEARTBEATS_WITHOUT_PUSH);
     }
@@ -262,8 +280,8 @@ final class WaitingInstance {
     }
 
     /**
-     * Returns whether the review had to do without the running version's description, which is probably on its way. A
-     * version that has just replaced the running one only pushes its description after it has joined.
+     * Returns whether the last review lacked the running version's description, and that description will probably
+     * arrive soon. A version that has just replaced the previous one only pushes its description after it has joined.
      */
     synchronized boolean expectsRunningDescription(long now) {
         return wasComparedInFull
@@ -287,7 +305,7 @@ final class WaitingInstance {
         return version;
     }
 
-    /** Discards all that was found out about the difference from the running version. */
+    /** Discards everything that is known about how the instance differs from the running version. */
     synchronized void startOver(long now) {
         phase = new Unasked();
         reviewStartedAt = now;
@@ -305,7 +323,8 @@ final class WaitingInstance {
             missing = Missing.DESCRIPTION;
         }
         if (phase instanceof Unchanged || phase instanceof Unreviewable) {
-            // The version has changed after all, for example in settings of internal topics, which no description has.
+            // The version has changed after all. For example, the settings of internal topics may differ, and a
+            // description does not contain them.
             phase = new Unasked();
         }
     }
@@ -314,14 +333,16 @@ final class WaitingInstance {
         return rejectedByBroker;
     }
 
-    /** Returns whether the instance is known to be of another version. Only then may it be rejected. */
+    /** Returns whether the instance is known to differ from the running version. Only then may it be rejected. */
     synchronized boolean isChanged() {
         return rejectedByBroker
                 || differsFromStored
                 || decision().filter(ReviewDecision::ofDescriptions).isPresent();
     }
 
-    /** Records that the instance may report that it is running, because nothing is known that would stop its version. */
+    /**
+     * Records that the client may enter the state RUNNING, because nothing is known that would block its deployment.
+     */
     synchronized void mayRun() {
         running = true;
     }
@@ -334,7 +355,7 @@ final class WaitingInstance {
         return rejectedByBroker || running;
     }
 
-    /** Returns whether the instance is known not to join with its next heartbeat. */
+    /** Returns whether it is certain that the instance will not join with its next heartbeat. */
     synchronized boolean isHeldUp() {
         return hasWaitedForHandover()
                 || (isChanged()

@@ -18,10 +18,10 @@ final class WaitingMember {
 
     private static final short SERIALIZED_VERSION = StreamsGroupHeartbeatRequestData.HIGHEST_SUPPORTED_VERSION;
 
-    /** Clients log a warning each time they are notified. */
+    /** The least time between two notices to a client that it is waiting. The client logs a warning for each notice. */
     private static final long NOTIFICATION_NANOS = Duration.ofMinutes(1).toNanos();
 
-    /** The time after which a silent member counts as gone, as in a broker by default. */
+    /** The time after which a silent member counts as gone. Equal to the broker's default session timeout. */
     private static final long SESSION_NANOS = Duration.ofSeconds(45).toNanos();
 
     private final WaitingInstance candidate;
@@ -34,7 +34,8 @@ final class WaitingMember {
     /**
      * Creates a member.
      *
-     * @param join the join request without its topology, which its candidate has
+     * @param join the serialized join request without its topology, which {@code candidate} keeps for all members of
+     *     the instance
      */
     WaitingMember(
             WaitingInstance candidate, Deployment.NewMember details, ByteBuffer join, long decodedBytes, long now) {
@@ -59,7 +60,10 @@ final class WaitingMember {
                 .setTopology(candidate.topology());
     }
 
-    /** Reserves heap for the result of {@link #join()}, which can be much larger than the request that needs it. */
+    /**
+     * Reserves heap for the result of {@link #join()}. The decoded join request can be much larger than the heartbeat
+     * that is being handled.
+     */
     boolean tryReserveJoin(Call call) {
         return call.tryReserve(decodedBytes);
     }

@@ -12,23 +12,33 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the StreamsGroupHeartbeat responses that the proxy sends in place of the broker while it holds back a member's
- * join during a deployment. Unless it is rejected or leaves, the client is told that it is a member without tasks.
+ * join during a deployment. These responses tell the client that it is a member without tasks, until the member joins,
+ * is rejected or leaves.
  */
 final class WaitingResponses {
     /**
-     * The epoch of a waiting member. It is higher than all epochs of a group. If the response to an accepted join is
-     * lost, the broker therefore requires the client to join again. With an epoch that the group can reach, the client
-     * could remain a member without ever getting tasks.
+     * The member epoch of a waiting member, which is higher than any epoch that a group can reach. If the response to
+     * an accepted join is lost, the client keeps sending this epoch, and the broker makes it join again. With a
+     * reachable epoch, the client could remain a member without ever getting tasks.
      */
     static final int WAITING_EPOCH = Integer.MAX_VALUE;
 
-    /** Shorter than the default, so that the new version starts soon after the old one has stopped. */
+    /**
+     * The heartbeat interval of a waiting member. It is shorter than the default, so that the new version starts soon
+     * after the old one has stopped.
+     */
     static final int WAITING_INTERVAL_MS = 500;
 
-    /** A review delays the start of an instance by this time at least. */
+    /**
+     * The shortest heartbeat interval while an instance is compared with the running version (reviewed). A review
+     * delays the start of the instance by at least this time.
+     */
     private static final int MIN_REVIEW_INTERVAL_MS = 200;
 
-    /** Clients log a warning for each response during a review. */
+    /**
+     * The longest heartbeat interval during a review. The interval grows to this value, because clients log a warning
+     * for each response.
+     */
     private static final int MAX_REVIEW_INTERVAL_MS = 1_000;
 
     private static final int TASK_OFFSET_INTERVAL_MS = 60_000;
@@ -51,8 +61,8 @@ final class WaitingResponses {
     }
 
     /**
-     * Keeps the client in the state REBALANCING. A readiness probe then fails, so that no instance is stopped for one
-     * that may still be rejected.
+     * Returns a response that keeps the client in the state REBALANCING. The new instance's readiness probe then fails,
+     * so a rolling update does not stop an old instance while the new one may still be rejected.
      */
     static StreamsGroupHeartbeatResponseData underReview(WaitingMember member, boolean askForDescription, long now) {
         long waitedMs =

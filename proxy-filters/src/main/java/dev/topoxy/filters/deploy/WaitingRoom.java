@@ -22,12 +22,14 @@ final class WaitingRoom {
     private final Map<String, WaitingMember> members = new LinkedHashMap<>();
     private final List<NewVersion> versions = new ArrayList<>();
 
-    /** Returns a member, unless it is gone. It could have joined the group through another proxy. */
+    /**
+     * Returns a waiting member, unless its session has timed out. A silent member may have joined via another proxy.
+     */
     synchronized Optional<WaitingMember> member(String memberId, long now) {
         return Optional.ofNullable(members.get(memberId)).filter(member -> !member.isGone(now));
     }
 
-    /** Returns the candidate of an instance if some of its members are waiting with this topology. */
+    /** Returns the review state of an application instance, if some of its members are waiting with this topology. */
     synchronized Optional<WaitingInstance> candidate(Instance instance, ByteBuffer topology, long now) {
         members.values().removeIf(member -> member.isGone(now));
         return candidates()
@@ -36,7 +38,10 @@ final class WaitingRoom {
                 .findFirst();
     }
 
-    /** Returns an equal topology that the room already has, so that it is kept only once, or else the argument. */
+    /**
+     * Returns this room's copy of a serialized topology, so that equal topologies are kept only once. Returns the
+     * argument if the room has no copy.
+     */
     synchronized ByteBuffer share(ByteBuffer topology) {
         return topologies().filter(topology::equals).findFirst().orElse(topology);
     }
@@ -59,8 +64,8 @@ final class WaitingRoom {
     }
 
     /**
-     * Returns the version of a candidate, which may be new. Versions without members make room for it. Returns empty if
-     * too many others are in progress.
+     * Returns the version that a waiting instance belongs to, and adds the version if it is new. Other versions without
+     * waiting members are removed first. Returns empty if too many other versions are in progress.
      */
     synchronized Optional<NewVersion> version(
             WaitingInstance candidate, Optional<String> digest, Duration timeout, long now) {

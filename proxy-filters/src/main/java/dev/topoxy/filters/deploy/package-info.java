@@ -1,28 +1,29 @@
 /**
- * Deployments of changed topologies under the same application id. The proxy holds back the members of each new instance
- * until its version has been compared with the running one. If the broker rejects an allowed version because its topics
- * differ, its members wait without tasks until those of the running version have left. {@code DeploymentFilter} decides
- * who waits, and {@code Admission} takes each waiting member to its next step.
+ * Deployments of changed topologies under the same application id. The proxy holds back the joins of each new instance
+ * until the instance's version has been compared with the running one. The broker may reject an allowed version because
+ * its topics differ. The new members then wait without tasks until the members of the running version have left.
+ * {@code DeploymentFilter} decides who waits, and {@code Admission} takes each waiting member to its next step.
  *
  * <ol>
- *   <li>{@code DeploymentFilter} holds back the join of a new {@code Instance}, or one that the broker has rejected
- *       because of its topology.
- *   <li>It responds that the client is a member without tasks. The group's {@code WaitingRoom} keeps the join request,
- *       because the client does not send it again.
- *   <li>{@code Admission} asks the instance, a {@code WaitingInstance}, for its description. {@code ChangeReviewer} collects
- *       what is known about both versions, and {@code VersionComparison} decides.
- *   <li>If the broker rejects the join of an allowed version, {@code HandoverSteps} copies the committed offsets, waits
- *       until the group has no members, and resets it.
- *   <li>An instance that could not be compared with others of the same topics only stays if it is alone in the group.
- *       {@code SoleJoin} checks that.
+ *   <li>{@code DeploymentFilter} holds back the join of a new {@code Instance}, and any join that the broker has
+ *       rejected because of its topology.
+ *   <li>The filter responds that the client is a member without tasks. The group's {@code WaitingRoom} keeps the join
+ *       request, because the client does not send it again.
+ *   <li>{@code Admission} asks the {@code WaitingInstance} for its topology description. {@code ChangeReviewer}
+ *       collects what is known about both versions, and {@code VersionComparison} decides whether the change is
+ *       allowed.
+ *   <li>If the broker rejects the join of an allowed version, {@code HandoverSteps} copies the committed offsets and
+ *       waits until the group has no members. It then resets the group, so that the broker forgets the old topology.
+ *   <li>An instance that could not be compared with running instances of the same topics only stays in the group if it
+ *       is alone there. {@code SoleJoin} enforces this rule.
  *   <li>The response to the accepted join goes to the client after any expired offsets have been restored.
  * </ol>
  *
- * <p>The review asks only the group's coordinator. So it can tell whether an existing topic is empty only if that
- * broker has a replica, and only for a limited number of partitions.
+ * <p>The comparison only sends requests to the broker that coordinates the group. So it can only tell whether an
+ * existing topic is empty if that broker has a replica, and only for a limited number of partitions.
  *
- * <p>None of this is stored. After a restart of the proxy, the broker rejects the heartbeats of waiting members, and
- * they join again.
+ * <p>All of this state is only in memory. After a restart of the proxy, the broker rejects the heartbeats of waiting
+ * members, and the members join again.
  */
 @NullMarked
 package dev.topoxy.filters.deploy;

@@ -12,10 +12,10 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Remembers, for each connection, the members of groups whose last heartbeat on it was accepted by the broker. Such a
- * heartbeat proves that the client is that member and has READ on the group. It is the only proof if the broker does
- * not let the client describe the group. Ids are kept as digests, so long ids need no more memory than short ones.
- * Thread-safe.
+ * Remembers, for each connection, the group members whose last heartbeat on that connection was accepted by the broker.
+ * An accepted heartbeat proves that the client really is that member and has READ on the group. The proxy has no other
+ * proof if the client may not describe the group. Ids are kept as digests, so long ids need no more memory than short
+ * ones. Thread-safe.
  */
 public final class AcceptedMembers {
     /** Longer than a member's session timeout. */
@@ -25,7 +25,7 @@ public final class AcceptedMembers {
      * One member on one connection.
      *
      * @param outdated whether the member's topology is older than the group's
-     * @param joined the topology with which it has joined, if it did so on this connection
+     * @param joined the topology with which the member has joined, if it joined on this connection
      */
     public record MemberOnConnection(boolean outdated, Optional<Joined> joined) {
         private static final MemberOnConnection NEW = new MemberOnConnection(false, Optional.empty());
@@ -57,8 +57,8 @@ public final class AcceptedMembers {
     }
 
     /**
-     * Records an event, and returns whether it can be believed. Any client can cause errors for another member, so a
-     * rejection only counts on a connection on which the member was accepted.
+     * Records an event, and returns whether the event can be trusted. Any client can cause errors in the name of
+     * another member, so a rejection is only trusted on a connection on which the member was accepted.
      */
     public boolean record(MemberEvent event) {
         if (event instanceof MemberEvent.Accepted alive) {

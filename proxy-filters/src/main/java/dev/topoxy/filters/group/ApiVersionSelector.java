@@ -12,8 +12,8 @@ public final class ApiVersionSelector {
     private ApiVersionSelector() {}
 
     /**
-     * Returns the versions of an API to advertise. These are the broker's versions, and those up to
-     * {@code newestConverted} that the proxy converts to versions of the broker.
+     * Returns the versions of an API to advertise to the client. The range contains the broker's versions, and extends
+     * to {@code newestConverted}, because the proxy converts requests up to that version for the broker.
      */
     public static Optional<ApiVersionRange> offer(BrokerApis broker, ApiKeys api, int newestConverted) {
         return broker.range(api)

@@ -16,12 +16,12 @@ import java.util.stream.Collectors;
  * assignments in SyncGroup. That protocol does not send the topology itself. A complete layout is kept while tasks move
  * between members, after a failed assignment, and after the application has stopped.
  *
- * @param subtopologies sorted by id; empty if no assignment has succeeded yet. Those of global stores have no tasks, so
- *     they are missing.
- * @param complete whether the subtopologies are those of a finished rebalance of the whole group. Otherwise some of
- *     them, or of their topics and partitions, may be missing.
+ * @param subtopologies sorted by id; empty if no assignment has succeeded yet. The subtopologies of global stores are
+ *     missing, because they have no tasks.
+ * @param complete whether the subtopologies come from a finished rebalance of the whole group. If not, some
+ *     subtopologies, topics or partitions may be missing.
  * @param subscriptions the distinct subscriptions in the last rebalance, the most common first
- * @param round the round that has assigned the subtopologies, if this proxy has seen its leader
+ * @param round the rebalance round that assigned the subtopologies, if the group leader used this proxy
  * @param updated when the group last confirmed or changed this layout
  */
 public record ClassicLayout(
@@ -40,9 +40,10 @@ public record ClassicLayout(
      * One subtopology.
      *
      * @param id the number in {@code Topology#describe()}, which is the first part of its task ids
-     * @param sourceTopics partition counts by the names of its source and repartition topics, sorted
-     * @param hasStandbys whether it has standby or warm-up tasks, which proves that it has a store with a changelog.
-     *     Assignments do not name changelogs. These have one partition for each task.
+     * @param sourceTopics the partition count of each source and repartition topic, sorted by topic name
+     * @param hasStandbys whether the subtopology has standby or warm-up tasks, which proves that it has a state store
+     *     with a changelog topic. Assignments do not name changelog topics. A changelog topic has one partition for
+     *     each task.
      */
     public record Subtopology(String id, Map<String, Integer> sourceTopics, boolean hasStandbys) {
         public Subtopology {
@@ -64,11 +65,12 @@ public record ClassicLayout(
     }
 
     /**
-     * One round of a rebalance. The leader describes all internal topics between the two times.
+     * One round of a rebalance. Between {@code from} and {@code to}, the leader requests the metadata of all internal
+     * topics.
      *
      * @param leader the member whose topology was assigned
      * @param from time of the response to the leader's JoinGroup request
-     * @param to time of the response to its SyncGroup request
+     * @param to time of the response to the leader's SyncGroup request
      */
     public record Round(int generation, String leader, Instant from, Instant to) {}
 
@@ -77,7 +79,7 @@ public record ClassicLayout(
      *
      * @param topics source and repartition topics, sorted; patterns are resolved
      * @param count the number of these members
-     * @param members the ids of the first few
+     * @param members the ids of the first few of these members
      */
     public record Subscription(List<String> topics, int count, List<String> members) {
         public Subscription {
@@ -87,8 +89,8 @@ public record ClassicLayout(
     }
 
     /**
-     * Returns whether members subscribe to different topics, so that they probably run different topologies. With a
-     * pattern, that is also true for a moment after a topic was created.
+     * Returns whether members subscribe to different topics, which usually means that they run different topologies.
+     * Members that subscribe to a pattern also differ for a moment after a matching topic is created.
      */
     public boolean isMixed() {
         return subscriptions.size() > 1;
@@ -105,7 +107,10 @@ public record ClassicLayout(
                 true);
     }
 
-    /** Returns the best of what several proxies have seen: the newest complete layout. There must be at least one. */
+    /**
+     * Returns the best of the layouts that several proxies have seen: the newest complete layout, or else the newest
+     * layout. The list must not be empty.
+     */
     public static ClassicLayout of(List<ClassicLayout> parts) {
         return Collections.max(
                 parts, Comparator.comparing(ClassicLayout::complete).thenComparing(ClassicLayout::updated));

@@ -27,12 +27,15 @@ public final class DescribedMembers {
                 Roster.of(group));
     }
 
-    /** Returns the members of a classic group, without what their user data says. */
+    /** Returns the members of a classic group, without decoding their subscriptions and assignments. */
     public static List<Member> of(DescribeGroupsResponseData.DescribedGroup group, Instant now) {
         return InstanceNames.distinct(undecoded(group, now));
     }
 
-    /** Returns the members of a classic group, with the roster that was decoded from their user data. */
+    /**
+     * Returns the members of a classic group, completed with the decoded subscriptions and assignments in
+     * {@code roster}.
+     */
     public static List<Member> of(DescribeGroupsResponseData.DescribedGroup group, Roster roster, Instant now) {
         return complete(undecoded(group, now), roster);
     }

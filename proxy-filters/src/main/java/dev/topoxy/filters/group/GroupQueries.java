@@ -38,8 +38,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /**
- * Requests with which filters ask the broker about a group, its topics and the client's rights. They are sent over the
- * client's own broker connection, so the client's ACLs apply.
+ * Requests with which the proxy's filters ask the broker about a group, its topics and the client's permissions. The
+ * requests are sent over the client's own broker connection, so the client's ACLs apply.
  */
 public final class GroupQueries {
 
@@ -48,7 +48,7 @@ public final class GroupQueries {
 
     private static final int HEARTBEAT_VERSION = 4;
 
-    /** Limits the heap for a request for offsets to about 200 KB. */
+    /** The most partitions in one ListOffsets request. Limits the heap for the request to about 200 KB. */
     private static final int MAX_OFFSETS = 5_000;
 
     private static final String EMPTY_CLASSIC_GROUP = "Empty";
@@ -83,8 +83,8 @@ public final class GroupQueries {
     }
 
     /**
-     * Returns whether the client has READ on the group, even if the broker is not the group's coordinator. All brokers
-     * check READ before they reject a heartbeat without a member id.
+     * Returns whether the client has READ on the group, even if the broker is not the group's coordinator. The check
+     * sends a heartbeat without a member id, for which any broker checks READ before it rejects the request.
      */
     public static CompletableFuture<Boolean> hasReadAccess(ClientConnection connection, String groupId) {
         HeartbeatRequestData request = new HeartbeatRequestData().setGroupId(groupId);
@@ -99,25 +99,32 @@ public final class GroupQueries {
                 .thenApply(group -> allows(group.authorizedOperations(), AclOperation.ALTER_CONFIGS));
     }
 
-    /** Returns whether a group that was not found as a streams group is no classic group either. */
+    /**
+     * Returns whether a group does not exist at all. Call this after the broker has found no streams group with the id.
+     */
     public static CompletableFuture<Boolean> isAbsent(Call call, String groupId) {
         return describeGroup(call, groupId, false)
                 .thenCompose(classic -> classic.groupState().equals(NO_CLASSIC_GROUP)
-                        // A join between the requests turns a classic group into a streams group.
+                        // Ask again, because a join between the two requests may have turned a classic group into a
+                        // streams group.
                         ? describe(call, groupId)
                                 .thenApply(group -> group.errorCode() == Errors.GROUP_ID_NOT_FOUND.code())
                         : CompletableFuture.completedFuture(false));
     }
 
-    /** Returns whether a deployment has reset the group, and no member has joined since. */
+    /**
+     * Returns whether the group is an empty classic group. A streams group is in that state after a deployment has
+     * reset it to clear its topology, until a member joins.
+     */
     public static CompletableFuture<Boolean> isReset(Call call, String groupId) {
         return describeGroup(call, groupId, false)
                 .thenApply(group -> group.groupState().equals(EMPTY_CLASSIC_GROUP));
     }
 
     /**
-     * Describes a group of consumers or stream threads with the classic protocol, whose members may have left. Empty for
-     * other groups, including one that was reset, and if the client may not describe it.
+     * Describes a group of consumers or stream threads that uses the classic protocol, even if its members have left.
+     * Returns empty for any other group, including a streams group that a deployment has reset. Also returns empty if
+     * the client may not describe the group.
      */
     public static CompletableFuture<Optional<DescribeGroupsResponseData.DescribedGroup>> describeClassic(
             Call call, String groupId) {
@@ -136,7 +143,9 @@ public final class GroupQueries {
                 .thenApply(response -> response.groups().get(0));
     }
 
-    /** Returns the topics that the client may not describe. A topic that is missing in the response counts as denied. */
+    /**
+     * Returns the topics that the client may not describe. A topic that is missing in the response counts as denied.
+     */
     public static CompletableFuture<List<String>> deniedTopics(Call call, Set<String> topics) {
         if (topics.isEmpty()) {
             return CompletableFuture.completedFuture(List.of());
@@ -170,8 +179,8 @@ public final class GroupQueries {
     }
 
     /**
-     * Returns whether each topic is empty, provided that this connection's broker has replicas of its partitions. Other
-     * topics are omitted, and so are those that exceed a total of {@value #MAX_OFFSETS} partitions.
+     * Returns whether each topic is empty. The result omits topics of which this connection's broker has no replica. It
+     * also omits topics that would bring the request to more than {@value #MAX_OFFSETS} partitions.
      *
      * @param topics the partition counts of the topics
      */
@@ -201,7 +210,7 @@ public final class GroupQueries {
     private static CompletableFuture<Map<String, Long>> offsetSums(
             Call call, Map<String, Integer> topics, long timestamp) {
         ListOffsetsRequestData request = new ListOffsetsRequestData()
-                // Followers only respond to this id. The leaders may be other brokers.
+                // The partition leaders may be other brokers, and followers only answer this replica id.
                 .setReplicaId(ListOffsetsRequest.DEBUGGING_REPLICA_ID)
                 .setTopics(topics.entrySet().stream()
                         .map(topic -> new ListOffsetsTopic()
@@ -237,8 +246,9 @@ public final class GroupQueries {
     }
 
     /**
-     * Checks READ for a client that may not describe the group. A push only needs READ, and so does a heartbeat. A
-     * heartbeat without a member id has no effect: the broker checks READ and then rejects it.
+     * Checks READ for a client that may not describe the group. READ is all that a client needs to send heartbeats and
+     * its topology description. The check sends a heartbeat without a member id, which has no effect: the broker checks
+     * READ and then rejects the request.
      */
     private static CompletableFuture<Errors> readWithoutDescribe(Call call, String groupId) {
         StreamsGroupHeartbeatRequestData heartbeat =

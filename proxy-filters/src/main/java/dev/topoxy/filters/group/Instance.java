@@ -10,14 +10,16 @@ import java.util.concurrent.atomic.AtomicLong;
  * One process of a Streams application, from its start to its end. Each of its stream threads is a member of the group.
  * A new instance may run a new version, so it is asked once for its topology description. Thread-safe.
  *
- * <p>The process id alone does not identify an instance, because Kafka Streams keeps it in the state directory, where
- * the next start finds it. But member ids are new after each start, while the client id of a thread stays the same. So
- * a member with the same process id belongs to a new instance if its client id is known with another member id. It also
- * does if its client id is unknown and it joins 30 seconds or more after the first thread.
+ * <p>The process id alone does not identify an instance, because Kafka Streams keeps that id in the state directory and
+ * reuses it after a restart. But member ids are new after each start, while the client id of a thread stays the same.
+ * So a member with a known process id belongs to a new instance in two cases. Either its client id was seen before with
+ * a different member id, or its client id is unknown and it joins 30 seconds or more after the first thread.
  */
 public final class Instance {
 
-    /** The time in which the threads of an instance join. A later one could belong to the next instance. */
+    /**
+     * The time within which all threads of an instance are expected to join. A later thread may belong to a restart.
+     */
     private static final long START_NANOS = Duration.ofSeconds(30).toNanos();
 
     private static final int MAX_THREADS = 256;
@@ -27,7 +29,7 @@ public final class Instance {
     private final long id = NEXT_ID.getAndIncrement();
     private final long startedAt;
 
-    /** Member ids by client ids. Both are hash codes, because clients can make them long. */
+    /** The member id of each thread, by client id. Only hash codes of the ids are kept, because ids can be long. */
     private final Map<Integer, Integer> threads = new HashMap<>(2);
 
     private Optional<String> digest = Optional.empty();
@@ -55,7 +57,7 @@ public final class Instance {
         threads.put(clientId.hashCode(), memberId.hashCode());
     }
 
-    /** Returns whether the member with this hash code of its id is one of the threads, on whichever connection. */
+    /** Returns whether one of this instance's threads has a member id with this hash code, on any connection. */
     public synchronized boolean hasMember(int memberHash) {
         return threads.containsValue(memberHash);
     }
@@ -67,7 +69,10 @@ public final class Instance {
         return isFirst;
     }
 
-    /** Records that further threads of this instance need no review, because one has joined. Returns whether that is new. */
+    /**
+     * Records that a thread of this instance has joined, so that further threads need no review (comparison with the
+     * running version). Returns true on the first call only.
+     */
     public synchronized boolean passReview() {
         boolean isNew = !passedReview;
         passedReview = true;
@@ -78,12 +83,12 @@ public final class Instance {
         return passedReview;
     }
 
-    /** Records the digest of the description that the instance has pushed for a review. */
+    /** Records the digest of the topology description that the instance has sent for a review. */
     public synchronized void describedAs(String pushed) {
         digest = Optional.of(pushed);
     }
 
-    /** Returns the digest of the instance's description, if it has pushed it for a review. */
+    /** Returns the digest of the instance's topology description, if the instance has sent one for a review. */
     public synchronized Optional<String> digest() {
         return digest;
     }

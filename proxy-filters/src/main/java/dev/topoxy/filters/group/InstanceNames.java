@@ -13,8 +13,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Names application instances so that people recognise them: by {@code application.server}, {@code group.instance.id},
- * the configured {@code client.id} or the address, in this order.
+ * Names application instances so that people recognize them. The name is the first of these that is known:
+ * {@code application.server}, {@code group.instance.id}, a {@code client.id} that the user has configured, or the
+ * client's address.
  */
 public final class InstanceNames {
 
@@ -39,7 +40,7 @@ public final class InstanceNames {
 
     private InstanceNames() {}
 
-    /** Unlike {@link java.net.InetAddress#getLocalHost}, this never waits for a name server. */
+    /** Reads the host name on Linux. Unlike {@link java.net.InetAddress#getLocalHost}, this never waits for DNS. */
     private static Optional<String> hostName() {
         try {
             return Optional.of(
@@ -53,7 +54,7 @@ public final class InstanceNames {
         return of(clientId, address, instanceId, endpoint, POD, HOST);
     }
 
-    /** Returns the name that does not depend on where the proxy runs. */
+    /** Returns the name of an instance without using the name of this proxy's pod or host. */
     static String withoutHost(String clientId, String address, Optional<String> instanceId, Optional<String> endpoint) {
         return of(clientId, address, instanceId, endpoint, Optional.empty(), Optional.empty());
     }
@@ -66,7 +67,7 @@ public final class InstanceNames {
             Optional<String> pod,
             Optional<String> host) {
         boolean isThread = THREAD.matcher(clientId).matches();
-        // Kafka Streams appends the number of the thread.
+        // Kafka Streams appends the number of the thread to group.instance.id, so remove that number.
         Optional<String> stated =
                 endpoint.or(() -> instanceId.map(id -> isThread ? id.replaceFirst("-\\d+$", "") : id));
         if (stated.isPresent()) {
@@ -79,7 +80,7 @@ public final class InstanceNames {
         if (!isLoopback(address)) {
             return isConfigured ? client : address;
         } else if (pod.isPresent()) {
-            // A sidecar cannot see whether other replicas have the same client id.
+            // A proxy in a sidecar cannot see whether other replicas have the same client id, so name the pod too.
             return isConfigured && !pod.get().equals(client) ? qualified(client, pod.get()) : pod.get();
         }
         if (generated.matches()) {
@@ -90,7 +91,9 @@ public final class InstanceNames {
                 .orElse(client);
     }
 
-    /** Returns a name with the address, unless that adds nothing. */
+    /**
+     * Returns the name followed by the address, unless the address is unknown, a loopback address or part of the name.
+     */
     static String withAddress(String name, String address) {
         return address.isEmpty() || isLoopback(address) || name.contains(address) ? name : name + " at " + address;
     }
@@ -116,7 +119,7 @@ public final class InstanceNames {
         return address.startsWith("127.") || address.equals("0:0:0:0:0:0:0:1");
     }
 
-    /** Returns the members, of which those with the same name but different processes are renamed. */
+    /** Returns the members, renamed where necessary so that different processes have different instance names. */
     public static List<Member> distinct(List<Member> members) {
         Map<String, Function<Member, String>> names = members.stream()
                 .collect(Collectors.groupingBy(
@@ -127,7 +130,10 @@ public final class InstanceNames {
                 .toList();
     }
 
-    /** Returns the rebalances, in which members that are still there have their current names. */
+    /**
+     * Returns the rebalances with updated instance names. A rebalance is only updated if all its members are still in
+     * the group.
+     */
     public static List<Rebalance> current(List<Rebalance> rebalances, List<Member> members) {
         Map<String, String> names = members.stream().collect(Collectors.toMap(Member::id, Member::instance));
         return rebalances.stream()
@@ -140,7 +146,7 @@ public final class InstanceNames {
                 .toList();
     }
 
-    /** Returns how to name members that have the same name, so that their processes stay apart. */
+    /** Returns a function that names members with the same instance name, so that each process gets a distinct name. */
     public static Function<Member, String> among(List<Member> namesakes) {
         if (namesakes.size() == 1) {
             return Member::instance;
@@ -155,12 +161,16 @@ public final class InstanceNames {
         return member -> qualified(member.instance(), addressesDiffer ? member.address() : process.apply(member));
     }
 
-    /** Returns a function that tells the processes of members apart as well as what is known about all of them allows. */
+    /**
+     * Returns a function that identifies the process of a member. It uses the process id if all members have one, and
+     * otherwise the address or the end of the member id.
+     */
     private static Function<Member, String> processes(List<Member> members) {
         if (members.stream().allMatch(member -> member.processId().isPresent())) {
             return member -> shortId(member.processId().orElseThrow());
         }
-        // The threads of one process have different client ids.
+        // The threads of one process have different client ids. Members with the same client id and address are
+        // therefore different processes, and the address cannot tell them apart.
         long clients = members.stream()
                 .map(member -> member.clientId() + member.address())
                 .distinct()

@@ -11,12 +11,12 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 
 /**
- * Finds the {@link Instance}, that is the running process, to which a joining member of a streams group belongs. It
- * keeps the latest instance for each group and process id, even if the broker has not accepted any of its members.
- * Thread-safe.
+ * Finds the {@link Instance} (the running process) to which a joining member of a streams group belongs. This class
+ * keeps the latest instance for each group and process id, even if the broker has not accepted any member of that
+ * instance. Thread-safe.
  */
 public final class Instances {
-    /** If a member joins again after this time, its instance is taken for a new one. */
+    /** If a member joins again after this time, it counts as a member of a new instance. */
     private static final Duration EXPIRY = Duration.ofDays(7);
 
     private final BoundedMap<Uuid, Instance> instances;

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * A member of a group: a stream thread or a plain consumer. Names are text from clients.
+ * A member of a group: a stream thread or a plain consumer. Names and ids come from clients, and are not escaped.
  *
  * @param id member id, which a thread keeps when it rejoins a streams group
  * @param clientId client id of the thread's consumer
@@ -21,11 +21,13 @@ import java.util.OptionalInt;
  * @param tasks tasks of the member; empty for plain consumers, and until the member or the broker has sent them
  * @param partitions partitions that the member reads; empty if they are unknown, as with the streams protocol
  * @param endpoint {@code application.server} of its instance
- * @param instance name of the application instance that it belongs to
- * @param heartbeatInterval the interval that the broker has set, or else the time between its last two heartbeats
- * @param sessionTimeout how long the broker keeps it without heartbeats; only the classic protocol states it
- * @param rebalanceTimeout its {@code max.poll.interval.ms}, which is also how long a join may wait
- * @param joiningSince when it sent the JoinGroup request that the broker has not answered yet
+ * @param instance name of the application instance that the member belongs to
+ * @param heartbeatInterval the interval that the broker has set, or else the time between the member's last two
+ *     heartbeats
+ * @param sessionTimeout how long the broker keeps the member without heartbeats; only known with the classic protocol
+ * @param rebalanceTimeout the member's {@code max.poll.interval.ms}, which is also how long the broker may take to
+ *     answer a join
+ * @param joiningSince when the member sent the JoinGroup request that the broker has not answered yet
  */
 public record Member(
         String id,
@@ -47,7 +49,10 @@ public record Member(
     /** Maximum length of a name. Longer ones are cut off. */
     public static final int MAX_CHARS = 200;
 
-    /** The longest session timeout that brokers allow by default for the newer protocols, which do not send it. */
+    /**
+     * The session timeout that is assumed for the newer protocols, whose requests do not contain one. The value is the
+     * longest timeout that brokers allow by default.
+     */
     public static final Duration ASSUMED_SESSION_TIMEOUT = Duration.ofMinutes(1);
 
     /** The default of {@code max.poll.interval.ms}. */
@@ -72,7 +77,7 @@ public record Member(
                 .joiningSince(joiningSince);
     }
 
-    /** Returns a member whose work is unknown. */
+    /** Returns a member whose tasks and partitions are unknown. */
     public static Member of(String id, String clientId, String address, Profile profile, Instant now) {
         return builder(id, shortened(clientId), address, now).build().with(profile);
     }
@@ -85,7 +90,7 @@ public record Member(
         return toBuilder().instance(name).build();
     }
 
-    /** Returns this member with other work. */
+    /** Returns this member with the given tasks and partitions in place of its current ones. */
     public Member with(Work work, Instant changed) {
         return toBuilder()
                 .tasksChanged(changed)
@@ -116,7 +121,10 @@ public record Member(
         return rebalanceTimeout.orElse(ASSUMED_REBALANCE_TIMEOUT);
     }
 
-    /** Returns whether an address or a process id tells the name of its instance from that of another. */
+    /**
+     * Returns whether the instance name was extended, for example with an address or a process id, to tell the instance
+     * from others.
+     */
     public boolean hasQualifiedName() {
         return !instance.equals(InstanceNames.withoutHost(clientId, address, instanceId, endpoint));
     }
@@ -125,7 +133,7 @@ public record Member(
         return new Work(tasks, partitions);
     }
 
-    /** Returns whether it is known to have no active task or partition. */
+    /** Returns whether the member is known to have no active task or partition. */
     public boolean hasNothingToRead() {
         return tasks.map(own -> own.active().isEmpty())
                 .or(() -> partitions.map(own -> own.byTopic().isEmpty()))
@@ -138,10 +146,10 @@ public record Member(
     }
 
     /**
-     * Returns a name for the instance of a client that is not known as a member: the {@code client.id} that is configured
-     * for it, or its {@code application.id} and the first digits of its process id.
+     * Returns a name for the instance of a client that is not known as a member. The name is the configured
+     * {@code client.id}, or else the {@code application.id} followed by the first digits of the process id.
      *
-     * @param clientId client id of one of its stream threads
+     * @param clientId client id of one of the instance's stream threads
      */
     public static String instance(String clientId) {
         return InstanceNames.ofClient(clientId);
@@ -156,7 +164,10 @@ public record Member(
                 profile.endpoint().map(Member::shortened));
     }
 
-    /** Returns the name of an instance with its address, so that a reader finds its log even if no member is listed. */
+    /**
+     * Returns the name of an instance with its address, so that users can find the instance's log without a member
+     * list.
+     */
     public static String locate(String instance, String address) {
         return InstanceNames.withAddress(instance, address);
     }
@@ -166,7 +177,7 @@ public record Member(
         return InstanceNames.thread(clientId);
     }
 
-    /** Builds a {@link Member}. What is not set is unknown. */
+    /** Builds a {@link Member}. Properties that are not set count as unknown. */
     public static final class Builder {
 
         private final String id;
@@ -198,7 +209,9 @@ public record Member(
             return this;
         }
 
-        /** Sets the name of the instance, which otherwise follows from the other names. */
+        /**
+         * Sets the name of the instance. By default, the name is derived from the member's ids, endpoint and address.
+         */
         public Builder instance(String instance) {
             this.instance = Optional.of(instance);
             return this;

@@ -10,9 +10,9 @@ import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Something that a request to the broker's group coordinator, or its response, shows about a member of a group: it was
- * accepted or rejected, is rejoining, or has left. The events are the same for all group protocols. Names are text from
- * clients, and may be long.
+ * An event in the life of a group member: the member was accepted or rejected, is rejoining, or has left. The proxy
+ * derives these events from the requests to the broker's group coordinator, and from their responses. The events are
+ * the same for all group protocols. Names come from clients, and may be long.
  */
 public sealed interface MemberEvent {
     /** Returns who has sent the request. */
@@ -29,7 +29,7 @@ public sealed interface MemberEvent {
      * @param join what the member has said about itself, if it has joined with this request
      * @param assignment the tasks or partitions that the coordinator has assigned
      * @param owned the tasks or partitions that the member now works on
-     * @param statuses all that keeps the member from working normally; an empty list ends earlier statuses
+     * @param statuses all conditions that keep the member from working normally; an empty list clears earlier statuses
      * @param requestsShutdown whether this member asks all instances of its application to stop
      */
     record Accepted(
@@ -58,8 +58,8 @@ public sealed interface MemberEvent {
     }
 
     /**
-     * A member of a classic group has asked to join again, on the connection on which it was accepted. It sends no
-     * heartbeats until all others have done the same.
+     * A member of a classic group has asked to join again, on the connection on which it was accepted. The member sends
+     * no heartbeats until all other members have rejoined too.
      */
     record Rejoining(Origin origin, RebalanceTrigger trigger) implements MemberEvent {}
 
@@ -84,9 +84,9 @@ public sealed interface MemberEvent {
      * rebalance.
      *
      * @param subtopologies the ids of the subtopologies whose tasks the member can run
-     * @param sessionTimeout only the classic protocol states it
+     * @param sessionTimeout the member's session timeout; only known with the classic protocol
      * @param rebalanceTimeout the member's {@code max.poll.interval.ms}
-     * @param keepsWorking whether the member continues with what it owns, as in a cooperative rebalance
+     * @param keepsWorking whether the member keeps processing its tasks or partitions, as in a cooperative rebalance
      */
     record Join(
             GroupKind kind,
@@ -122,7 +122,7 @@ public sealed interface MemberEvent {
      * What a member works on.
      *
      * @param tasks empty for plain consumers
-     * @param partitions the partitions that it reads; empty with the streams protocol, which only names tasks
+     * @param partitions the partitions that the member reads; empty with the streams protocol, which only names tasks
      */
     record Work(Optional<Tasks> tasks, Optional<Partitions> partitions) {
         public static final Work UNKNOWN = new Work(Optional.empty(), Optional.empty());
@@ -135,7 +135,9 @@ public sealed interface MemberEvent {
             return new Work(Optional.empty(), Optional.of(partitions));
         }
 
-        /** Returns what only one member can have at a time: the active tasks, or the partitions of a plain consumer. */
+        /**
+         * Returns the work that only one member can own at a time: active tasks, or the partitions of a plain consumer.
+         */
         public List<String> exclusive(GroupKind kind) {
             return (kind == GroupKind.STREAMS
                             ? tasks.map(Tasks::active)
@@ -147,7 +149,7 @@ public sealed interface MemberEvent {
             return tasks.isPresent() || partitions.isPresent();
         }
 
-        /** Returns this work without that which another member has got. */
+        /** Returns this work without the active tasks and partitions that another member has taken over. */
         public Work without(Work taken) {
             return new Work(
                     tasks.map(own -> own.withoutActive(taken.exclusive(GroupKind.STREAMS))),
@@ -156,10 +158,11 @@ public sealed interface MemberEvent {
     }
 
     /**
-     * The work of a member.
+     * The tasks or partitions that were assigned to a member.
      *
      * @param heartbeatInterval the interval at which all members send heartbeats, if the coordinator sets it
-     * @param nextProbe when a classic application checks its warm-up tasks; only one of its members is told
+     * @param nextProbe the time of the next probing rebalance, in which a classic application checks its warm-up tasks;
+     *     only one member's assignment contains this time
      */
     record Assignment(Work work, Optional<Duration> heartbeatInterval, Optional<Instant> nextProbe) {}
 

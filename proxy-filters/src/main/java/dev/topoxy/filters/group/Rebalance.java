@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param members ids of the members that joined, left or asked for the rebalance; empty if none did
  * @param instances names of the application instances of these members
  * @param interruptions interruptions of tasks, or of the partitions of plain consumers
- * @param trigger why these members did so
+ * @param trigger why these members joined, left or asked for the rebalance
  */
 public record Rebalance(
         int number,
@@ -48,17 +48,19 @@ public record Rebalance(
         LEFT,
         /** The broker removed members that had stopped sending heartbeats. */
         TIMED_OUT,
-        /** The members stayed: one of them asked for it, or the broker moved tasks, for example after a warm-up. */
+        /**
+         * No member joined or left. A member asked for the rebalance, or the broker moved tasks, as after a warm-up.
+         */
         ASSIGNMENT
     }
 
     /** Why tasks are not processed. */
     public enum Reason {
-        /** They wait for their new member. */
+        /** The tasks wait for their new owner. */
         MOVED,
-        /** Their new member restores their state. */
+        /** The new owner restores the state of the tasks. */
         RESTORING,
-        /** Their new member restores their state, but makes no progress. */
+        /** The new owner restores the state of the tasks, but makes no progress. */
         STUCK
     }
 
@@ -74,7 +76,7 @@ public record Rebalance(
         }
     }
 
-    /** Returns whether its members are no longer in the group. */
+    /** Returns whether the rebalance was caused by members that left or timed out. */
     public boolean isDeparture() {
         return cause == Cause.LEFT || cause == Cause.TIMED_OUT;
     }

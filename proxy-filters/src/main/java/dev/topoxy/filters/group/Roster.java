@@ -12,13 +12,14 @@ import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 
 /**
- * The list of all members of a group with their assignments, including the members that do not use this proxy. It comes
- * from the broker's response to a describe request or, with the classic protocol, from the group's leader.
+ * The list of all members of a group with their assignments, including the members that do not use this proxy. The list
+ * comes from the broker's response to a describe request. With the classic protocol, it can also come from the
+ * JoinGroup and SyncGroup messages of the group's leader.
  *
  * @param epoch the epoch or generation of the group
  * @param processes the number of processes; each plain consumer counts as one
  * @param members the members; empty if only their number is known
- * @param nextProbe when a classic application checks its warm-up tasks
+ * @param nextProbe the time of the next probing rebalance, in which a classic application checks its warm-up tasks
  */
 public record Roster(int epoch, GroupKind kind, int processes, List<Entry> members, Optional<Instant> nextProbe) {
     /** One member. */

@@ -21,10 +21,10 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * The registry of the groups with the streams protocol (KIP-1071) that use this proxy. For each group, it knows the
- * current topology, the members at this proxy, and whether a requested push of the topology description has arrived.
- * Topoxy's coordinator owns the registry, and the monitor only reads it. A group expires after an hour without
- * heartbeats. Thread-safe; no method blocks.
+ * The registry of the groups with the streams protocol (KIP-1071) that use this proxy. For each group, the registry
+ * knows the current topology and the members at this proxy. It also knows whether a member has sent (pushed) the
+ * topology description that the proxy has requested. Topoxy's {@code Coordinator} class owns the registry, and
+ * monitoring code only reads it. A group expires after an hour without heartbeats. Thread-safe; no method blocks.
  */
 public final class StreamsGroups implements Feature {
 
@@ -34,7 +34,10 @@ public final class StreamsGroups implements Feature {
     /** Much longer than any member's session timeout. */
     private static final Duration EXPIRY = Duration.ofHours(1);
 
-    /** A partial topology may use at most the heap share divided by this. A larger one would evict too many groups. */
+    /**
+     * The topics of one group may use at most 1/32 of the registry's heap limit. A larger topology would evict too many
+     * other groups.
+     */
     private static final int LARGEST_PART = 32;
 
     private final BoundedMap<String, TrackedGroup> groups;
@@ -118,14 +121,16 @@ public final class StreamsGroups implements Feature {
     }
 
     /**
-     * Returns whether the caller must ask the broker for the topology of an active group. Returns true to one caller at
-     * a time, which must then call {@link #learn} or {@link #describeFailed}.
+     * Returns whether the caller must ask the broker for the topology of an active group. Only one caller at a time
+     * gets true, and that caller must then call {@link #learn} or {@link #describeFailed}.
      */
     public boolean startDescribing(String groupId) {
         return change(groupId, group -> {}).startDescribing(nanoTime.getAsLong());
     }
 
-    /** Records that the broker did not describe the topology. It is not asked again for {@link #DESCRIBE_RETRY}. */
+    /**
+     * Records that the broker did not describe the topology. The broker is not asked again for {@link #DESCRIBE_RETRY}.
+     */
     public void describeFailed(String groupId) {
         find(groupId).ifPresent(group -> group.describeFailed(nanoTime.getAsLong() + DESCRIBE_RETRY.toNanos()));
     }
@@ -135,7 +140,7 @@ public final class StreamsGroups implements Feature {
         find(groupId).ifPresent(TrackedGroup::markCanPush);
     }
 
-    /** Records whether the plugin has failed to decide about a push at the group's last heartbeat. */
+    /** Records whether, at the group's last heartbeat, the description plugin failed to say if a push is needed. */
     public void pluginDecided(String groupId, boolean failed) {
         find(groupId).ifPresent(group -> group.pluginDecided(failed));
     }
@@ -153,7 +158,7 @@ public final class StreamsGroups implements Feature {
     /**
      * Records the result of a push.
      *
-     * @param rejection the reason why it was rejected, or empty if it was accepted
+     * @param rejection the reason why the push was rejected, or empty if it was accepted
      */
     public void pushed(String groupId, Optional<String> rejection) {
         changeIfKnown(groupId, group -> {
@@ -167,7 +172,10 @@ public final class StreamsGroups implements Feature {
         changeIfKnown(groupId, TrackedGroup::storedByBroker);
     }
 
-    /** Stores the partial topology from the accepted join of a member that cannot push, unless it is too large. */
+    /**
+     * Keeps the subtopologies and topics from the accepted join of a member that cannot push, unless they are too
+     * large.
+     */
     public void learnPartialTopology(String groupId, StreamsGroupHeartbeatRequestData.Topology joined) {
         PartialTopology topology = PartialTopology.of(joined);
         if (HeapSize.of(topology) <= maxPartialTopologyBytes) {
@@ -176,8 +184,8 @@ public final class StreamsGroups implements Feature {
     }
 
     /**
-     * Returns views of all streams groups, in no particular order. The stream creates them one by one, because there may be
-     * many groups.
+     * Returns views of all streams groups, in no particular order. The stream creates them one by one, because there
+     * may be many groups.
      */
     public Stream<StreamsGroupView> view() {
         long now = nanoTime.getAsLong();
@@ -205,7 +213,9 @@ public final class StreamsGroups implements Feature {
         return find(groupId).isPresent();
     }
 
-    /** Returns whether this proxy first saw the group at or after the given time, on the clock of these groups. */
+    /**
+     * Returns whether this proxy first saw the group at or after the given time, on this registry's nanosecond clock.
+     */
     public boolean isNewSince(String groupId, long time) {
         return find(groupId).filter(group -> group.isNewSince(time)).isPresent();
     }
@@ -215,12 +225,15 @@ public final class StreamsGroups implements Feature {
         return groups.size();
     }
 
-    /** Returns a group without marking it as used. The caller must not let it grow. */
+    /**
+     * Returns a group without marking it as used. The caller must not add data to the group, because its heap size is
+     * not measured again.
+     */
     private Optional<TrackedGroup> find(String groupId) {
         return Optional.ofNullable(groups.get(groupId));
     }
 
-    /** Changes a group, and updates its size. */
+    /** Changes a known group, and measures its heap size again. */
     private void changeIfKnown(String groupId, Consumer<TrackedGroup> change) {
         groups.compute(groupId, group -> {
             if (group != null) {
@@ -230,7 +243,7 @@ public final class StreamsGroups implements Feature {
         });
     }
 
-    /** Changes a group, which is added first if it is not known, and updates its size. */
+    /** Changes a group, and measures its heap size again. Adds the group first if it is unknown. */
     private TrackedGroup change(String groupId, Consumer<TrackedGroup> change) {
         long now = nanoTime.getAsLong();
         return Objects.requireNonNull(groups.compute(groupId, known -> {

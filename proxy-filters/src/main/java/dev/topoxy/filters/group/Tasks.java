@@ -43,7 +43,9 @@ public record Tasks(List<String> active, List<String> standby, List<String> warm
         return new Tasks(sorted(active), sorted(standby), List.of());
     }
 
-    /** Compares both parts {@link #BY_NUMBER}, without creating strings for them. */
+    /**
+     * Compares two task ids by subtopology and then by partition, like {@link #BY_NUMBER}, without creating substrings.
+     */
     private static int compareIds(String a, String b) {
         int end = a.lastIndexOf('_');
         if (end != b.lastIndexOf('_')) {
@@ -72,9 +74,9 @@ public record Tasks(List<String> active, List<String> standby, List<String> warm
     }
 
     /**
-     * Returns the tasks in the lists of a message, which may be null.
+     * Returns the tasks in the three task lists of a protocol message. Each list may be null.
      *
-     * @param partitions returns the subtopology of an element with its partitions
+     * @param partitions returns the subtopology id and the partitions of one list element
      */
     static <T> Tasks of(
             @Nullable List<T> active,

@@ -11,14 +11,15 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The mutable entry of one group in {@link StreamsGroups}: its current topology, the last heartbeat of each member at
- * this proxy, and the result of the last push of its topology description. Thread-safe.
+ * The mutable entry of one group in {@link StreamsGroups}. It holds the group's current topology, and the time of the
+ * last heartbeat of each member at this proxy. It also holds the result of the last push, in which a member sent the
+ * topology description (KIP-1331). Thread-safe.
  */
 final class TrackedGroup {
 
     private static final int MAX_REASON_CHARS = 500;
 
-    /** Further members are not counted, so that one group cannot evict all others. */
+    /** Further members are not counted, so that one group cannot evict all other groups from memory. */
     private static final int MAX_MEMBERS = 1_000;
 
     private final long firstSeen;
@@ -29,7 +30,7 @@ final class TrackedGroup {
     private volatile Optional<TopologyVersion> topology = Optional.empty();
     private volatile Optional<PartialTopology> partialTopology = Optional.empty();
 
-    /** The time of the last request for the description that no push has followed. */
+    /** When a member was last asked for the description. Empty once a push has arrived. */
     private volatile OptionalLong requestedAt = OptionalLong.empty();
 
     /** The reason why the last push was rejected. */
@@ -41,7 +42,7 @@ final class TrackedGroup {
     private volatile boolean storedByBroker;
     private volatile boolean pluginFails;
 
-    /** The last heartbeat of each member, by a digest of its id, which may be long. */
+    /** The time of each member's last heartbeat. The key is a digest of the member id, because ids may be long. */
     private final Map<Uuid, Long> heartbeats = new HashMap<>();
 
     private boolean describing;
@@ -58,7 +59,7 @@ final class TrackedGroup {
         lastSeen = now;
     }
 
-    /** Records a heartbeat of a known member, which needs no more memory. Returns false for any other. */
+    /** Records a heartbeat of a known member, without using more memory. Returns false if the member is unknown. */
     synchronized boolean renewMember(String memberId, long now) {
         seen(now);
         return heartbeats.replace(digest(memberId), now) != null;

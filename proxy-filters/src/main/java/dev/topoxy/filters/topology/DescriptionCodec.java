@@ -45,8 +45,9 @@ public final class DescriptionCodec {
     private DescriptionCodec() {}
 
     /**
-     * Converts a pushed description. The record keeps the order of all elements, so that a describe response looks like
-     * the pushed description. Validation has the same order and error messages as in a broker.
+     * Converts a description that a client has sent (pushed). The result keeps the order of all elements, so that a
+     * describe response looks like the pushed description. The checks run in the same order as in a broker, and have
+     * the same error messages.
      *
      * @throws InvalidRequestException if a node type is unknown or a global store is not a source and a processor
      */

@@ -42,7 +42,7 @@ public final class DescriptionDigest {
     }
 
     /**
-     * Derives the id of a description that replaces another description of the same topology. All proxies derive the
+     * Derives the id of a description that replaces another description with the same topics. All proxies derive the
      * same id.
      *
      * @param baseId the id of the topology

@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DescriptionJson {
 
-    /** Accepts nothing but strings as names, so that callers can bound a description by its objects and strings. */
+    /**
+     * Accepts only JSON strings as names. Callers can therefore limit the size of a description by counting its JSON
+     * objects and strings.
+     */
     private static final ObjectMapper MAPPER = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .defaultSetterInfo(JsonSetter.Value.construct(Nulls.FAIL, Nulls.FAIL))
@@ -114,7 +117,7 @@ public final class DescriptionJson {
         }
     }
 
-    /** Writes the components of a partial topology, whose names are therefore part of the stored format. */
+    /** Writes a partial topology. The component names of its records are the stored format, so do not rename them. */
     public static void write(PartialTopology topology, JsonGenerator out) throws IOException {
         MAPPER.writeValue(out, topology);
     }

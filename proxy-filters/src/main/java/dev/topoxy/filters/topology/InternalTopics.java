@@ -7,8 +7,9 @@ import java.util.Set;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
- * The internal topics in a topology description, such as repartition topics. Descriptions do not mark them, but they
- * can be recognized: the application both writes and reads them, and Kafka Streams generates their names.
+ * The internal topics in a topology description, such as repartition topics. A description does not mark these topics.
+ * This class counts a topic as internal if the application both writes and reads it, and its name has a form that Kafka
+ * Streams generates.
  */
 public final class InternalTopics {
 
@@ -51,8 +52,8 @@ public final class InternalTopics {
     }
 
     /**
-     * Returns the name of a store's changelog topic. An id that is too long for any topic is truncated, because a
-     * client could otherwise make the proxy copy 32 KB for each of thousands of stores.
+     * Returns the name of a store's changelog topic. An application id that is too long for any topic name is
+     * truncated. Otherwise a client could make the proxy copy an id of 32 KB for each of thousands of stores.
      */
     public static String changelog(String applicationId, String store) {
         String prefix = applicationId.substring(0, Math.min(applicationId.length(), MAX_TOPIC_CHARS));

@@ -21,7 +21,10 @@ public final class PartialTopologies {
 
     private PartialTopologies() {}
 
-    /** Returns the topics of a description. It does not show which stores have changelog topics. */
+    /**
+     * Returns the subtopologies and topics of a description. The result has no changelog topics, because a description
+     * does not show which stores have one.
+     */
     public static PartialTopology of(StreamsGroupTopologyDescription description) {
         InternalTopics internal = InternalTopics.of(description);
         List<Subtopology> subtopologies = new ArrayList<>();
@@ -45,8 +48,9 @@ public final class PartialTopologies {
     }
 
     /**
-     * Returns whether both can be views of the same version. The classic protocol does not show patterns, so inputs may
-     * come and go as long as a subtopology keeps one of them.
+     * Returns whether two observations can be of the same version of a topology. The classic protocol shows the topics
+     * that match a pattern, but not the pattern. The source topics of a subtopology may therefore differ, as long as
+     * both observations have one in common.
      */
     public static boolean mayBeSame(PartialTopology one, PartialTopology other) {
         Map<String, Subtopology> others = byId(other);
@@ -65,7 +69,10 @@ public final class PartialTopologies {
                         || !Collections.disjoint(one.sourceTopics(), new HashSet<>(other.sourceTopics())));
     }
 
-    /** Returns the later view of a version, with the stores, writers and outputs that only the earlier one knows. */
+    /**
+     * Merges two observations of the same version. The result is the later observation, plus the stores, written
+     * repartition topics and output topics that only the earlier one knows.
+     */
     public static PartialTopology merge(PartialTopology later, PartialTopology earlier) {
         List<String> changelogs =
                 later.changelogsComplete() ? later.changelogs() : union(later.changelogs(), earlier.changelogs());
@@ -94,7 +101,10 @@ public final class PartialTopologies {
                 union(later.unloggedStores(), earlier.unloggedStores()));
     }
 
-    /** Returns a topology without the outputs that another one lacks. A restart can change them unnoticed. */
+    /**
+     * Returns {@code topology} with the output topics of {@code other} in place of its own. This is needed after a
+     * restart, because new code can write to different topics although the task assignment looks the same.
+     */
     public static PartialTopology withOutputsOf(PartialTopology topology, PartialTopology other) {
         Set<String> kept = Set.copyOf(other.outputs());
         return new PartialTopology(

@@ -13,8 +13,8 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
  * What the proxy can learn about a Streams topology without a topology description: its subtopologies and topics, but
  * no processors. It comes from group requests and other traffic.
  *
- * <p>It is often unknown which subtopology writes a topic. Such a topic is only in the lists of this record, and not in
- * those of a subtopology. All lists are sorted. Names are text from clients.
+ * <p>It is often unknown which subtopology writes a topic. In that case the topic appears only in this record's own
+ * lists, and not in the lists of any subtopology. All lists are sorted. Names come from clients, and are not escaped.
  *
  * @param changelogs the changelog topics of all stores
  * @param changelogsComplete false if there may be further changelog topics
@@ -38,7 +38,7 @@ public record PartialTopology(
      *
      * @param sourcePatterns the regular expressions for source topics; empty in a topology that a broker described
      * @param changelogs the changelog topics of its stores
-     * @param unloggedStores the stores that clients report, and that have no changelog topic of their own
+     * @param unloggedStores the stores that appear in client metrics, and that have no changelog topic of their own
      */
     public record Subtopology(
             String id,
@@ -60,7 +60,7 @@ public record PartialTopology(
             unloggedStores = sorted(unloggedStores);
         }
 
-        /** Creates a subtopology of the streams protocol, which names no outputs. */
+        /** Creates a subtopology from the streams protocol, whose messages do not name output topics. */
         public Subtopology(
                 String id,
                 List<String> sourceTopics,
@@ -79,7 +79,7 @@ public record PartialTopology(
                     List.of());
         }
 
-        /** Returns a subtopology of which only the topics that it reads are known. */
+        /** Returns a subtopology for which nothing is known except the topics that it reads. */
         public static Subtopology reading(String id, List<String> sourceTopics, List<String> repartitionSources) {
             return new Subtopology(id, sourceTopics, List.of(), repartitionSources, List.of(), List.of());
         }
@@ -165,7 +165,10 @@ public record PartialTopology(
                 + subtopologies.stream().mapToInt(Subtopology::topics).sum();
     }
 
-    /** Returns a SHA-256 digest of what a new version can change, without what is only learned over time. */
+    /**
+     * Returns a SHA-256 digest of the subtopology ids and the source, repartition and changelog topics. The digest
+     * omits what the proxy only learns over time, such as output topics.
+     */
     public byte[] digest() {
         Digest digest = new Digest().addDistinct(changelogs);
         subtopologies.forEach(

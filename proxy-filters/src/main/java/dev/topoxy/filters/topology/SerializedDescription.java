@@ -9,8 +9,9 @@ import org.apache.kafka.common.protocol.Writable;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
- * A topology description that is already encoded for a StreamsGroupDescribe response. It needs a tenth of the heap that
- * the decoded objects need. The inherited fields are empty, so this message can only be written.
+ * A topology description that is already encoded for a StreamsGroupDescribe response. The encoded form needs a tenth of
+ * the heap that the decoded objects need. The inherited fields are empty, so this object can be serialized into a
+ * response, but its getters return nothing useful.
  */
 public final class SerializedDescription extends TopologyDescription {
 

@@ -9,9 +9,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Finds the subtopology that writes each repartition topic, changelog and output topic of a {@link PartialTopology}.
- * Produce requests do not show that, because a stream thread has one producer for all its tasks. If the topology does
- * not name the writer, it is inferred from the way Kafka Streams numbers subtopologies and names topics.
+ * Finds the subtopology that writes each repartition topic, changelog topic and output topic of a
+ * {@link PartialTopology}. Produce requests do not show the subtopology, because a stream thread has one producer for
+ * all its tasks. If the topology does not name the writer of a topic, this class infers the writer from the way Kafka
+ * Streams numbers subtopologies and names topics.
  */
 public final class TopicOwners {
 
@@ -58,7 +59,11 @@ public final class TopicOwners {
         owner.ifPresent(found -> owners.putIfAbsent(topic, List.of(found)));
     }
 
-    /** Subtopologies are numbered in the order of their first nodes, and a sink is added before its source. */
+    /**
+     * Returns the first subtopology if this topic is the only input of the second one. Kafka Streams numbers
+     * subtopologies in the order of their first nodes, and adds the sink of a repartition topic before its source. So
+     * the writer precedes the reader.
+     */
     private Optional<Subtopology> writerOfRepartitionTopic(String topic) {
         List<Subtopology> all = topology.subtopologies();
         boolean isReadBySecond = all.size() > 1
@@ -67,7 +72,10 @@ public final class TopicOwners {
         return isReadBySecond ? Optional.of(all.get(0)) : Optional.empty();
     }
 
-    /** A store is named after the topic that fills it, or the other way round. */
+    /**
+     * Returns the subtopology that reads the topic that fills a store. The topic is found by name, because Kafka
+     * Streams derives the store's name from the topic's name, or the topic's name from the store's name.
+     */
     private Optional<Subtopology> ownerOfStore(String store) {
         String prefix = applicationId + "-";
         int table = store.lastIndexOf(TABLE_STORE);
@@ -79,7 +87,10 @@ public final class TopicOwners {
                 .findFirst();
     }
 
-    /** Returns the only subtopology that writes no repartition topic, if the writers of all of these are known. */
+    /**
+     * Returns the only subtopology that writes no repartition topic. Empty if there is not exactly one, or if the
+     * writer of any repartition topic is unknown.
+     */
     private Optional<Subtopology> lastSubtopology() {
         List<Subtopology> rest = new ArrayList<>(topology.subtopologies());
         for (String topic : topology.repartitionTopics()) {

@@ -12,19 +12,22 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 
 /**
- * Represents the regular expression of a source that subscribes to a pattern. A topology description has no field for
- * it. So a pattern from a file is listed among the topics of its source, between slashes: {@code (topics: orders-.*)}
- * becomes the topic {@code /orders-.*}{@code /}. No real topic has such a name. Clients push such a source without any
- * topic, so its pattern is unknown.
+ * Represents the regular expression of a source that subscribes to a topic pattern. A topology description has no field
+ * for the expression. So when a topology is read from a file, the expression is listed among the source's topics,
+ * between slashes: {@code (topics: orders-.*)} becomes the topic {@code /orders-.*}{@code /}. No real topic has such a
+ * name. In a description that a client sends, a source with a pattern has no topics at all, so the pattern is unknown.
  *
- * <p>A comparison of topologies treats a pattern as a name, and never evaluates it. Patterns are only evaluated if they
- * come from the user's own files, or from descriptions that someone with the right to do so has published.
+ * <p>A comparison of topologies treats a pattern as a name, and never evaluates it. A pattern is only evaluated if it
+ * comes from the user's own files, or from a description that an authorized user has published through the admin API.
  */
 public final class TopicPatterns {
 
     private static final String MARK = "/";
 
-    /** Ends a search that backtracks too much. Real patterns read each character of a name a few times. */
+    /**
+     * The most character reads in one match, which stops excessive backtracking. Realistic patterns read each character
+     * of a topic name only a few times.
+     */
     private static final int MAX_READS = 100_000;
 
     private TopicPatterns() {}
@@ -42,9 +45,10 @@ public final class TopicPatterns {
     }
 
     /**
-     * Returns a description in which each source with a pattern also lists the inputs of another version that the
-     * pattern matches. Call it before a comparison, so that a list that is replaced by a pattern is no loss. An invalid
-     * pattern matches nothing. Never pass a description from a client as the first argument.
+     * Returns {@code description} with each pattern source extended by the input topics of {@code other} that its
+     * pattern matches. Call this before a comparison, so that replacing a list of topics with a matching pattern does
+     * not count as a loss of input. An invalid pattern matches nothing. This method evaluates the patterns, so never
+     * pass a description from a client as the first argument.
      */
     public static StreamsGroupTopologyDescription withMatches(
             StreamsGroupTopologyDescription description, StreamsGroupTopologyDescription other) {
@@ -85,7 +89,10 @@ public final class TopicPatterns {
         private static final long serialVersionUID = 1;
     }
 
-    /** Text that fails when it is read too often, because a matcher has no timeout. */
+    /**
+     * Text that throws an exception after too many reads. It limits the time of a match, because a matcher has no
+     * timeout.
+     */
     private static final class LimitedReads implements CharSequence {
 
         private final String text;

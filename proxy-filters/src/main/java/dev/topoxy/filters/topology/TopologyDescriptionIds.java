@@ -19,13 +19,15 @@ public final class TopologyDescriptionIds {
 
     private TopologyDescriptionIds() {}
 
-    /** Returns the topology that a member sends when it joins. */
+    /** Returns the id and epoch of the topology that a member sends when it joins. */
     public static TopologyVersion of(
             String clusterId, String groupId, StreamsGroupHeartbeatRequestData.Topology joined) {
         return version(clusterId, groupId, joined.epoch(), PartialTopology.of(joined));
     }
 
-    /** Returns the topology of a group from the broker's description, or empty if the description has none. */
+    /**
+     * Returns the id and epoch of the topology in a StreamsGroupDescribe response, or empty if the response has none.
+     */
     public static Optional<TopologyVersion> of(
             String clusterId, StreamsGroupDescribeResponseData.DescribedGroup described) {
         StreamsGroupDescribeResponseData.Topology topology = described.topology();

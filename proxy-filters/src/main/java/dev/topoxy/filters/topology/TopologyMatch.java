@@ -22,8 +22,9 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
  * <p>Both lists contain clauses for messages, such as "it lacks store 'totals'". In them, "it" is the description, and
  * names are escaped.
  *
- * @param conflicts what shows that another version runs
- * @param doubts what is unusual if this version runs, such as a store without a changelog topic
+ * @param conflicts differences that prove that a different version is running
+ * @param doubts differences that are unusual but possible if the described version is running, such as a store without
+ *     a changelog topic
  */
 public record TopologyMatch(List<String> conflicts, List<String> doubts) {
 
@@ -32,7 +33,7 @@ public record TopologyMatch(List<String> conflicts, List<String> doubts) {
         doubts = List.copyOf(doubts);
     }
 
-    /** Compares a description with the topics of an application. Runs the patterns of the description. */
+    /** Compares a description with the topics of an application. Evaluates the description's topic patterns. */
     public static TopologyMatch of(
             String applicationId, StreamsGroupTopologyDescription description, PartialTopology running) {
         List<String> conflicts = new ArrayList<>();
@@ -93,7 +94,10 @@ public record TopologyMatch(List<String> conflicts, List<String> doubts) {
         return doubts;
     }
 
-    /** Leaves out the stores of tables, whose input topic is their changelog with {@code topology.optimization}. */
+    /**
+     * Returns the stores that normally have a changelog topic of their own. Omits the stores of source tables, because
+     * {@code topology.optimization} makes them use their input topic as the changelog.
+     */
     private static Stream<String> usuallyLoggedStores(Subtopology subtopology) {
         Set<String> names = subtopology.nodes().stream().map(Node::name).collect(Collectors.toSet());
         Set<String> stores = new TreeSet<>(TopologyNames.stores(List.of(subtopology)));
@@ -103,7 +107,9 @@ public record TopologyMatch(List<String> conflicts, List<String> doubts) {
         return stores.stream();
     }
 
-    /** Returns a clause that names a source or sink that clients report and the description lacks, if there is one. */
+    /**
+     * Returns a clause that names a source or sink that appears in client metrics but not in the description, if any.
+     */
     public static Optional<String> missingNode(
             StreamsGroupTopologyDescription description, Collection<String> reported) {
         Set<String> nodes = TopologyNames.allNodes(description).map(Node::name).collect(Collectors.toSet());

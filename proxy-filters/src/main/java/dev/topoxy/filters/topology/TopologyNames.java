@@ -14,7 +14,10 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Source;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 
-/** Finds the names of the topics and stores in a topology description. Names from several nodes are sorted. */
+/**
+ * Finds the names of the topics and state stores in a topology description. Methods that collect names from several
+ * nodes return them sorted.
+ */
 public final class TopologyNames {
 
     private TopologyNames() {}
@@ -58,7 +61,7 @@ public final class TopologyNames {
         return collect(nodes(subtopologies), TopologyNames::storesOf);
     }
 
-    /** Returns the topics that a node reads or writes. Patterns and dynamic topics have no names. */
+    /** Returns the topics that a node reads or writes. Empty if the description names none, as for a dynamic sink. */
     public static Set<String> topicsOf(Node node) {
         return node instanceof Source ? sourceTopicsOf(node) : sinkTopicsOf(node);
     }

@@ -7,6 +7,6 @@ import org.apache.kafka.common.Uuid;
  *
  * @param groupId the id of the streams group
  * @param epoch the topology epoch from the group coordinator
- * @param id the TopologyDescriptionId, which changes with the topology and is the same in every proxy of a fleet
+ * @param id the TopologyDescriptionId (KIP-1331), which changes with the topology; all proxies derive the same id
  */
 public record TopologyVersion(String groupId, int epoch, Uuid id) {}

@@ -26,12 +26,13 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class CurrentAssignments {
 
-    /** The time for which members that reconnect are collected, before their group is described once for all. */
+    /** How long a batch collects the lookups of reconnecting members, before one request describes their group. */
     static final Duration LINGER = Duration.ofMillis(250);
 
     /**
-     * The longest time for which a member waits for the connection of another one. The first member of a batch has no
-     * limit, because the broker would not serve its next heartbeat before the description anyway.
+     * The longest time that a member waits for a describe request that is sent over another member's connection. The
+     * first member of a batch sends the request itself, and has no time limit. The broker would not answer its next
+     * heartbeat before the describe request anyway.
      */
     static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -43,10 +44,12 @@ final class CurrentAssignments {
     /** The client may not describe its group or its topics. */
     record Denied() implements Lookup {}
 
-    /** The description has failed or is late, or the member has another epoch in it. */
+    /**
+     * The describe request has failed or timed out, or its response does not list the member with the expected epoch.
+     */
     record Failed() implements Lookup {}
 
-    /** Includes the broker, because a former coordinator may have an outdated state. */
+    /** Identifies a batch. The key includes the broker, because a former coordinator may have outdated state. */
     private record Key(String groupId, Optional<Broker> coordinator) {}
 
     private record Description(boolean isDenied, Map<String, Member> members) {
@@ -73,8 +76,8 @@ final class CurrentAssignments {
     private final Map<Key, CompletableFuture<Description>> openBatches = new ConcurrentHashMap<>();
 
     /**
-     * Looks up a member's assignment in a description that is requested after this call. Completes on the caller's event
-     * loop, after that has read what the client has sent meanwhile.
+     * Looks up a member's assignment with a describe request that is sent after this call. The future completes on the
+     * caller's event loop, after the event loop has read any requests that the client has sent meanwhile.
      */
     CompletableFuture<Lookup> find(Call call, String groupId, String memberId, int memberEpoch) {
         EventExecutor eventLoop = call.connection().eventLoop();
@@ -99,8 +102,10 @@ final class CurrentAssignments {
     }
 
     /**
-     * The relay does not read from a client while a request of the proxy is pending on its connection. An event loop
-     * reads before it runs what one of its tasks has scheduled.
+     * Returns an executor that runs a task after the event loop has read from its connections once more. The extra read
+     * is needed because the proxy does not read from a client while a request of its own is pending on that connection.
+     * Scheduling from within a task has this effect, because an event loop reads before it runs the newly scheduled
+     * task.
      */
     private static Executor afterNextRead(EventExecutor eventLoop) {
         return task -> eventLoop.execute(() -> {

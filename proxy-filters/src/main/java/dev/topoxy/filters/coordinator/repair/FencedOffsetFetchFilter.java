@@ -12,20 +12,22 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Keeps a stream thread from dying if it sends OffsetFetch after an outage has removed it from its group, and before a
- * heartbeat has told it so.
+ * Keeps a stream thread from dying when it sends OffsetFetch without knowing that it is no longer a group member. This
+ * happens if the broker has removed the member during an outage, and no heartbeat response has reported the removal
+ * yet.
  *
- * <p>Kafka's {@code StreamsGroup.validateOffsetFetch} rejects such a member, and the client's {@code CommitRequestManager}
- * passes the error on, which stops the thread. So the error becomes one that the client retries. Meanwhile, a heartbeat
- * fences the member. Until then it gets no offsets, and so cannot resume a task that has a new owner.
+ * <p>Kafka's {@code StreamsGroup.validateOffsetFetch} rejects the removed member. The client's
+ * {@code CommitRequestManager} passes the error on, and the error stops the thread. This filter therefore replaces the
+ * error with a retriable one. While the client retries, its next heartbeat is fenced. The member gets no offsets in the
+ * meantime, so it cannot resume a task that has a new owner.
  *
- * <p>The requests of other clients are not decoded.
+ * <p>Requests from clients other than stream threads are not decoded.
  */
 final class FencedOffsetFetchFilter implements Filter<OffsetFetchRequestData, OffsetFetchResponseData> {
 
     /**
-     * Kafka Streams puts this into the client id, whatever the application sets. With the classic protocol, its requests
-     * name no member, and never get these errors.
+     * Text that Kafka Streams always puts into the client id of a stream thread. Threads with the classic protocol
+     * match too, but their OffsetFetch requests name no member, so they never get the errors that this filter replaces.
      */
     private static final String STREAM_THREAD = "-StreamThread-";
 
@@ -57,7 +59,7 @@ final class FencedOffsetFetchFilter implements Filter<OffsetFetchRequestData, Of
         return call.<OffsetFetchResponseData>proceed(request).thenApply(response -> {
             for (OffsetFetchResponseGroup group : response.groups()) {
                 Errors error = Errors.forCode(group.errorCode());
-                // The client retries a stale epoch by itself, but not if a heartbeat has just fenced it.
+                // The client retries STALE_MEMBER_EPOCH by itself, except when a heartbeat has just fenced the member.
                 if (error == Errors.UNKNOWN_MEMBER_ID || error == Errors.STALE_MEMBER_EPOCH) {
                     group.setErrorCode(Errors.COORDINATOR_LOAD_IN_PROGRESS.code());
                     repairs.record(Repair.OFFSET_FETCH, group.groupId(), call);

@@ -25,26 +25,31 @@ import org.jspecify.annotations.Nullable;
  * Adds a member's current task assignment to its heartbeat response, if the member may have missed the response that
  * first carried the assignment.
  *
- * <p>Kafka's {@code GroupMetadataManager.streamsGroupHeartbeat} sends an assignment only in the response to the heartbeat
- * that changes it. If that response is lost, new tasks never run. A lost revocation breaks exactly-once:
+ * <p>Kafka's {@code GroupMetadataManager.streamsGroupHeartbeat} sends an assignment only in the response to the
+ * heartbeat that changes it. If that response is lost, new tasks never run. A lost revocation breaks exactly-once:
  *
  * <ol>
  *   <li>A thread is busy creating eight tasks, and the response that revokes four is lost.
- *   <li>After its reconnect, it reports the tasks that it has finished creating, which are none.
- *   <li>{@code CurrentAssignmentBuilder} takes that for the revocation. It raises the member's epoch, and the four tasks
- *       get a new owner.
- *   <li>The thread opens all eight. {@code StreamsGroup.validateOffsetCommit} accepts any commit with the current epoch.
+ *   <li>After reconnecting, the thread reports only the tasks that it has finished creating, and it has not finished
+ *       any.
+ *   <li>{@code CurrentAssignmentBuilder} concludes that the member has released the four tasks. The broker raises the
+ *       member's epoch, and gives the four tasks to a new owner.
+ *   <li>The thread opens all eight. {@code StreamsGroup.validateOffsetCommit} accepts any commit with the current
+ *       epoch.
  * </ol>
  *
- * <p>So the tasks that a member reports prove nothing. It is <em>in doubt</em> on a new connection, and after a heartbeat
- * has timed out, until a response has told it its assignment. The rules are:
+ * <p>So the tasks that a member reports do not prove that it knows its assignment. A member is <em>in doubt</em> on a
+ * new connection, and after a heartbeat has timed out. It stays in doubt until a response has carried its assignment.
+ * The rules are:
  *
  * <ul>
- *   <li>Each heartbeat of a member in doubt looks up its assignment. After a denial, only heartbeats 1, 2, 4, 8 and so on
- *       do.
- *   <li>If the lookup fails, the member does not learn a new epoch. With the old one, it cannot commit revoked tasks.
- *   <li>A heartbeat of the broken connection may reach the broker later, and take the next assignment with it. So
- *       heartbeats 2, 4, 8 and so on check again, unless the member has joined on this connection.
+ *   <li>For each heartbeat of a member in doubt, the filter looks up the assignment at the broker. If ACLs deny the
+ *       lookup, the filter only tries again at heartbeats 1, 2, 4, 8 and so on.
+ *   <li>If the lookup fails, the filter does not tell the member a new epoch. With its old epoch, the member cannot
+ *       commit revoked tasks.
+ *   <li>A heartbeat from the broken connection may reach the broker late, and the response to it may carry the next
+ *       assignment. So the filter looks up the assignment again at heartbeats 2, 4, 8 and so on, unless the member has
+ *       joined on this connection.
  * </ul>
  *
  * <p>Like Kafka Streams, this assumes one member for each connection. Used only on the connection's event loop.
@@ -55,7 +60,7 @@ final class LostAssignmentFilter
     private final StreamsRepairs repairs;
     private final CurrentAssignments assignments;
 
-    /** The digest of the assignment that the member has got last. Null while it is in doubt. */
+    /** The digest of the assignment that was last sent to the member. Null while the member is in doubt. */
     private @Nullable Uuid delivered;
 
     private boolean hasJoined;
@@ -115,9 +120,11 @@ final class LostAssignmentFilter
     }
 
     /**
-     * Only a member's own heartbeats change its assignment. A description is therefore current if it was requested after
-     * this heartbeat, and no other has followed, such as a leave. The epoch alone would not show that, because a
-     * revocation keeps it.
+     * Looks up the member's assignment, and adds it to the response if necessary.
+     *
+     * <p>Only a member's own heartbeats change its assignment. The result of the lookup is therefore current if the
+     * lookup was started after this heartbeat, and no later heartbeat (such as a leave) has arrived. Comparing epochs
+     * would not be enough, because a revocation does not change the member's epoch.
      */
     private CompletableFuture<StreamsGroupHeartbeatResponseData> withAssignment(
             long heartbeat,
@@ -156,8 +163,8 @@ final class LostAssignmentFilter
     }
 
     /**
-     * Returns an error after which the client sends its old epoch again, with all its tasks. The broker accepts that, or
-     * fences the member if some of them are no longer its own.
+     * Returns an error response that makes the client send its old epoch again, with all its tasks. The broker accepts
+     * that heartbeat, or fences the member if some of the tasks no longer belong to it.
      */
     private static StreamsGroupHeartbeatResponseData retryLater(StreamsGroupHeartbeatResponseData response) {
         return new StreamsGroupHeartbeatResponseData()
@@ -167,7 +174,7 @@ final class LostAssignmentFilter
                 .setStatus(List.of());
     }
 
-    /** Returns a digest of the tasks in a response that does not depend on their order. */
+    /** Returns a digest of the tasks in a response. The order of the tasks does not affect the digest. */
     private static Uuid digest(StreamsGroupHeartbeatResponseData response) {
         return new Digest()
                 .addDistinct(names(response.activeTasks()))

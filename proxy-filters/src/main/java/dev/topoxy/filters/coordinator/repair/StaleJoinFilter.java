@@ -14,8 +14,8 @@ import org.apache.kafka.common.protocol.Errors;
  * changes the broker's INVALID_REQUEST to FENCED_MEMBER_EPOCH, so that the member joins again.
  *
  * <p>Kafka's {@code StreamsMembershipManager.onHeartbeatSuccess} takes the epoch from a late response to an earlier
- * heartbeat, also while the member is joining. {@code GroupCoordinatorService} then answers "Topology can only be provided
- * when (re-)joining", which stops the stream thread. A fenced member resets its epoch and joins instead.
+ * heartbeat, also while the member is joining. {@code GroupCoordinatorService} then answers "Topology can only be
+ * provided when (re-)joining", which stops the stream thread. A fenced member resets its epoch and joins instead.
  */
 final class StaleJoinFilter implements Filter<StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData> {
 

@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds three filters to each client connection of one cluster. They work around faults of Kafka's streams protocol that
- * would lose a task assignment or stop a stream thread after a broken connection. This class also counts the responses
- * that each filter has changed. Thread-safe.
+ * Adds three filters to each client connection of one cluster. The filters work around faults of Kafka's streams
+ * protocol. After a broken connection, these faults can lose a task assignment or stop a stream thread. This class also
+ * counts the responses that each filter has changed. Thread-safe.
  */
 public final class StreamsRepairs implements Feature {
 

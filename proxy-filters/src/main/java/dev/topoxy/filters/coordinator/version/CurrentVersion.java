@@ -8,15 +8,18 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Identifies the entry of a group's stored topology history that is running, or that ran last. The entry's origin says
- * whether a client pushed it, a user published it, or a proxy observed it in the traffic.
+ * Identifies the version in a group's stored topology history that is running, or that ran last. The version's origin
+ * says how Topoxy learned of it: a client sent its description (pushed), a user uploaded the description through the
+ * admin API (published), or a proxy saw its topics in the traffic (observed).
  *
  * @param number the number of versions in the history
  */
 public record CurrentVersion(int number, Instant storedAt, Origin origin) {
 
     /**
-     * Returns the newest of the pushed and the observed versions, unless it is retired.
+     * Returns the newest pushed version or the newest observed version, whichever was stored later. A pushed version
+     * that is known to run always wins. Returns empty if the pushed version wins, but the description store no longer
+     * counts it as current.
      *
      * @param runsPushed whether the newest pushed version is known to run
      */
@@ -33,7 +36,7 @@ public record CurrentVersion(int number, Instant storedAt, Origin origin) {
                 : Optional.empty();
     }
 
-    /** Returns this version in the document that it was found in. */
+    /** Returns this version with its contents, from the group's stored history in which the version was found. */
     DescriptionVersion in(GroupDocument document) {
         return origin == Origin.PUSHED
                 ? document.current()

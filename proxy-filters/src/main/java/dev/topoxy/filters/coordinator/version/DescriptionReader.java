@@ -18,15 +18,16 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
- * Decompresses stored topology descriptions for the admin API, and caches a {@link TopologySummary} for each group. It
- * refuses a description that needs too much heap, and throttles reads of large descriptions. Thread-safe.
+ * Decompresses stored topology descriptions for the admin API, and caches the size, topics and state stores of each
+ * group's description as a {@link TopologySummary}. The reader refuses a description that needs too much heap, and
+ * throttles reads of large descriptions. Thread-safe.
  */
 public final class DescriptionReader {
 
     private static final RateLimitedLog warnings =
             new RateLimitedLog(FeatureLoggers.of(DescriptionReader.class), Duration.ofMinutes(1));
 
-    /** Lets one thread at a time create a summary, for which it holds a whole description. */
+    /** Lets only one thread at a time create a summary, because that thread holds a whole description in memory. */
     private static final Object READING = new Object();
 
     private final String cluster;
@@ -52,10 +53,11 @@ public final class DescriptionReader {
     }
 
     /**
-     * Returns the description of a version. May block while it is decompressed.
+     * Returns the description of a version. May block while the description is decompressed.
      *
      * @param copies memory that the caller's work needs, as a multiple of the description's size
-     * @throws DescriptionUnavailableException if it cannot be decompressed, is too large for the heap, or is throttled
+     * @throws DescriptionUnavailableException if the description cannot be decompressed or is too large for the heap,
+     *     or if the read is throttled
      */
     public StreamsGroupTopologyDescription description(DescriptionVersion version, int copies) {
         if (!cache.mayRead(version, copies)) {
@@ -77,7 +79,9 @@ public final class DescriptionReader {
         return description;
     }
 
-    /** Like {@link #description}, but the sources with patterns have the topics that were seen to match. */
+    /**
+     * Like {@link #description}, but replaces each source's topic pattern with the topics that were seen to match it.
+     */
     public StreamsGroupTopologyDescription runningDescription(DescriptionVersion version, int copies) {
         StreamsGroupTopologyDescription description = description(version, copies);
         return version.partialTopology()
@@ -85,7 +89,7 @@ public final class DescriptionReader {
                 .orElse(description);
     }
 
-    /** Converts a failure of the store to one that can be shown to users. */
+    /** Converts a failure of the description store to an exception whose message can be shown to users. */
     DescriptionUnavailableException failed(RuntimeException failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;

@@ -14,12 +14,12 @@ import java.util.stream.Collectors;
  */
 public final class DescriptionSizes {
 
-    /** Keeps one update short when a large store has just been loaded. */
+    /** The most descriptions that one update reads. Keeps the update short when a large store has just been loaded. */
     private static final int MAX_READS = 200;
 
     private final GroupCatalog groups;
 
-    /** Bounded by the index of the store: it has at most one entry for each group there. */
+    /** Sizes in bytes, by description digest. The map is bounded, because it has at most one entry per stored group. */
     private final Map<String, Integer> byDigest = new HashMap<>();
 
     private volatile OptionalLong total = OptionalLong.empty();
@@ -33,7 +33,7 @@ public final class DescriptionSizes {
         return groups.isLoaded() && groups.storedCount() == 0 ? OptionalLong.of(0) : total;
     }
 
-    /** Measures new descriptions, and leaves out unreadable ones. May block while they are read. */
+    /** Measures the descriptions whose size is not known yet. Unreadable descriptions count as 0 bytes. May block. */
     public synchronized void update() {
         if (!groups.isLoaded() || !groups.allowsBackgroundReads()) {
             return;

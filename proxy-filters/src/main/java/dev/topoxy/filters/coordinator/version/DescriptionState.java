@@ -19,15 +19,15 @@ public enum DescriptionState {
         this.text = text;
     }
 
-    /** Returns the state as part of a sentence. */
+    /** Returns the state as a clause for use in a sentence. */
     public String text() {
         return text;
     }
 
     /**
-     * Returns why a group has this state, as part of a sentence.
+     * Returns why a group has this state, as a clause for use in a sentence.
      *
-     * @param origin the origin of its current version
+     * @param origin the origin of the group's current version
      * @param view empty unless this proxy has seen heartbeats of the streams protocol
      */
     String reason(Optional<Origin> origin, ObservedTopologyState seen, Optional<StreamsGroupView> view) {

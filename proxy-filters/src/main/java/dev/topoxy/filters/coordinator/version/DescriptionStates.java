@@ -13,7 +13,8 @@ import java.util.Optional;
 
 /**
  * Works out for each group of a {@link GroupCatalog} whether its topology description is stored, requested, rejected or
- * unavailable ({@link DescriptionState}), and the reason to show to users. No method blocks.
+ * unavailable ({@link DescriptionState}). Also words the reason for that state, which is shown to users. No method
+ * blocks.
  */
 final class DescriptionStates {
 
@@ -25,7 +26,7 @@ final class DescriptionStates {
         this.clock = clock;
     }
 
-    /** Returns the same for another view of the catalog. */
+    /** Returns an instance with the same clock for another catalog, such as a catalog that hides some groups. */
     DescriptionStates in(GroupCatalog other) {
         return new DescriptionStates(other, clock);
     }

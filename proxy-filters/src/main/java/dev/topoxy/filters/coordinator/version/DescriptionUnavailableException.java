@@ -1,6 +1,9 @@
 package dev.topoxy.filters.coordinator.version;
 
-/** Thrown when a stored topology description cannot be read, drawn or published. The message is intended for users. */
+/**
+ * Thrown when a stored topology description cannot be read, drawn as a diagram or published. The message is intended
+ * for users.
+ */
 public final class DescriptionUnavailableException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

@@ -9,14 +9,16 @@ import java.util.Optional;
  * from clients.
  *
  * @param reason reason for the state
- * @param failed whether its latest description was rejected, or a failure of the store or plugin keeps it from being
- *     requested
- * @param topologyDescriptionId id of the stored description, or of the expected one
+ * @param failed whether the group's latest description was rejected, or cannot be requested because the description
+ *     store or plugin is failing
+ * @param topologyDescriptionId id of the stored description, or else the id that the description will have when it
+ *     arrives
  * @param topologyEpoch epoch of the group's topology, if known
  * @param firstSeen time when this proxy first saw the group; empty if it has not seen the group since it started
- * @param lastSeen time when this proxy, or another one that shares its store, last saw the group
+ * @param lastSeen time when the group was last seen by this proxy, or by another proxy with the same description store
  * @param members number of members that recently sent heartbeats through this proxy
- * @param partialTopology what was seen of the topology of clients that cannot push descriptions
+ * @param partialTopology the subtopologies and topics that were seen in the traffic, if the clients cannot send
+ *     topology descriptions
  */
 public record Group(
         String id,

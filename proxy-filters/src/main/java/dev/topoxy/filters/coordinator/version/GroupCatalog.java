@@ -23,9 +23,13 @@ import java.util.stream.Stream;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
- * Lists the Streams groups of one cluster and looks up their topology descriptions, for users and the monitor. The
- * catalog has the groups that this proxy has seen, and the groups with a stored description. It reads a description
- * only on request, and caches only its {@link TopologySummary}. Thread-safe.
+ * Lists the Streams groups of one cluster and looks up their topology descriptions, for users and for monitoring. The
+ * catalog contains the groups that this proxy has seen, and the groups with a stored description. It reads a
+ * description only on request, and caches only the description's size, topics and state stores
+ * ({@link TopologySummary}). Thread-safe.
+ *
+ * <p>A description is <em>pushed</em> if a client has sent it (KIP-1331), and <em>published</em> if a user has uploaded
+ * it through the admin API. "The store" is the description store.
  */
 public final class GroupCatalog {
 
@@ -69,7 +73,7 @@ public final class GroupCatalog {
         this.visible = Optional.of(visible);
     }
 
-    /** Returns a catalog in which only some groups exist. */
+    /** Returns a view of this catalog that hides all groups whose ids the predicate rejects. */
     public GroupCatalog restrictedTo(Predicate<String> ids) {
         return new GroupCatalog(this, ids.and(this::shows));
     }
@@ -107,12 +111,15 @@ public final class GroupCatalog {
         return history.map(TopologyHistory::isLoaded).orElse(true);
     }
 
-    /** Returns whether descriptions may be read without a request of a user. Does not block. */
+    /** Returns whether background work, which no user has requested, may read descriptions. Does not block. */
     public boolean allowsBackgroundReads() {
         return history.map(TopologyHistory::allowsBackgroundReads).orElse(true);
     }
 
-    /** Returns how far the store lags behind its source, if it has one. Does not block. */
+    /**
+     * Returns how far the store lags behind the source of its data, such as a Kafka topic. Empty if the store has no
+     * such source. Does not block.
+     */
     public Optional<TopologyHistory.Lag> lag() {
         return history.flatMap(TopologyHistory::lag);
     }
@@ -155,10 +162,10 @@ public final class GroupCatalog {
     }
 
     /**
-     * Like {@link #group}, but first looks for a description of which the store or plugin has no summary. If that fails,
-     * the failure is the group's reason. May block.
+     * Like {@link #group}, but first reads the group's description if the store or plugin keeps nothing about it in
+     * memory. If the read fails, the returned group has the failure's message as its reason. May block.
      *
-     * @throws DescriptionUnavailableException if it fails for a group that is not known
+     * @throws DescriptionUnavailableException if the read fails and the group is not known otherwise
      */
     public Optional<Group> lookUp(String id) {
         try {
@@ -177,9 +184,10 @@ public final class GroupCatalog {
     }
 
     /**
-     * Returns what was seen of the topology of a group whose clients push no description. May block while it is read.
+     * Returns the subtopologies and topics that were seen in the traffic of a group whose clients push no description.
+     * May block while the group's history is read.
      *
-     * @throws DescriptionUnavailableException if it cannot be read
+     * @throws DescriptionUnavailableException if the history cannot be read, and no topology is in memory
      */
     public Optional<PartialTopology> partialTopology(String id) {
         if (!shows(id) || !isLoaded()) {
@@ -188,17 +196,20 @@ public final class GroupCatalog {
         try {
             return versions.load(id).topology();
         } catch (RuntimeException e) {
-            // What is running does not depend on the store.
+            // A topology that was seen running can be returned even if the store fails.
             return Optional.of(topologyState(id).topology().orElseThrow(() -> reader.failed(e)));
         }
     }
 
-    /** Returns what is in memory about the topology of a group whose clients push no description. Does not block. */
+    /**
+     * Returns the observed topology of a group whose clients push no description, as far as it is in memory. Does not
+     * block.
+     */
     public ObservedTopologyState topologyState(String id) {
         return shows(id) ? versions.state(id) : ObservedTopologyState.NONE;
     }
 
-    /** Returns the versions of the groups whose clients push no description. */
+    /** Returns the tracker of the versions of groups whose clients push no description. */
     TopologyVersions versions() {
         return versions;
     }
@@ -209,7 +220,7 @@ public final class GroupCatalog {
     }
 
     /**
-     * Stores a description, and shows it when it matches what runs. Blocks.
+     * Stores a published description. It is shown as the group's topology once it matches the running version. Blocks.
      *
      * @param isRunning whether the publisher knows that this version is running
      * @throws IllegalArgumentException if this catalog hides the group
@@ -234,13 +245,16 @@ public final class GroupCatalog {
         return summary(id).flatMap(versions::current);
     }
 
-    /** Returns the version in a document that is running, or that ran last. It may have no description. */
+    /**
+     * Returns the version that is running, or that ran last, from a group's stored history. A version that was only
+     * observed in the traffic has no description.
+     */
     public Optional<DescriptionVersion> current(GroupDocument document) {
         return versions.current(document.summary()).map(current -> current.in(document));
     }
 
     /**
-     * Returns the topics and stores of a group, if any are known. May block while they are read.
+     * Returns the names of the topics and state stores of a group, if any are known. May block while they are read.
      *
      * @throws DescriptionUnavailableException if they cannot be read
      */
@@ -279,7 +293,9 @@ public final class GroupCatalog {
                 .or(() -> versions.running().rejectionElsewhere(id, versions.pushedAt(id)));
     }
 
-    /** Returns the new version of a group that waits to be deployed or has failed, if there is one. Does not block. */
+    /**
+     * Returns the group's new version that is waiting to be deployed, or whose deployment has failed. Does not block.
+     */
     public Optional<Deployment> deployment(String id) {
         return shows(id) ? deployments.apply(id) : Optional.empty();
     }
@@ -294,14 +310,16 @@ public final class GroupCatalog {
         return isRestricted() ? all.stream().filter(this::shows).toList() : all;
     }
 
-    /** Returns what the store knows about a group without reading its descriptions. Does not block. */
+    /**
+     * Returns the ids and times that the store keeps in memory for a group. Reads no description, and does not block.
+     */
     public Optional<GroupSummary> summary(String id) {
         return history(id).flatMap(kept -> kept.summary(id));
     }
 
     /**
-     * Returns the summary of the group's current description. May block while the description is read. Returns empty if no
-     * description is current, or if the store is still being read.
+     * Returns the size, topics and state stores of the group's current description. May block while the description is
+     * read. Returns empty if the group has no current description, or if the store is still loading.
      *
      * @throws DescriptionUnavailableException if the description cannot be read
      */

@@ -11,8 +11,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The {@link RunningTopologies} of a proxy without a monitor. It only knows the topologies in the heartbeats with which
- * members have joined streams groups through this proxy, and nothing about classic groups or other proxies.
+ * Tells which topologies the groups run, for a proxy whose monitoring of applications is turned off. The only source is
+ * the heartbeats with which members have joined streams groups through this proxy. This implementation of
+ * {@link RunningTopologies} therefore knows nothing about classic groups or other proxies.
  */
 public record JoinedTopologies(StreamsGroups groups, InstantSource clock) implements RunningTopologies {
 
@@ -65,8 +66,8 @@ public record JoinedTopologies(StreamsGroups groups, InstantSource clock) implem
     }
 
     /**
-     * Returns false. To tell whether a new version has replaced the old one, a proxy must know the members at all
-     * proxies.
+     * Returns false, so this proxy never writes observed versions to the description store. To tell whether a new
+     * version has replaced the old one, a proxy must know the group's members at all proxies.
      */
     @Override
     public boolean isWriter(String groupId) {

@@ -7,7 +7,7 @@ import java.util.Optional;
  * tells the publisher whether it is already shown as the running topology.
  *
  * @param digest identifies the description
- * @param running whether it is now shown as the topology of its application
+ * @param running whether the description is now shown as the topology of its application
  * @param text sentences for the publisher that say whether the description is shown, or when it will be
  */
 public record Publication(String digest, boolean running, String text) {
@@ -20,7 +20,7 @@ public record Publication(String digest, boolean running, String text) {
         return new Publication(digest, false, "The clients send their own description, which is shown instead.");
     }
 
-    /** Returns the result for a description that waits for its deployment. */
+    /** Returns the result for a description that is not shown yet, because its version is not known to be running. */
     static Publication waiting(String digest, Optional<RunningVersionChoice> running) {
         if (running.isEmpty()) {
             return new Publication(digest, false, "It is shown when the application connects through Topoxy.");

@@ -16,34 +16,37 @@ import java.util.stream.Stream;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
- * Decides, for a group whose clients push no topology description, whether it runs a new version of its topology, and
- * which published description belongs to the running version. An instance makes one decision and stores nothing.
+ * Decides which version of its topology a group is running, if the group's clients send no topology description. Users
+ * can publish descriptions for such a group through the admin API. This class decides whether the traffic shows a new
+ * version, and which published description to show for the running version. Each object makes one decision and stores
+ * nothing.
  *
  * <p>Two versions with the same topics look alike in the traffic. But code only changes with a restart, and a restart
- * gives members new ids. So each entry of the history names a member that was running at its time, and the application
- * counts as restarted when that member is gone. The rules are:
+ * gives members new ids. So each entry of the group's topology history names a member that was running when the entry
+ * was made. Once that member is gone, the application counts as restarted. The rules are:
  *
  * <ul>
- *   <li>A description is not chosen if it <em>conflicts</em> with the observed topology. Of the others, the one with
- *       the fewest <em>doubts</em> is preferred. {@link TopologyMatch} finds both.
- *   <li>A description that matches just as well as the shown one replaces it only after a restart, or if its publisher
- *       says that it is running.
- *   <li>An assignment starts no new version while the members disagree about their subscriptions, or if it is older
- *       than the newest stored version.
+ *   <li>A description is never chosen if it <em>conflicts</em> with the observed topology, for example by reading other
+ *       topics. Among the rest, the description with the fewest <em>doubts</em> is preferred. A doubt is a weaker
+ *       difference, such as a state store without a changelog topic. {@link TopologyMatch} finds conflicts and doubts.
+ *   <li>A description that matches just as well as the one being shown replaces that one only after a restart, or if
+ *       the publisher says that the new description is running.
+ *   <li>A task assignment does not start a new version while the members subscribe to different topics, or if the
+ *       assignment is older than the newest stored version.
  * </ul>
  *
- * <p>Example: description 1 is shown, and member m1 runs. At 10:00 a pipeline publishes description 2, which has the
- * same topics. Its entry names m1, and it waits. At 10:05 the application restarts, and its only member is m2.
- * Description 2 then becomes the next version of the history.
+ * <p>Example: description 1 is shown, and member m1 runs. At 10:00 a build pipeline publishes description 2, which has
+ * the same topics. The entry of description 2 names m1, so description 2 is not shown yet. At 10:05 the application
+ * restarts, and its only member is m2. Description 2 then becomes the next version in the history.
  */
 final class RunningVersionChoice {
 
     /**
      * The current observations of a group.
      *
-     * @param seen has an assigned topology
-     * @param members the ids of its members
-     * @param pushedAt the time of its newest pushed version
+     * @param seen the observed topology; its {@code assigned} component must be present
+     * @param members the ids of the group's members
+     * @param pushedAt when the newest description that a client of the group has sent was stored
      */
     record Evidence(SeenTopology seen, TopologyFromMetrics fromMetrics, Set<String> members, Instant pushedAt) {}
 
@@ -75,8 +78,8 @@ final class RunningVersionChoice {
     private final PartialTopology topology;
 
     /**
-     * Whether the assignment differs from the stored version but proves no new one, so that the stored version still
-     * counts.
+     * Whether the assignment differs from the stored version, but does not prove that a new version runs. The stored
+     * version then still counts as running.
      */
     private final boolean isUnsettled;
 
@@ -177,7 +180,10 @@ final class RunningVersionChoice {
                 : history.withNext(version);
     }
 
-    /** Returns whether the code of the newest version still runs. A subtopology appears when its pattern first matches. */
+    /**
+     * Returns whether the code of the newest stored version still runs. The observed topology may differ even so: a
+     * subtopology only appears when its topic pattern first matches a topic.
+     */
     private boolean continues() {
         return stored.isPresent()
                 && (isSameTopology
@@ -199,11 +205,12 @@ final class RunningVersionChoice {
                 && newest.filter(version -> version.memberId().equals(leader)).isPresent();
     }
 
-    /** Returns the member that stands for the running instances: their leader, if possible. */
+    /** Returns the id of the member to name in the history entry. For a classic group, that is normally the leader. */
     private String member() {
         String leader = evidence.seen.leader();
         Optional<String> former = newest.map(DescriptionVersion::memberId);
-        // The stored outputs are those of the former member's time, until the new instances have written any.
+        // After a restart, the stored output topics still date from the former member, until the new instances write to
+        // an output topic.
         boolean hasFormerOutputs = isSameTopology
                 && hasRestarted()
                 && !topology.outputs().isEmpty()
@@ -211,7 +218,8 @@ final class RunningVersionChoice {
         if (former.isPresent() && (isUnsettled || hasFormerOutputs)) {
             return former.get();
         }
-        // Any other member of a classic group may already run the next version, which has not been assigned yet.
+        // In a classic group, a member other than the leader may already run the next version, whose topology has not
+        // been assigned yet.
         if (topology.classic()) {
             return leader.isEmpty() ? former.orElse("") : leader;
         }
@@ -236,7 +244,10 @@ final class RunningVersionChoice {
                 .or(() -> shown.filter(each -> each.match.conflicts().isEmpty()));
     }
 
-    /** Descriptions with the same topics look alike on the wire. The later one can only run after a restart. */
+    /**
+     * Returns whether a waiting description replaces the one being shown. Descriptions with the same topics look alike
+     * in the traffic, so an equally good description must have been published later, and followed by a restart.
+     */
     private boolean replaces(Candidate next, Candidate current) {
         return next.doubts() < current.doubts()
                 || (next.doubts() == current.doubts()
@@ -265,7 +276,10 @@ final class RunningVersionChoice {
         return waiting(digest).flatMap(each -> each.match.doubts().stream().findFirst());
     }
 
-    /** Returns a clause that says how the description that is shown, or else the newest one, differs from what runs. */
+    /**
+     * Returns a clause that says how a published description differs from the running topology. Checks the description
+     * being shown, or else the newest published description.
+     */
     Optional<String> mismatch() {
         if (shown.isPresent()) {
             return shown.get().conflict();

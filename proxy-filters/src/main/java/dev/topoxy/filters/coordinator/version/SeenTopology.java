@@ -11,13 +11,15 @@ import java.util.function.Function;
 
 /**
  * The topology of a group as far as proxies have seen it in task assignments and traffic. It stands in for the topology
- * description of clients that cannot push one. Names are text from clients.
+ * description of clients that cannot send one. Names come from clients, and are not escaped.
  *
  * @param assigned the topology that the group's tasks belong to; empty for plain consumers
- * @param time when the group last confirmed it
- * @param leader the member whose topology that is; empty if it is unknown, and with the streams protocol
- * @param subscriptions the subscriptions of a classic application whose members disagree; otherwise empty
- * @param topics the topics that the present instances have used
+ * @param time when the group last confirmed the assigned topology
+ * @param leader the group leader whose topology was assigned; empty if the leader is unknown, and with the streams
+ *     protocol
+ * @param subscriptions the members' subscriptions, if the members of a classic group subscribe to different topics;
+ *     otherwise empty
+ * @param topics the topics that the currently running instances have used
  */
 public record SeenTopology(
         Optional<PartialTopology> assigned,
@@ -33,9 +35,9 @@ public record SeenTopology(
     /**
      * Topics by their use, sorted.
      *
-     * @param inputs those that plain consumers read
-     * @param outputs those that were written, without internal ones
-     * @param global those that fill global stores
+     * @param inputs the topics that plain consumers read
+     * @param outputs the topics that were written, without internal topics
+     * @param global the topics that fill global stores
      * @param changelogs the changelog topics that were written or restored
      */
     public record Topics(List<String> inputs, List<String> outputs, List<String> global, List<String> changelogs) {
@@ -50,7 +52,7 @@ public record SeenTopology(
         }
     }
 
-    /** Combines what several proxies have seen. The newest assignment counts. There must be at least one part. */
+    /** Combines the observations of several proxies. The newest assignment wins. The list must not be empty. */
     public static SeenTopology of(List<SeenTopology> parts) {
         if (parts.size() == 1) {
             return parts.get(0);
@@ -64,7 +66,8 @@ public record SeenTopology(
         Optional<PartialTopology> assigned = newest.assigned;
         String leader = newest.leader;
         for (SeenTopology older : newestFirst) {
-            // Only the leader's proxy sees the changelogs, but others may confirm its assignment later.
+            // Only the leader's proxy sees the changelog topics. Another proxy may confirm the same assignment later,
+            // so an older observation can know more than the newest one.
             if (assigned.isPresent()
                     && older.assigned.isPresent()
                     && PartialTopologies.mayBeSame(assigned.get(), older.assigned.get())) {
@@ -88,12 +91,16 @@ public record SeenTopology(
         return parts.stream().flatMap(part -> names.apply(part.topics).stream()).toList();
     }
 
-    /** Returns this snapshot without what its instances have used, for a proxy that is gone. */
+    /**
+     * Returns this topology without the topics that instances have used. Meant for an outdated report of another proxy.
+     */
     public SeenTopology withoutTraffic() {
         return new SeenTopology(assigned, time, leader, subscriptions, Topics.NONE);
     }
 
-    /** Returns a topology with the outputs and global stores that were seen. */
+    /**
+     * Returns the given topology, extended by the output topics and global store topics that were seen in the traffic.
+     */
     PartialTopology addTo(PartialTopology topology) {
         return PartialTopologies.merge(
                 topology, new PartialTopology(List.of(), List.of(), false, topics.outputs, topics.global, true));

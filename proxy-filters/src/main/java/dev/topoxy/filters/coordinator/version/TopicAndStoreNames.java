@@ -8,10 +8,11 @@ import java.util.stream.Stream;
 /**
  * The names of the topics and state stores that a group uses, for lineage and search. Lists are sorted.
  *
- * @param described false if they were seen on the wire, so that outputs and stores may be missing
- * @param reads topics that it reads, without internal ones
- * @param writes topics that it writes, without internal ones
- * @param internal repartition topics, which it both writes and reads
+ * @param described true if the names come from a topology description; false if they were only seen in the traffic, so
+ *     that output topics and stores may be missing
+ * @param reads topics that the group reads, without internal ones
+ * @param writes topics that the group writes, without internal ones
+ * @param internal repartition topics, which the group both writes and reads
  */
 public record TopicAndStoreNames(
         String group,

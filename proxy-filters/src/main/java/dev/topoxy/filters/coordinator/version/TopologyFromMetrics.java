@@ -11,7 +11,8 @@ import java.util.function.Predicate;
 
 /**
  * The parts of a topology that appear in the client metrics of Kafka Streams 4.0 and newer: source and sink nodes,
- * written topics and RocksDB stores. They add detail to the topology of an application that pushes no description.
+ * written topics and RocksDB stores. These names add detail to the topology of an application whose clients send no
+ * topology description.
  *
  * @param nodes the names of sources and sinks
  * @param written the topics that each subtopology has written, by its id
@@ -22,7 +23,7 @@ public record TopologyFromMetrics(
 
     public static final TopologyFromMetrics NONE = new TopologyFromMetrics(Set.of(), Map.of(), Map.of());
 
-    /** Returns a topology in which the subtopologies have the topics and stores that they report. */
+    /** Returns the given topology, with each subtopology extended by the topics and stores in its metrics. */
     PartialTopology addTo(PartialTopology topology, String applicationId) {
         List<Subtopology> placed = topology.subtopologies().stream()
                 .map(each -> addTo(each, topology, applicationId))

@@ -16,23 +16,23 @@ import java.util.Set;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
- * Stores a topology description that a build pipeline or a user has published through the admin API, for applications
- * whose clients cannot push their own. The description is added to the group's history, and {@link RunningVersionChoice}
- * decides whether it is shown as the running topology.
+ * Stores a topology description that a build pipeline or a user has published through the admin API. Publishing is for
+ * applications whose clients cannot push a description themselves (KIP-1331). The description is added to the group's
+ * topology history, and {@link RunningVersionChoice} decides whether it is shown as the running topology.
  *
- * @param maxBytes the size of the largest description, as for a push; 0 for no limit
+ * @param maxBytes the largest allowed size of a description, the same as for a push; 0 for no limit
  */
 record TopologyPublisher(TopologyVersions versions, TopologyHistory store, int maxBytes, InstantSource clock) {
 
-    /** Limits the attempts while other proxies change the same history. */
+    /** How often a write is tried if it conflicts with other proxies that change the same history. */
     private static final int MAX_ATTEMPTS = 5;
 
     /**
-     * Stores a description, and shows it if it is that of the running version. Blocks.
+     * Stores a description, and shows it as the group's topology if it matches the running version. Blocks.
      *
      * @param isRunning whether the publisher knows that this version is running
      * @throws TopologyDescriptionTooLargeException if a push of the description would be too large
-     * @throws java.util.concurrent.CompletionException if the store fails
+     * @throws java.util.concurrent.CompletionException if the description store fails
      */
     Publication publish(
             String groupId, StreamsGroupTopologyDescription description, String publisher, boolean isRunning) {
@@ -91,8 +91,8 @@ record TopologyPublisher(TopologyVersions versions, TopologyHistory store, int m
     }
 
     /**
-     * Returns substitute evidence for a group that no proxy sees now: its last stored version, or else the description
-     * that the publisher says is running.
+     * Returns a substitute for the observations of a group that no proxy currently sees. The substitute is the group's
+     * last stored version, or else the description that the publisher says is running.
      */
     private Optional<Evidence> unseen(
             String groupId, ObservedHistory history, Optional<StreamsGroupTopologyDescription> claimed) {

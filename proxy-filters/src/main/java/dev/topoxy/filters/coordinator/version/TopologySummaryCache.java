@@ -10,8 +10,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Caches one {@link TopologySummary} for each group of all clusters, so that lists and searches need not read the
- * stored topology descriptions again. It also throttles the admin API's reads of large descriptions. Thread-safe.
+ * Caches the size, topics and state stores of each group's topology description ({@link TopologySummary}), so that
+ * lists and searches need not read the stored descriptions again. One cache serves all clusters. The cache also
+ * throttles the admin API's reads of large descriptions. Thread-safe.
  */
 public final class TopologySummaryCache {
 
@@ -22,7 +23,10 @@ public final class TopologySummaryCache {
 
     private record Key(String cluster, String groupId) {}
 
-    /** Identifies what a summary was made from. A rollback repeats an earlier digest. */
+    /**
+     * Identifies the stored state that a summary was made from. The digest alone is not enough, because a rollback
+     * repeats an earlier digest.
+     */
     private record Revision(String pushedDigest, Optional<Instant> observedAt, CurrentVersion current) {
 
         static Revision of(GroupSummary stored, CurrentVersion current) {
@@ -36,19 +40,23 @@ public final class TopologySummaryCache {
     private final Throttle throttle;
     private final BoundedMap<Key, Cached> summaries;
 
-    /** Creates an empty cache in a quarter of the admin port's heap share. */
+    /**
+     * Creates an empty cache. It may fill a quarter of {@code share}, the part of the heap that the admin API may use.
+     */
     public TopologySummaryCache(HeapShare share, Throttle throttle) {
         this.share = share;
         this.throttle = throttle;
         this.summaries = new BoundedMap<>(share.part(CoordinatorHeapParts.TOPOLOGY_SUMMARIES));
     }
 
-    /** Returns the heap size up to which a description may be worked with. */
+    /** Returns the most heap, in bytes, that a request may use to work on one description. */
     long maxDescriptionBytes() {
         return share.capacity();
     }
 
-    /** Returns whether a description may be read now, for work that needs this multiple of its size. */
+    /**
+     * Returns whether the throttle allows reading a description now, for work that needs {@code copies} times its size.
+     */
     boolean mayRead(DescriptionVersion version, int copies) {
         long bytes = version.packed().jsonBytes();
         return bytes <= ORDINARY_JSON_BYTES

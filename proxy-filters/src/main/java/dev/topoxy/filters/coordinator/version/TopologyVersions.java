@@ -24,13 +24,14 @@ import java.util.function.BiConsumer;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Keeps the topology history of applications whose clients cannot push a topology description. It compares the topology
- * that proxies observe with the group's stored history, lets {@link RunningVersionChoice} decide whether a new version runs,
- * and writes the result to the description store. Thread-safe.
+ * Keeps the topology history of applications whose clients cannot push a topology description (KIP-1331). This class
+ * compares the topology that proxies observe in the traffic with the group's stored history. It lets
+ * {@link RunningVersionChoice} decide whether a new version runs, and writes the result to the description store.
+ * Thread-safe.
  *
- * <p>Several proxies may share the store, so two rules apply. {@link #update} only writes on the proxy for which
- * {@link RunningTopologies#isWriter} is true; other proxies compute the same state for display. And a write only
- * succeeds if the history is still the one that was read.
+ * <p>Several proxies may share the description store, so two rules apply. First, {@link #update} only writes on the
+ * proxy for which {@link RunningTopologies#isWriter} is true; the other proxies compute the same state only to display
+ * it. Second, a write only succeeds if the stored history has not changed since it was read.
  */
 public final class TopologyVersions {
 
@@ -38,11 +39,11 @@ public final class TopologyVersions {
             new RateLimitedLog(FeatureLoggers.of(TopologyVersions.class), Duration.ofMinutes(10));
 
     /**
-     * The last result for a group.
+     * The result of the last comparison for a group.
      *
-     * @param inputs a hash of what it was derived from
-     * @param revision the state of the store that it was derived from
-     * @param isStored whether its topology is that of the newest stored version
+     * @param inputs a hash of the data that the result was derived from
+     * @param revision the state of the description store that the result was derived from
+     * @param isStored whether the result's topology is the newest stored version
      */
     private record Known(int inputs, Revision revision, ObservedTopologyState state, boolean isStored) {}
 
@@ -51,7 +52,7 @@ public final class TopologyVersions {
     private final RunningTopologies running;
     private final Optional<TopologyHistory> summaries;
 
-    /** Empty with a plugin, which only keeps pushed descriptions. */
+    /** Empty if a custom plugin keeps the descriptions, because a plugin only keeps descriptions that clients push. */
     private final Optional<TopologyHistory> store;
 
     private final BiConsumer<String, DescriptionVersion> listener;
@@ -60,10 +61,11 @@ public final class TopologyVersions {
     private final BoundedMap<String, Known> known;
 
     /**
-     * Creates the versions of a cluster. {@link #update} keeps them up to date.
+     * Creates the tracker for one cluster. Call {@link #update} to keep the history up to date.
      *
-     * @param maxBytes the size of the largest description, as for a push; 0 for no limit
-     * @param listener gets the group and the version whenever this proxy has learned other topics or another description
+     * @param maxBytes the largest allowed size of a published description, the same as for a push; 0 for no limit
+     * @param listener called with the group id and the version whenever this proxy learns that a group has different
+     *     topics or a different description
      */
     public TopologyVersions(
             RunningTopologies running,
@@ -90,12 +92,15 @@ public final class TopologyVersions {
         return running;
     }
 
-    /** Returns whether {@link #update} has something to do. Keeps running groups from expiring. Does not block. */
+    /**
+     * Returns whether {@link #update} has something to do. Also marks running groups as seen, so that their stored
+     * descriptions do not expire. Does not block.
+     */
     public boolean needsUpdate() {
         return running.groupIds().stream().anyMatch(this::isDue);
     }
 
-    /** Stores what has changed in the groups that are running. Blocks, and logs failures. The next call retries them. */
+    /** Stores the changes of all running groups. Blocks. A failure is logged, and the next call retries that group. */
     public void update() {
         for (String groupId : running.groupIds()) {
             try {
@@ -140,7 +145,7 @@ public final class TopologyVersions {
         return summary(groupId).map(GroupSummary::storedAt).orElse(Instant.EPOCH);
     }
 
-    /** Returns whether the stored description is that of the topology which the broker has for a streams group. */
+    /** Returns whether the newest pushed description belongs to the topology that the streams group currently runs. */
     boolean runsPushedVersion(String groupId) {
         return summary(groupId)
                 .filter(pushed -> running.runsTopology(groupId, pushed.baseId()))
@@ -158,9 +163,9 @@ public final class TopologyVersions {
     }
 
     /**
-     * Returns a hash of all inputs of {@link RunningVersionChoice}, to skip groups in which nothing has changed. The time of
-     * the assignment changes whenever the group confirms it, so the hash only includes whether it is after the stored
-     * versions.
+     * Returns a hash of all inputs of {@link RunningVersionChoice}, so that groups without changes can be skipped. The
+     * time of the assignment changes whenever the group confirms the assignment. The hash therefore includes only
+     * whether that time is later than the stored versions.
      */
     private int inputs(String groupId, Optional<Evidence> evidence) {
         Instant storedAt =
@@ -185,7 +190,7 @@ public final class TopologyVersions {
                 .orElse(ObservedHistory.NONE);
     }
 
-    /** Brings the state of a group up to date. If the store is changed, the next call reads it again. */
+    /** Brings the state of a group up to date. After a successful write, reads the stored history again. */
     ObservedTopologyState refresh(String groupId, boolean mayWrite) {
         Optional<Evidence> evidence = evidence(groupId);
         int inputs = inputs(groupId, evidence);
@@ -241,7 +246,10 @@ public final class TopologyVersions {
         return List.of(version.id(), version.partialTopology().map(each -> List.of(each.inputs(), each.outputs())));
     }
 
-    /** Returns the version before the newest one, unless the newest one has run before that. */
+    /**
+     * Returns the version that the newest version has replaced. Empty if there is none, or if the newest version is a
+     * rollback to a version that ran earlier.
+     */
     private static Optional<PartialTopology> replaced(ObservedHistory history, Instant pushedAt) {
         List<PartialTopology> all = history.versions().stream()
                 .filter(version -> version.storedAt().isAfter(pushedAt))
@@ -251,7 +259,10 @@ public final class TopologyVersions {
         return all.size() < 2 || isRollback ? Optional.empty() : Optional.of(all.get(1));
     }
 
-    /** Returns the stored version that is running, or that ran last. Empty if another one is known to run. Does not block. */
+    /**
+     * Returns the stored version that is running, or that ran last. Empty if an observed version is known to have been
+     * replaced by a version that is not stored yet. Does not block.
+     */
     Optional<CurrentVersion> current(GroupSummary summary) {
         String groupId = summary.groupId();
         Known last = known.get(groupId);
@@ -270,7 +281,7 @@ public final class TopologyVersions {
     /**
      * Returns the state of a group. May block to read its history.
      *
-     * @throws java.util.concurrent.CompletionException if that cannot be read
+     * @throws java.util.concurrent.CompletionException if the history cannot be read
      */
     ObservedTopologyState load(String groupId) {
         Known last = known.use(groupId);
@@ -279,8 +290,8 @@ public final class TopologyVersions {
     }
 
     /**
-     * Returns whether another topology has started since the last update. A read must check this, because nothing calls
-     * {@link #update} periodically if there is no monitor.
+     * Returns whether the group has started a different topology since the last update. Each read must check for that,
+     * because nothing calls {@link #update} periodically if monitoring is turned off.
      */
     private boolean isContradicted(String groupId) {
         Optional<PartialTopology> last = Optional.ofNullable(known.get(groupId)).flatMap(each -> each.state.topology());
@@ -291,7 +302,9 @@ public final class TopologyVersions {
                 && isDue(groupId);
     }
 
-    /** Adds what has been seen since the last update, and what is not certain enough to be stored. */
+    /**
+     * Extends the last result with the topics seen since the last update, and with those too uncertain to be stored.
+     */
     private ObservedTopologyState withPresent(String groupId, ObservedTopologyState last) {
         if (running.canPush(groupId)) {
             return ObservedTopologyState.NONE;

@@ -1,6 +1,6 @@
 /**
- * Which topology each application runs: the one that its clients have pushed, that a pipeline has published, or that was
- * observed on the wire. Start at {@link GroupCatalog}.
+ * Works out which topology each application runs. The topology is known from a description that the clients have sent,
+ * from a description that a build pipeline has published, or from the traffic. Start at {@link GroupCatalog}.
  */
 @NullMarked
 package dev.topoxy.filters.coordinator.version;

@@ -40,7 +40,7 @@ public final class AssignmentSummary {
     private int members;
     private int plainMembers;
 
-    /** The number of members with a final assignment of tasks. */
+    /** The number of members whose assignment is final, so that it needs no follow-up rebalance. */
     private int settled;
 
     private boolean isTruncated;
@@ -102,9 +102,10 @@ public final class AssignmentSummary {
     }
 
     /**
-     * Returns the layout after this round. A complete layout is only replaced if all members have got their final
-     * assignment, because tasks that move are missing from a round, and a failed round has no tasks. Any other round
-     * leaves the subtopologies of a complete layout as they are, and adds to those of an incomplete one.
+     * Returns the layout after this round. If all members have got their final assignment, this round's layout replaces
+     * the previous one. Any other round may lack subtopologies, because it omits tasks that are moving, and a failed
+     * round has no tasks at all. Such a round leaves the subtopologies of a complete layout unchanged, and adds to
+     * those of an incomplete layout.
      */
     public ClassicLayout layout(Optional<ClassicLayout> before, Optional<Round> round, Instant now) {
         List<ClassicLayout.Subscription> subscribed = members == 0
@@ -113,7 +114,8 @@ public final class AssignmentSummary {
                         .sorted(Comparator.comparingInt(each -> -each.count()))
                         .toList();
         if (members > 0 && settled == members && !isTruncated) {
-            // Warm-up tasks come and go, but the subtopology keeps its store.
+            // Warm-up tasks are temporary, but they have proved that the subtopology has a state store, so keep that
+            // fact.
             before.filter(this::hasSameSources).ifPresent(this::addStandbys);
             return new ClassicLayout(subtopologies(), true, subscribed, round, now);
         } else if (before.isPresent() && before.get().complete()) {

@@ -6,13 +6,16 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Collects the bytes of one field, such as a member's assignment in SyncGroup, while the chunks of its frame pass. It
- * keeps at most 128 KiB. Of a larger field, it keeps the beginning and the last 12 bytes, because a Kafka Streams
- * assignment ends with its error code and the time of the next rebalance.
+ * Collects the bytes of one field of a Kafka message, such as a member's assignment in SyncGroup, while the message
+ * passes through the proxy in chunks. The buffer keeps at most 128 KiB. If the field is larger, the buffer keeps its
+ * beginning and its last 12 bytes, because a Kafka Streams assignment ends with an error code and the time of the next
+ * rebalance.
  */
 public final class ChunkedFieldBuffer {
 
-    /** Enough for the partitions and tasks of any one member. */
+    /**
+     * The most bytes to keep. Large enough for the part of an assignment that lists the member's partitions and tasks.
+     */
     private static final int MAX_BYTES = 128 * 1024;
 
     private static final int TAIL = MemberAssignment.TAIL_BYTES;
@@ -37,7 +40,9 @@ public final class ChunkedFieldBuffer {
         }
     }
 
-    /** Returns the field, unless some of its chunks were missed. The next chunk starts another one. */
+    /**
+     * Returns the collected field, or empty if some of its chunks were missed. Resets the buffer for the next field.
+     */
     public Optional<ByteBuffer> take(long fieldLength) {
         Optional<ByteBuffer> field =
                 received == fieldLength ? Optional.of(ByteBuffer.wrap(bytes, 0, length)) : Optional.empty();

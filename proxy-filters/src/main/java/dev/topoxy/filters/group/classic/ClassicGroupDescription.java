@@ -33,7 +33,10 @@ public final class ClassicGroupDescription {
         group.members().forEach(this::add);
     }
 
-    /** Returns empty for other kinds of groups, and while a group rebalances, because its members have no data then. */
+    /**
+     * Decodes a group. Returns empty if the group does not consist of consumers or stream threads. Also returns empty
+     * unless the group is stable, because the broker returns no subscriptions or assignments during a rebalance.
+     */
     public static Optional<ClassicGroupDescription> of(DescribedGroup group) {
         return group.protocolType().equals(CONSUMER_TYPE) && group.groupState().equals(STABLE)
                 ? Optional.of(new ClassicGroupDescription(group))
@@ -47,7 +50,7 @@ public final class ClassicGroupDescription {
                 MemberAssignment.decode(ByteBuffer.wrap(member.memberAssignment()), kind);
         summary.add(member.memberId(), subscription);
         assignment.ifPresent(summary::add);
-        // Each member would have its own copy of the topics. The layout has them once.
+        // Omit the subscribed topics to save memory. They would be repeated for each member, and the layout has them.
         Profile profile =
                 subscription.orElse(MemberSubscription.UNKNOWN).profile(Optional.ofNullable(member.groupInstanceId()));
         entries.add(new Roster.Entry(
@@ -60,12 +63,14 @@ public final class ClassicGroupDescription {
         return kind;
     }
 
-    /** Returns the members. The response does not contain the generation. */
+    /**
+     * Returns the members with their assignments. The caller passes the generation, because DescribeGroups omits it.
+     */
     public Roster roster(int generation) {
         return summary.roster(generation, kind, List.copyOf(entries));
     }
 
-    /** Returns the layout of a Streams application, given the one that was known before. */
+    /** Returns the subtopologies and source topics of a Streams application, given those that were known before. */
     public ClassicLayout layout(Optional<ClassicLayout> before, Instant now) {
         return summary.layout(before, Optional.empty(), now);
     }

@@ -18,11 +18,14 @@ import org.apache.kafka.common.TopicPartition;
  * its tasks.
  *
  * @param partitions the partitions, sorted by topic and number
- * @param streams what Kafka Streams has added; empty for other consumers and for unknown versions
+ * @param streams the user data that Kafka Streams has added; empty for other consumers and for unknown versions of that
+ *     data
  */
 public record MemberAssignment(List<TopicPartition> partitions, Optional<StreamsData> streams) {
 
-    /** The size of the error code and the time of the next rebalance, with which an assignment of Kafka Streams ends. */
+    /**
+     * The size of the error code and the time of the next rebalance, with which an assignment of Kafka Streams ends.
+     */
     public static final int TAIL_BYTES = Integer.BYTES + Long.BYTES;
 
     static final int SHUTDOWN_REQUESTED = 4;
@@ -31,7 +34,10 @@ public record MemberAssignment(List<TopicPartition> partitions, Optional<Streams
     private static final int MAX_PARTITIONS = 10_000;
     private static final int MAX_TOPOLOGY_NAME_CHARS = 100;
 
-    /** The last time that counts as scheduled. Kafka Streams sends the largest number for "never". */
+    /**
+     * Any later rebalance time means that no rebalance is scheduled. Kafka Streams sends {@code Long.MAX_VALUE} for
+     * that.
+     */
     private static final long LAST_TIME = Instant.parse("9999-01-01T00:00:00Z").toEpochMilli();
 
     /**
@@ -43,8 +49,8 @@ public record MemberAssignment(List<TopicPartition> partitions, Optional<Streams
     record StreamsData(List<String> active, List<String> standby, int errorCode, long nextRebalance) {}
 
     /**
-     * Decodes a {@code ConsumerProtocolAssignment}. Bytes may be missing between the tasks and the last
-     * {@link #TAIL_BYTES}. They list the partitions of all hosts, which are most of a large assignment.
+     * Decodes a {@code ConsumerProtocolAssignment}. The caller may leave out bytes between the tasks and the last
+     * {@link #TAIL_BYTES}. That section lists the partitions of all hosts, and makes up most of a large assignment.
      */
     public static Optional<MemberAssignment> decode(ByteBuffer bytes, GroupKind kind) {
         if (!bytes.hasRemaining()) {
@@ -108,7 +114,7 @@ public record MemberAssignment(List<TopicPartition> partitions, Optional<Streams
                 streams.map(data -> Tasks.ofIds(data.active, data.standby)), Optional.of(Partitions.of(partitions)));
     }
 
-    /** Returns whether a task is held back until its owner has released it, so that another round follows at once. */
+    /** Returns whether a task is withheld until its old owner has released it, so another rebalance follows at once. */
     public boolean needsHandover() {
         return streams.filter(data -> data.nextRebalance == 0).isPresent();
     }
@@ -119,7 +125,10 @@ public record MemberAssignment(List<TopicPartition> partitions, Optional<Streams
                 .map(Instant::ofEpochMilli);
     }
 
-    /** Returns the leader's error in the terms of the streams protocol. Empty if this is no assignment of tasks. */
+    /**
+     * Returns the leader's error code as the equivalent statuses of the streams protocol. Returns empty if the
+     * assignment has no Kafka Streams data.
+     */
     public Optional<List<Status>> statuses() {
         return streams.map(data -> switch (data.errorCode) {
             case 0 -> List.of();

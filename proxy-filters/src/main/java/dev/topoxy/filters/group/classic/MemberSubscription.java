@@ -13,15 +13,20 @@ import java.util.UUID;
  * The decoded subscription that one member of a classic group sends in JoinGroup.
  *
  * @param topics the subscribed topics, sorted
- * @param ownsPartitions whether it keeps partitions during the rebalance; consumers with an eager assignor do not
- * @param streams what Kafka Streams has added; empty for other consumers and for unknown versions
+ * @param ownsPartitions whether the member keeps partitions during the rebalance; false for consumers with an eager
+ *     assignor
+ * @param streams the user data that Kafka Streams has added; empty for other consumers and for unknown versions of that
+ *     data
  */
 public record MemberSubscription(List<String> topics, boolean ownsPartitions, Optional<StreamsData> streams) {
 
     /** The name of Kafka Streams' assignor. */
     public static final String STREAMS_ASSIGNOR = "stream";
 
-    /** Stands for a subscription that could not be read. It does not claim that work has stopped. */
+    /**
+     * Stands for a subscription that could not be read. It counts as keeping its partitions, so that the member is not
+     * reported as having stopped its work.
+     */
     public static final MemberSubscription UNKNOWN = new MemberSubscription(List.of(), true, Optional.empty());
 
     static final int MAX_TOPICS = 5_000;
@@ -36,12 +41,15 @@ public record MemberSubscription(List<String> topics, boolean ownsPartitions, Op
      */
     record StreamsData(String processId, Optional<String> endpoint, boolean requestsShutdown) {}
 
-    /** Returns what the members of a group with this assignor are. */
+    /** Returns whether a group with this assignor consists of stream threads or plain consumers. */
     public static GroupKind kind(String assignor) {
         return assignor.equals(STREAMS_ASSIGNOR) ? GroupKind.STREAMS : GroupKind.CONSUMER;
     }
 
-    /** Decodes a {@code ConsumerProtocolSubscription}. Later versions only append fields. */
+    /**
+     * Decodes a {@code ConsumerProtocolSubscription} of any version. Newer versions only append fields, which are
+     * ignored.
+     */
     public static Optional<MemberSubscription> decode(ByteBuffer bytes, GroupKind kind) {
         return UserDataReader.decode(bytes, in -> {
             int version = in.int16();

@@ -13,7 +13,7 @@ import java.util.function.Function;
  */
 final class UserDataReader {
 
-    /** The first version of Kafka Streams' data that is understood, from release 2.6. */
+    /** The oldest version of Kafka Streams' user data that can be decoded. Kafka 2.6 introduced it. */
     static final int OLDEST_STREAMS_VERSION = 7;
 
     static final int NEWEST_STREAMS_VERSION = 11;
@@ -29,7 +29,7 @@ final class UserDataReader {
         this.bytes = bytes;
     }
 
-    /** Applies a decoder. Returns empty if the bytes end early, or if the decoder finds a {@link #check} violated. */
+    /** Applies a decoder. Returns empty if the bytes end early, or if a {@link #check} in the decoder fails. */
     static <T> Optional<T> decode(ByteBuffer bytes, Function<UserDataReader, T> decoder) {
         try {
             return Optional.of(decoder.apply(new UserDataReader(bytes.slice())));
@@ -68,7 +68,10 @@ final class UserDataReader {
         return upTo(bytes.remaining());
     }
 
-    /** Reads the version of Kafka Streams' data, and skips the newest one that the sender supports. */
+    /**
+     * Reads the version of Kafka Streams' user data. Skips the next field, which is the sender's latest supported
+     * version.
+     */
     int streamsVersion() {
         int version = int32();
         check(version >= OLDEST_STREAMS_VERSION && version <= NEWEST_STREAMS_VERSION);

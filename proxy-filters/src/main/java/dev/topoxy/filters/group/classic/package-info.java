@@ -1,4 +1,4 @@
-/** Decodes the subscriptions and assignments of the classic group protocol, those of Kafka Streams included. */
+/** Decodes the subscriptions and assignments of the classic group protocol, including Kafka Streams' user data. */
 @NullMarked
 package dev.topoxy.filters.group.classic;
 

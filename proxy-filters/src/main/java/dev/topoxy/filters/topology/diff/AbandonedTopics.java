@@ -8,16 +8,17 @@ import java.util.TreeSet;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
- * Finds the topics in which a rollback would leave needed records unprocessed. These are topics that the running
- * version both writes and reads, such as repartition topics, and that the next version no longer reads.
+ * Finds the topics in which a rollback to an earlier version of a topology would leave needed records unprocessed. A
+ * topic is <em>abandoned</em> if the running version both writes and reads it, as with a repartition topic, and the
+ * next version no longer reads it.
  */
 final class AbandonedTopics {
 
     private AbandonedTopics() {}
 
     /**
-     * Returns the abandoned topics whose records lead to a store or topic that the next version writes too. The next
-     * version would skip the records that are still in them.
+     * Returns the abandoned topics whose records flow into a store or topic that the next version also writes. The next
+     * version would skip the records that remain in the abandoned topics, so its results would be incomplete.
      */
     static Set<String> feedingResultsOf(StreamsGroupTopologyDescription next, StreamsGroupTopologyDescription running) {
         TopologyGraph before = new TopologyGraph(running);

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
  * The table of all topology changes that are not safe to deploy under the same application id. Each constant says when
  * it applies, how serious it is, and whether it is accepted in a rollback to a version that has run before.
  *
- * <p>The texts of a constant are a title, the title for several cases, the reason, and the fix. In them, {@code %1$s}
- * is the store or topic, and the other arguments are details.
+ * <p>Each constant has these texts: a title, optionally a title for several occurrences, the reason, and the fix. The
+ * texts are format strings. The first argument is usually the store or topic, and further arguments are details.
  */
 public enum ChangeRule {
 
@@ -30,7 +30,7 @@ public enum ChangeRule {
             "The new version reads this topic.",
             "Create it before you deploy."),
 
-    /** Input topics that must be co-partitioned are not. */
+    /** Input topics that must be co-partitioned have different partition counts. */
     JOINED_PARTITIONS_DIFFER(
             IMPOSSIBLE,
             REJECTED,
@@ -39,7 +39,7 @@ public enum ChangeRule {
             "%s. Kafka Streams would stop with an error.",
             "Repartition one of the topics before the join."),
 
-    /** An existing changelog or repartition topic has another number of partitions than its tasks need. */
+    /** An existing changelog or repartition topic does not have the number of partitions that its tasks need. */
     INTERNAL_PARTITIONS_DIFFER(
             IMPOSSIBLE,
             REJECTED,
@@ -48,7 +48,7 @@ public enum ChangeRule {
             "The new version needs %2$s partitions, and the topic has %3$s. Kafka Streams would stop with an error.",
             "Keep the number of partitions, or give the store or repartition operator a new name."),
 
-    /** The group has classic members that are not stream threads, so they are no version of the application. */
+    /** The group has classic members that are not stream threads, so they do not belong to the application. */
     OTHER_CONSUMERS(
             IMPOSSIBLE,
             REJECTED,
@@ -58,7 +58,10 @@ public enum ChangeRule {
 
     // A store keeps its name, and so its changelog, but the new version expects other data in it.
 
-    /** A generated name belongs to another operator: one in another place of the graph, or with other outputs. */
+    /**
+     * A store's generated name passes to a different operator, which is elsewhere in the graph or has different
+     * outputs.
+     */
     STORE_NAME_REUSED(
             LOSS,
             REJECTED,
@@ -68,8 +71,8 @@ public enum ChangeRule {
             "Keep the order of the existing operators, and add new ones after them."),
 
     /**
-     * On their way to a store, records pass other key-changing operators, repartition topics or stores than before, as
-     * when {@code groupByKey} becomes {@code groupBy}. See {@link RecordPaths}.
+     * On their way to a store, records pass through different key-changing operators, repartition topics or stores than
+     * before. An example is {@code groupByKey} becoming {@code groupBy}. See {@link RecordPaths}.
      */
     STORE_REKEYED(
             LOSS,
@@ -80,7 +83,10 @@ public enum ChangeRule {
                     + " new entries.",
             "Give the store a new name, or keep these steps."),
 
-    /** A store is filled from other topics, or also from one whose earlier records the application has consumed. */
+    /**
+     * A store is filled from different topics. The rule also applies if the store gains an input topic that the
+     * application already consumes, because the store would miss that topic's earlier records.
+     */
     STORE_FED_DIFFERENTLY(
             LOSS,
             REJECTED,
@@ -89,7 +95,7 @@ public enum ChangeRule {
             "It contains the records of %2$s, and the new version expects those of %3$s.",
             "Give the store a new name, or keep its inputs."),
 
-    /** A processor with a name is in both versions, and feeds a store in only one of them. */
+    /** A processor that the application has named is in both versions, but feeds a store in only one of them. */
     STORE_MOVED(
             LOSS,
             REJECTED,
@@ -98,7 +104,7 @@ public enum ChangeRule {
             "Both versions have %2$s, but the records of this store pass there in only one of them.",
             "Give the store a new name, or keep it in its place."),
 
-    /** The application stops reading one of several inputs of a store. To start reading a further one is safe. */
+    /** The application stops reading one of several input topics of a store. Adding a new input topic is safe. */
     STORE_LOSES_INPUT(
             LOSS,
             ACCEPTED,
@@ -127,8 +133,9 @@ public enum ChangeRule {
             "Give the store a new name."),
 
     /**
-     * The {@code retention.ms} of a windowed aggregation or join changes. It is the only trace of the windows: by
-     * default their size or inactivity gap, plus the grace period, plus a day. So any change may mean other windows.
+     * The {@code retention.ms} of the changelog of a windowed aggregation or join changes. This setting is the only
+     * visible sign of the window definition. By default it is the window size or inactivity gap, plus the grace period,
+     * plus one day. So any change of the setting may mean different windows.
      */
     WINDOWS_CHANGED(
             LOSS,
@@ -139,7 +146,10 @@ public enum ChangeRule {
                     + " the windows has changed. Windows of another size or type would be mixed with the old ones.",
             "Give the store a new name, or keep its windows."),
 
-    /** Any other internal topic must keep records for longer than before, such as that of a versioned store. */
+    /**
+     * An internal topic must keep records for longer than before, such as the changelog of a versioned store. A change
+     * of {@code retention.ms} for a windowed store is {@code WINDOWS_CHANGED} instead.
+     */
     RETENTION_TOO_SHORT(
             LOSS,
             REJECTED,
@@ -169,7 +179,7 @@ public enum ChangeRule {
             "The new version does not have this store. Its contents are lost.",
             "Keep the store if you need its contents."),
 
-    /** Only topics are known, and the new version does not use the changelog of a running store. */
+    /** Only the topics of the versions are known, and the new version does not use the changelog of a running store. */
     CHANGELOG_UNUSED(
             LOSS,
             ACCEPTED,
@@ -218,7 +228,10 @@ public enum ChangeRule {
                     + " the topic.",
             "Keep the order of the existing operators, and add new ones after them."),
 
-    /** A repartition topic is renamed or removed. A rollback accepts this unless it feeds a result of both versions. */
+    /**
+     * A repartition topic is renamed or removed. A rollback is allowed to do this, unless the topic's records flow into
+     * a store or topic that both versions write.
+     */
     REPARTITION_ABANDONED(
             LOSS,
             ACCEPTED,
@@ -228,7 +241,10 @@ public enum ChangeRule {
                     + " processed when it stops.",
             "Keep the repartition topic and its name."),
 
-    /** No task reads an input topic any more. A rollback accepts this under the same condition. */
+    /**
+     * No task reads an input topic any more. A rollback is allowed to do this, unless the running version also writes
+     * the topic, and its records flow into a store or topic that both versions write.
+     */
     INPUT_REMOVED(
             LOSS,
             ACCEPTED,
@@ -237,7 +253,9 @@ public enum ChangeRule {
             "Records that the old version has not processed when it stops are skipped.",
             "Keep reading the topic."),
 
-    /** No source has a pattern of the running version any more. Which topics it matched is unknown. */
+    /**
+     * The new version drops a topic pattern of the running version. The topics that the pattern matched are unknown.
+     */
     PATTERN_CHANGED(
             LOSS,
             ACCEPTED,
@@ -280,7 +298,9 @@ public enum ChangeRule {
             "The broker has not initialized the running version, usually because a source topic is missing.",
             "Create the source topics of the running version."),
 
-    /** Only topics are known, and both versions use an internal topic with a {@link GeneratedName}. */
+    /**
+     * Only the topics of the versions are known, and both versions use an internal topic with a {@link GeneratedName}.
+     */
     GENERATED_NAMES_UNCHECKED(
             LOSS,
             REJECTED,
@@ -289,7 +309,7 @@ public enum ChangeRule {
                     + " descriptions of both versions, this cannot be checked.",
             "Use Kafka Streams 4.4 for both versions, or name all stores and repartition topics."),
 
-    /** Only topics are known, and the subtopology of a store reads other topics than before. */
+    /** Only the topics of the versions are known, and the subtopology of a store reads different topics than before. */
     STORE_INPUTS_UNCHECKED(
             LOSS,
             REJECTED,
@@ -299,7 +319,10 @@ public enum ChangeRule {
                     + " which of them feed the store.",
             "Use Kafka Streams 4.4 for both versions, or give the store a new name."),
 
-    /** The changelogs of a classic version are unknown, and one of the new version does not exist. */
+    /**
+     * The running version uses the classic protocol and its changelog topics are unknown. A changelog topic of the new
+     * version does not exist yet, so its store may have been renamed.
+     */
     SWITCH_WITH_NEW_STORE(
             LOSS,
             REJECTED,
@@ -308,7 +331,7 @@ public enum ChangeRule {
             "It has no changelog topic yet, and the stores of the running version are unknown.",
             "Switch the protocol first, and change the topology afterwards."),
 
-    /** Like {@link #STORE_INPUTS_UNCHECKED}, for a running version that cannot push its description. */
+    /** Like {@link #STORE_INPUTS_UNCHECKED}, for a switch from the classic protocol to the streams protocol. */
     SWITCH_WITH_OTHER_INPUTS(
             LOSS,
             REJECTED,
@@ -317,7 +340,7 @@ public enum ChangeRule {
             "Its subtopology reads other topics than before, and it is unknown which of them feed the store.",
             "Switch the protocol first, and change the topology afterwards."),
 
-    /** Like {@link #GENERATED_NAMES_UNCHECKED}, for a running version that cannot push its description. */
+    /** Like {@link #GENERATED_NAMES_UNCHECKED}, for a switch from the classic protocol to the streams protocol. */
     SWITCH_WITH_GENERATED_NAMES(
             LOSS,
             REJECTED,
@@ -325,7 +348,7 @@ public enum ChangeRule {
             "The topology has changed, so a generated name, such as %s, can belong to a different operator.",
             "Switch the protocol first, and change the topology afterwards."),
 
-    /** Only topics are known, and there are too many of them. */
+    /** Only the topics of the versions are known, and there are too many topics to compare. */
     TOO_LARGE(
             LOSS,
             REJECTED,
@@ -333,7 +356,7 @@ public enum ChangeRule {
             "Without the descriptions of both versions, each may have at most %s topics and subtopologies.",
             "Use Kafka Streams 4.4 for both versions.");
 
-    /** What a rollback to a version that has run does about a rule. */
+    /** Whether a rollback to a version that has run before may break a rule. */
     enum InRollback {
         ACCEPTED,
         REJECTED
@@ -346,7 +369,7 @@ public enum ChangeRule {
     private final String reason;
     private final String fix;
 
-    /** Creates a rule that a change can break only once. */
+    /** Creates a rule that applies at most once to a change, and so needs no title for several occurrences. */
     ChangeRule(Severity severity, InRollback inRollback, String title, String reason, String fix) {
         this(severity, inRollback, title, title, reason, fix);
     }
@@ -371,7 +394,7 @@ public enum ChangeRule {
         return of(named(topic, details)).withTopics(List.of(topic));
     }
 
-    /** Returns a consequence whose title names nothing. The details are escaped text. */
+    /** Returns a consequence whose title names no store or topic. The details are escaped text. */
     public Consequence of(String... details) {
         return new Consequence(
                 severity,

@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
- * The decision whether a new version of a topology can safely replace the running one, by the table in {@link ChangeRule}.
- * The proxy's review of deployments and the command {@code check-topology} both use this class, so they cannot
- * disagree.
+ * The decision whether a new version of a topology can safely replace the running one, by the table in
+ * {@link ChangeRule}. The proxy's review of deployments and the command {@code check-topology} both use this class, so
+ * they cannot disagree.
  *
  * <p>If a description comes from a file and may contain topic patterns, pass it through
  * {@link TopicPatterns#withMatches} first.
@@ -25,7 +25,8 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 public record ChangeVerdict(TopologyDiff diff, boolean isRollback) {
 
     /**
-     * Judges a version. A rollback may lose what the running version has added, and continues with its own old topics.
+     * Decides whether the next version is safe. A rollback is judged less strictly: it may lose the state that the
+     * running version has added, and may reuse the topics from its own earlier run.
      *
      * @param topics {@link InternalTopicSettings#UNKNOWN} if only the descriptions are known
      * @param hasRun whether the history of the application contains the description of the next version
@@ -37,7 +38,8 @@ public record ChangeVerdict(TopologyDiff diff, boolean isRollback) {
             InternalTopicSettings topics,
             boolean hasRun) {
         TopologyDiff diff = TopologyDiff.between(applicationId, running, next, topics);
-        // A version that only changes settings has the running description, and so it is in the history, too.
+        // A version that only changes topic settings has the same description as the running version. It is therefore
+        // in the history too, but is not a rollback.
         boolean isRollback = hasRun && !DescriptionDigest.of(running).equals(DescriptionDigest.of(next));
         List<Consequence> consequences = new ArrayList<>(diff.consequences());
         if (isRollback) {
@@ -61,8 +63,8 @@ public record ChangeVerdict(TopologyDiff diff, boolean isRollback) {
     }
 
     /**
-     * Returns the consequence for a store that a rollback brings back. It replaces the one that says that the store
-     * starts empty.
+     * Returns the consequence for a store that a rollback brings back. The caller uses it in place of the consequence
+     * "this store starts empty".
      */
     private static Consequence continues(String store) {
         return new Consequence(
@@ -72,7 +74,10 @@ public record ChangeVerdict(TopologyDiff diff, boolean isRollback) {
                 .withStores(List.of(store));
     }
 
-    /** Accepts a consequence if its rule allows that, unless it skips records in one of the needed topics. */
+    /**
+     * Downgrades a consequence to information if its rule is accepted in a rollback. A consequence that skips records
+     * in one of the {@code needed} topics is never downgraded.
+     */
     private static Consequence inRollback(Consequence consequence, Set<String> needed) {
         boolean accepted =
                 consequence.rule().filter(ChangeRule::isAcceptedInRollback).isPresent()
@@ -80,7 +85,10 @@ public record ChangeVerdict(TopologyDiff diff, boolean isRollback) {
         return accepted ? consequence.acceptedInRollback() : consequence;
     }
 
-    /** Applies this verdict to a consequence that was found elsewhere, such as records in a leftover topic. */
+    /**
+     * Applies the exceptions for rollbacks to a consequence that was found elsewhere, such as records in a leftover
+     * topic.
+     */
     public Consequence judge(Consequence other) {
         return isRollback ? inRollback(other, Set.of()) : other;
     }
@@ -95,7 +103,10 @@ public record ChangeVerdict(TopologyDiff diff, boolean isRollback) {
         return diff.severity();
     }
 
-    /** Returns whether {@code allow-safe} lets the version in, as far as descriptions and settings can tell. */
+    /**
+     * Returns whether {@code topology.changes=allow-safe} allows the version, judging by descriptions and topic
+     * settings.
+     */
     public boolean isSafe() {
         return severity().isSafe();
     }

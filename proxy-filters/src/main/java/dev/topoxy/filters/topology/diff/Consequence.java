@@ -12,10 +12,11 @@ import java.util.stream.Collectors;
  *
  * @param title a short sentence without a full stop, with escaped names
  * @param text one or more sentences that explain the title, with escaped names
- * @param rule the rule that the change breaks; also present if a rollback accepts that
- * @param stores the full names of the stores that it is about; a renamed store has its new and its old name
- * @param topics the full names of the topics that it is about
- * @param renumberedBy the edit that has changed a generated name, such as "A new filter"
+ * @param rule the rule that the change breaks; also present if breaking the rule is accepted in a rollback
+ * @param stores the full names of the affected state stores; for a renamed store, both the new and the old name
+ * @param topics the full names of the affected topics
+ * @param renumberedBy the topology edit that has changed the number in a generated name, as a phrase such as "A new
+ *     filter"
  */
 public record Consequence(
         Severity severity,
@@ -73,7 +74,9 @@ public record Consequence(
         this(severity, title, text, Optional.empty(), List.of(), List.of(), Optional.empty());
     }
 
-    /** Returns the stores whose contents are lost or wrong afterwards, also if a rollback accepts that. */
+    /**
+     * Returns the stores whose contents are lost or wrong after the deployment, even if a rollback accepts the loss.
+     */
     public List<String> storesLosingState() {
         return rule.filter(broken -> broken != ChangeRule.STORE_LOSES_INPUT).isPresent() ? stores : List.of();
     }
@@ -82,7 +85,7 @@ public record Consequence(
         return new Consequence(severity, title, text, rule, List.copyOf(names), topics, renumberedBy);
     }
 
-    /** Returns this consequence as one that is about the given topics. */
+    /** Returns a copy of this consequence with the given affected topics. */
     public Consequence withTopics(Collection<String> names) {
         return new Consequence(severity, title, text, rule, stores, List.copyOf(names), renumberedBy);
     }
@@ -91,7 +94,10 @@ public record Consequence(
         return new Consequence(severity, title, text, rule, stores, topics, Optional.of(edit));
     }
 
-    /** Returns this consequence as information. A rollback needs no fix, and its stores do not start empty. */
+    /**
+     * Returns this consequence downgraded to information, for a rollback. The text omits the fix, and the title does
+     * not claim that a store starts empty, because the store resumes from its earlier changelog.
+     */
     Consequence acceptedInRollback() {
         ChangeRule broken = rule.orElseThrow();
         boolean continues = broken == ChangeRule.STORE_RENAMED || broken == ChangeRule.CHANGELOG_ADDED;

@@ -22,8 +22,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Derives from the differences between two topologies what a deployment would do to state and records, such as a store
- * that starts empty or an input topic that is no longer read. The most serious consequences come first.
+ * Works out what the deployment of a changed topology would do to state and records, given the differences between the
+ * two versions. For example, a state store may start empty, or an input topic may no longer be read. The result lists
+ * the most serious consequences first.
  */
 final class ConsequenceFinder {
 
@@ -104,7 +105,7 @@ final class ConsequenceFinder {
     }
 
     private void addInputsAndOutputs(ResourceChanges resources, Set<Vertex> refilledTables) {
-        // Each instance reads the topics of global stores from the start, so these never skip records.
+        // Each instance reads the topics of global stores from the beginning, so global stores never skip records.
         Predicate<Vertex> isInput = vertex -> !vertex.isGlobal() && vertex.kind == NodeKind.SOURCE;
         Predicate<Vertex> isOnlyTable = vertex -> refilledTables.contains(vertex) && vertex.successors.isEmpty();
         Set<String> removed = before.names(

@@ -47,13 +47,13 @@ final class DslOperators {
         if (vertex.name.generated()) {
             return KEY_CHANGING.contains(vertex.name.role());
         }
-        // A groupBy with a name passes it on to its repartition topic.
+        // A named groupBy passes its name on to the nodes of its repartition topic, which reveals the key change.
         String repartition = vertex.name.text() + "-repartition-";
         return vertex.kind == NodeKind.PROCESSOR
                 && vertex.successors.stream().anyMatch(next -> next.name.text().startsWith(repartition));
     }
 
-    /** Returns whether the name of a node shows what it puts into its store. */
+    /** Returns whether the generated name of a node shows which operator fills its store, such as a reduce. */
     static boolean hasKnownContents(Vertex vertex) {
         return MATERIALIZING.contains(vertex.name.role());
     }
@@ -77,7 +77,7 @@ final class DslOperators {
     }
 
     private static boolean materializes(Vertex vertex) {
-        // The source of a table with a name is called after it.
+        // For a named table, Kafka Streams names the source node after the table, with the suffix "-source".
         return hasKnownContents(vertex)
                 || (vertex.predecessors.size() == 1
                         && vertex.predecessors.get(0).name.text().equals(vertex.name.text() + "-source"));

@@ -2,9 +2,12 @@ package dev.topoxy.filters.topology.diff;
 
 /**
  * Separates a name from the numbers that Kafka Streams adds to generated names, like {@code KSTREAM-MAP-0000000007} or
- * {@code app-KSTREAM-AGGREGATE-STATE-STORE-0000000003-repartition}. This is the only definition of a generated
- * name: ten digits after a prefix in capitals that contains {@code KSTREAM-} or {@code KTABLE-}, as those of cogroups and
- * foreign-key joins do, or after {@code STATE-STORE-}, as in the {@code customers-STATE-STORE-0000000001} of a table.
+ * {@code app-KSTREAM-AGGREGATE-STATE-STORE-0000000003-repartition}.
+ *
+ * <p>This class is Topoxy's only definition of a generated name. A name is generated if it has ten digits after one of
+ * two kinds of prefix. The first kind is an upper-case prefix that contains {@code KSTREAM-} or {@code KTABLE-}, which
+ * includes the names of cogroups and foreign-key joins. The second kind ends with {@code STATE-STORE-}, as in the table
+ * store {@code customers-STATE-STORE-0000000001}.
  *
  * @param text the complete name
  * @param role the name with generated numbers replaced by {@code #}; the name itself if there are none

@@ -14,12 +14,15 @@ import java.util.TreeSet;
 import org.apache.kafka.common.config.TopicConfig;
 
 /**
- * Finds internal topics that exist and do not have the settings that the new version needs. Neither Kafka Streams nor
- * the broker changes existing topics.
+ * Finds existing internal topics that lack the settings that a new version of a topology needs. The difference would
+ * remain after the deployment, because neither Kafka Streams nor the broker changes the settings of an existing topic.
  */
 final class InternalTopicComparison {
 
-    /** Settings that delete too much if the value is too low. A negative value means no limit. */
+    /**
+     * Settings with which the broker deletes records too early if the value is too low. A negative value means no
+     * limit.
+     */
     private static final Set<String> MINIMUMS = Set.of(
             TopicConfig.RETENTION_MS_CONFIG,
             TopicConfig.RETENTION_BYTES_CONFIG,
@@ -29,7 +32,7 @@ final class InternalTopicComparison {
     private final InternalTopicSettings topics;
     private final List<Consequence> consequences = new ArrayList<>();
 
-    /** For each setting, the topics on which it has no effect. */
+    /** For each changed setting, the existing topics to which the change will not be applied. */
     private final Map<String, List<String>> ignored = new TreeMap<>();
 
     InternalTopicComparison(String applicationId, InternalTopicSettings topics) {
@@ -66,7 +69,7 @@ final class InternalTopicComparison {
                 consequences.add(ChangeRule.STORE_TYPE_CHANGED
                         .ofTopic(topic, LogText.escapeName(after), requested)
                         .withStores(stores));
-                // Other settings follow from the type.
+                // Do not report the remaining settings, because they follow from the store's type.
                 return;
             } else if (setting.equals(TopicConfig.RETENTION_MS_CONFIG)
                     && !stores.isEmpty()
@@ -86,7 +89,7 @@ final class InternalTopicComparison {
         }
     }
 
-    /** Returns whether a changelog belongs to a windowed aggregation or join. Others are only compacted. */
+    /** Returns whether a changelog belongs to a windowed aggregation or join. Other changelogs are only compacted. */
     private static boolean hasWindows(Map<String, String> settings) {
         return settings.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "").contains(TopicConfig.CLEANUP_POLICY_DELETE);
     }

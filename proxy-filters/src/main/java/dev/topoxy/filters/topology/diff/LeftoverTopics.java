@@ -11,8 +11,9 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
 
 /**
- * Finds the internal topics that a new version of a topology needs, and that exist already although the running version
- * does not use them. Usually an earlier version has left them behind, and the new version would pick up its records.
+ * Finds the internal topics that a new version of a topology needs, and that already exist although the running version
+ * does not use them. Usually an earlier version has left these topics behind, and the new version would read the old
+ * records in them.
  */
 public final class LeftoverTopics {
 
@@ -39,7 +40,7 @@ public final class LeftoverTopics {
     /**
      * Returns the consequence of using topics again, or empty if there is none.
      *
-     * @param empty whether these topics are empty; those that could not be checked are omitted
+     * @param empty whether each leftover topic is empty; topics that could not be checked are omitted
      */
     public static Optional<Consequence> reuse(Set<String> leftover, Map<String, Boolean> empty) {
         List<String> filled = leftover.stream()

@@ -8,14 +8,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Gives the nodes of two topologies labels by which {@link NodeMatcher} recognizes them although their generated
- * numbers have changed. Two nodes have the same label at level n if their neighborhoods look the same up to a distance
- * of n edges. This is color refinement, also known as the Weisfeiler-Lehman algorithm. The time for a level is linear
- * in the number of edges.
+ * Labels the nodes of two topologies, so that {@link NodeMatcher} can recognize a node even if the number in its
+ * generated name has changed. Each node has one label for each level. Two nodes have the same label at level n if their
+ * neighborhoods look the same up to a distance of n edges. This is color refinement, also known as the
+ * Weisfeiler-Lehman algorithm. The time for a level is linear in the number of edges.
  */
 final class NodeLabels {
 
-    /** Enough to distinguish most nodes. {@link NodeMatcher} finds the others from their matched neighbors. */
+    /**
+     * The deepest level, which distinguishes most nodes. {@link NodeMatcher} matches the rest through their neighbors.
+     */
     private static final int MAX_LEVEL = 24;
 
     private final List<int[]> beforeLevels = new ArrayList<>();

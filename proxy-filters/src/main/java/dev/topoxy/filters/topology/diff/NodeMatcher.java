@@ -13,18 +13,19 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out which node of a new topology corresponds to which node of the old one. Names are not enough for that,
- * because Kafka Streams numbers operators in the order of the program, so a new operator renames all later ones.
+ * Finds out which node of a new topology corresponds to which node of the old one. Names alone are not enough. Kafka
+ * Streams numbers operators in program order, so a new operator renames all later operators.
  *
  * <p>Each node gets at most one partner, and a pair is never undone. The strongest evidence therefore comes first:
  *
  * <ol>
  *   <li>Nodes that the application has named are paired by name.
- *   <li>Nodes with the same neighborhood ({@link NodeLabels}) are paired if there is only one in each topology,
- *       starting with the largest neighborhood.
- *   <li>Nodes that share their neighborhood with others are paired in the order of their generated numbers.
+ *   <li>Nodes with the same neighborhood ({@link NodeLabels}) are paired if each topology has only one node with that
+ *       neighborhood. Larger neighborhoods are compared first.
+ *   <li>If several nodes have the same neighborhood, they are paired in the order of their generated numbers.
  *   <li>Neighbors of paired nodes are paired if their names only differ in generated numbers.
- *   <li>A last remaining neighbor of its kind is taken as renamed, unless both names are generated.
+ *   <li>If two paired nodes each have exactly one unpaired neighbor of a kind (source, processor or sink), these
+ *       neighbors are paired as a renamed node. This rule does not apply if both neighbors have generated names.
  * </ol>
  *
  * <p>For example, a filter is inserted between a source and {@code KSTREAM-AGGREGATE-0000000002}, which becomes
@@ -52,7 +53,7 @@ final class NodeMatcher {
         toAfter = new Vertex[before.vertices.size()];
         toBefore = new Vertex[after.vertices.size()];
         if (before == after) {
-            // Otherwise nodes with equal names or neighborhoods could be mixed up.
+            // Pair each node with itself. The rules below could mix up nodes with equal names or neighborhoods.
             pairInOrder(before.vertices, after.vertices);
             return;
         }
@@ -114,7 +115,10 @@ final class NodeMatcher {
         });
     }
 
-    /** Skips nodes without topics and stores at level 0, because their role alone does not identify them. */
+    /**
+     * Returns the nodes that have no partner yet. At level 0, omits nodes without topics and stores, because the type
+     * of operator alone does not identify a node.
+     */
     private static List<Vertex> unmatched(List<Vertex> vertices, @Nullable Vertex[] matches, int level) {
         return vertices.stream()
                 .filter(vertex -> matches[vertex.index] == null)
@@ -172,7 +176,10 @@ final class NodeMatcher {
         });
     }
 
-    /** Generated names that differ in more than their numbers belong to different operators. */
+    /**
+     * Returns false if both names are generated. Generated names that differ in more than their numbers belong to
+     * different operators.
+     */
     private static boolean mayBeRenamed(Vertex vertex, Vertex other) {
         return !vertex.name.generated() || !other.name.generated();
     }

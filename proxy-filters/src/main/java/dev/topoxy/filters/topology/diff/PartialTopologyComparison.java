@@ -20,9 +20,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Compares two versions of an application that have no topology descriptions, so that only their subtopologies and
- * topics are known. It ignores output topics and the writers of topics, because the proxy only learns these over time,
- * and a difference need not be a change.
+ * Compares two versions of an application for which no topology descriptions exist, so that only their subtopologies
+ * and topics are known. The comparison ignores output topics, and which subtopology writes a topic. The proxy only
+ * learns those facts gradually from the traffic, so a difference in them does not prove a change.
  */
 public final class PartialTopologyComparison {
 
@@ -73,7 +73,10 @@ public final class PartialTopologyComparison {
         return NO_NAMES;
     }
 
-    /** Pairs the generated names of each kind of operator in their order. */
+    /**
+     * Compares two lists of names. Generated names of the same kind of operator are paired in the order of their
+     * numbers.
+     */
     private static NameChanges changes(List<String> before, List<String> after) {
         Map<String, List<String>> newByRole = byRole(after);
         Map<String, String> matches = new HashMap<>();

@@ -15,16 +15,16 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 
 /**
- * Tells whether records reach a node, such as the writer of a store, by the same paths in two versions of a topology.
- * If they do not, the store may get other keys than it contains.
+ * Tells whether records reach a node, such as the writer of a state store, by the same paths in two versions of a
+ * topology. If the paths differ, the store's new records may have different keys than its existing entries.
  *
- * <p>A path leads from an input topic to the node. It is reduced to the steps that decide about the keys and the
- * meaning of records: key changes, repartition topics and stores. Other operators and the names of nodes are left out.
- * Paths are compared by a fingerprint, because their number can grow exponentially.
+ * <p>A path leads from an input topic to the node. Only the steps that determine the keys and the meaning of records
+ * count: key changes, repartition topics and stores. Other operators and the names of nodes are ignored. The paths are
+ * compared by a hash, called their fingerprint, because the number of paths can grow exponentially.
  *
- * <p>For example, a count of the topic {@code orders} after {@code groupByKey} has a path without steps. A new filter,
- * and the new generated numbers that it causes, leave the fingerprint as it is. With {@code groupBy} instead, the path
- * has a key change and a repartition topic, and the fingerprint differs.
+ * <p>For example, a count of the topic {@code orders} after {@code groupByKey} has a path without steps. Adding a
+ * filter does not change the fingerprint, although it renumbers the generated names. With {@code groupBy} instead, the
+ * path has a key change and a repartition topic, and the fingerprint differs.
  */
 final class RecordPaths {
 
@@ -34,18 +34,22 @@ final class RecordPaths {
         STORE
     }
 
-    /** The fingerprint of a path that starts at none of the common inputs. */
+    /** The fingerprint of a path that does not start at an input topic that both versions read. */
     private static final long NONE = 0;
 
     private final TopologyGraph graph;
     private final Map<String, Long> commonInputs;
     private final Map<Vertex, Step> steps = new HashMap<>();
 
-    /** The fingerprints of the paths that end with a step. Steps in or after a loop of topics have none. */
+    /**
+     * For each step, the fingerprint of the paths that end with it. A step has no fingerprint if it is in or after a
+     * cycle, in which the application reads its own output.
+     */
     private final Map<Vertex, Long> fingerprints = new HashMap<>();
 
     /**
-     * @param matchOf the same node in the other version. If only one of the two has a name, the other shows what it does.
+     * @param matchOf returns the same node in the other version. If the application has named the node in only one
+     *     version, the generated name in the other version reveals the operator.
      * @param commonInputs the topics that both versions read, in the same order for both. Other topics are ignored.
      */
     RecordPaths(
@@ -70,7 +74,7 @@ final class RecordPaths {
         fingerprintSteps();
     }
 
-    /** Visits each node after those that feed it. */
+    /** Computes the fingerprints of the steps. Visits each node after all nodes that send records to it. */
     private void fingerprintSteps() {
         int[] waiting = new int[graph.vertices.size()];
         Deque<Vertex> ready = new ArrayDeque<>();

@@ -6,8 +6,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Names the edit of a topology that has shifted the numbers in generated names, such as a new filter, for use in
- * messages. In Kafka Streams, each operator takes a number, even if the application has named it.
+ * Works out which edit of a topology has shifted the numbers in generated names, and words it for messages to users. An
+ * example of such an edit is a new filter. In Kafka Streams, each operator uses up a number, even if the application
+ * has named the operator.
  */
 final class Renumbering {
 
@@ -33,7 +34,10 @@ final class Renumbering {
         return "Replacing operators";
     }
 
-    /** Returns the nodes that only this graph has, except those that are numbered after all common ones. */
+    /**
+     * Returns the nodes that only this graph has. Omits nodes that are numbered after all nodes that both graphs have,
+     * because those nodes shift no numbers.
+     */
     private static List<Vertex> unmatched(TopologyGraph graph, Function<Vertex, Optional<Vertex>> matchOf) {
         long last = graph.vertices.stream()
                 .filter(vertex -> matchOf.apply(vertex).isPresent())

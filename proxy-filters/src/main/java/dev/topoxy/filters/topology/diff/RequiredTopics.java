@@ -27,11 +27,11 @@ public final class RequiredTopics {
     private final Map<String, Integer> partitions;
 
     /**
-     * Creates the topics of a new version.
+     * Prepares the check of a new version's topics.
      *
      * @param joining the topology in the join request of a member with the new version
-     * @param partitions the partition counts of {@link #names(Topology)}. The number is 0 if a topic does not
-     *     exist. Topics with an unknown number are omitted.
+     * @param partitions the partition counts of the topics that {@link #names(Topology)} returns. The count is 0 if a
+     *     topic does not exist. Topics with an unknown count are omitted.
      */
     public RequiredTopics(Topology joining, Map<String, Integer> partitions) {
         this.joining = joining;
@@ -76,7 +76,10 @@ public final class RequiredTopics {
         return blockers;
     }
 
-    /** Compares the input topics of a join. The broker adapts repartition topics to them. */
+    /**
+     * Checks that the source topics of a join have equal partition counts. Repartition topics need no check, because
+     * the broker gives them the count of the source topics.
+     */
     private Optional<Consequence> compareJoined(Subtopology subtopology, CopartitionGroup group) {
         List<String> inputs = subtopology.sourceTopics();
         Map<String, Integer> joined = new TreeMap<>();
@@ -111,9 +114,9 @@ public final class RequiredTopics {
     }
 
     /**
-     * Returns the partition counts that the broker requires for internal topics. The number is 0 if it is uncertain.
-     * That is the case for repartition topics before and after a join, because the broker aligns the partition counts
-     * of joined topics.
+     * Returns the partition counts that the broker requires for internal topics. A count is 0 if it cannot be
+     * predicted. That is the case for repartition topics before and after a join, because the broker aligns the
+     * partition counts of joined topics.
      */
     private Map<String, Integer> neededPartitions() {
         Map<String, Integer> needed = new HashMap<>();
@@ -125,7 +128,8 @@ public final class RequiredTopics {
             }
         }
         for (Subtopology writer : joining.subtopologies()) {
-            // Among several inputs, the broker ignores repartition topics whose numbers it derives later.
+            // If a subtopology has several inputs, the broker ignores those repartition topics whose partition counts
+            // it has not derived yet, so the result cannot be predicted.
             boolean isCertain = writer.copartitionGroups().isEmpty()
                     && (writer.repartitionSourceTopics().isEmpty()
                             || inputs(writer).count() == 1);
@@ -142,7 +146,7 @@ public final class RequiredTopics {
     /**
      * Returns the largest number of partitions of the topics that a subtopology reads, or 0 if one of them is unknown.
      *
-     * @param needed the numbers of repartition topics that do not exist yet
+     * @param needed the partition counts of repartition topics that do not exist yet
      */
     private int largestInput(Subtopology subtopology, Map<String, Integer> needed) {
         IntSummaryStatistics inputs = inputs(subtopology)

@@ -12,11 +12,15 @@ import java.util.regex.Pattern;
  */
 final class ShortName {
 
-    /** Matches the role of a generated name. The groups are the operation and the rest of the name. */
+    /**
+     * Matches a generated name whose number is replaced by {@code #}. The groups capture the operation and the suffix.
+     */
     private static final Pattern OPERATION = Pattern.compile(
             "(?:COGROUPKSTREAM-|KSTREAM-|KTABLE-)?([a-zA-Z0-9._-]{1,249}?)(?:-?STATE-STORE)?-#([a-z-]{0,50})");
 
-    /** The methods of the DSL whose operations are not simply their names in upper case. */
+    /**
+     * The DSL method for each operation in a generated name, where the method is not just the operation in lower case.
+     */
     private static final Map<String, String> METHODS = Map.ofEntries(
             Map.entry("MAPVALUES", "mapValues"),
             Map.entry("FLATMAP", "flatMap"),
@@ -58,7 +62,7 @@ final class ShortName {
 
     private static String operation(Matcher parts) {
         String operation = parts.group(1);
-        // The store of a table starts with the name of its topic.
+        // The name of a table's store starts with the name of its topic, which is returned unchanged.
         return parts.start(1) == 0
                 ? operation
                 : METHODS.getOrDefault(

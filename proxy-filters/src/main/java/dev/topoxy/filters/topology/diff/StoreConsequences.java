@@ -15,8 +15,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Derives what a new version of a topology does to each state store that is not global: whether it keeps its contents,
- * starts empty, is removed, or restores the data of another store.
+ * Works out what a new version of a topology does to each state store that is not global. A store may keep its
+ * contents, start empty, be removed, or be restored with the data of a different store.
  */
 final class StoreConsequences {
 
@@ -94,7 +94,7 @@ final class StoreConsequences {
         addReusedNames();
         addChanges(stores);
         consequences.addAll(StoreInputComparison.compare(before, after, nodes, kept));
-        // The settings of a changelog do not matter if it belongs to another store.
+        // Ignore the changelog settings of a store whose name passes to a different store. That is reported already.
         new InternalTopicComparison(applicationId, topics)
                 .consequences().stream()
                         .filter(each -> each.stores().stream().noneMatch(this::isReused))

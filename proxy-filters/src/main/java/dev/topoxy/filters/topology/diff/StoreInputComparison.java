@@ -15,13 +15,13 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Checks whether a state store that keeps its name in a new topology is still filled with the same kind of records. It
- * compares the store's input topics, the key changes on the way to it, and the operator that writes it. If one of these
- * differs, the store may mix old and new entries.
+ * Checks whether a state store that keeps its name in a new topology is still filled with the same kind of records. The
+ * check compares the store's input topics, the key changes on the way to the store, and the operator that writes the
+ * store. If any of these differs, the store may mix old and new entries.
  */
 final class StoreInputComparison {
 
-    /** Limits the time, which is quadratic at worst. Topologies with about 5,000 nodes stay below it. */
+    /** Limits the time of the comparison, which is quadratic at worst. About 5,000 nodes stay below the limit. */
     private static final long MAX_WORK = 100_000_000;
 
     private final TopologyGraph before;
@@ -56,7 +56,9 @@ final class StoreInputComparison {
                 .toList();
     }
 
-    /** Returns an upper bound: each store and each node may need a search of the whole graph. */
+    /**
+     * Returns an upper bound for the comparison's steps. Each store and each node may need a search of the whole graph.
+     */
     private static long work(TopologyGraph graph, Set<String> stores) {
         long size = graph.vertices.stream()
                 .mapToLong(vertex -> 1L + vertex.successors.size() + vertex.topics.size())
@@ -71,7 +73,8 @@ final class StoreInputComparison {
         Set<String> newInputs = after.inputs(newWriters);
         boolean sameWay = pathsBefore.of(oldWriters) == pathsAfter.of(newWriters);
         boolean losesInputs = !newInputs.containsAll(oldInputs);
-        // A topic that is new to the application is read from its start. Others continue at their committed offsets.
+        // A topic that is new to the application is read from its beginning. A topic that the application already reads
+        // continues at its committed offsets, so the store would miss the earlier records.
         boolean missesRecords =
                 newInputs.stream().anyMatch(topic -> !oldInputs.contains(topic) && runningInputs.contains(topic));
         if (missesRecords || (losesInputs && (!sameWay || Collections.disjoint(oldInputs, newInputs)))) {
@@ -100,7 +103,10 @@ final class StoreInputComparison {
                 : Optional.empty();
     }
 
-    /** Returns the processors with names that feed a store in one graph, and are elsewhere in the other. */
+    /**
+     * Returns the explicitly named processors that feed a store in one graph, and exist in the other graph without
+     * feeding that store.
+     */
     private static Set<String> movedAway(
             TopologyGraph graph,
             List<Vertex> writers,
@@ -116,7 +122,7 @@ final class StoreInputComparison {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Returns the operations of the DSL that generated names show. */
+    /** Returns the DSL operations, such as "reduce", that the generated names of a store's writers reveal. */
     private static Set<String> operators(List<Vertex> writers) {
         return writers.stream()
                 .filter(DslOperators::hasKnownContents)

@@ -46,7 +46,7 @@ final class TopologyGraph {
         final List<Vertex> successors = new ArrayList<>();
         final List<Vertex> predecessors = new ArrayList<>();
 
-        /** The other ends of the topics that the application both writes and reads: sinks of a source, or vice versa. */
+        /** For a source, the sinks that write to its topics. For a sink, the source that reads its topic. */
         private final List<Vertex> acrossTopics = new ArrayList<>();
 
         /** Names of successors that do not exist in the subtopology. */
@@ -162,8 +162,8 @@ final class TopologyGraph {
     }
 
     /**
-     * Returns whether a store or topic with a generated name gets its records from different topics than in another
-     * graph. The name then belongs to another operator, which has the same number by chance.
+     * Returns whether a store or topic with a generated name gets its records from entirely different input topics than
+     * in the other graph. The name then belongs to a different operator, which happens to have the same number.
      */
     boolean belongsToAnotherOperator(String name, Function<Vertex, Set<String>> namesOf, TopologyGraph other) {
         Predicate<Vertex> uses = vertex -> namesOf.apply(vertex).contains(name);
@@ -178,7 +178,10 @@ final class TopologyGraph {
         return !inputs.isEmpty() && !otherInputs.isEmpty() && Collections.disjoint(inputs, otherInputs);
     }
 
-    /** Returns the input topics whose records reach some vertices, also through topics that the application writes. */
+    /**
+     * Returns the input topics whose records reach the given vertices, directly or through topics that the application
+     * writes and reads again.
+     */
     Set<String> inputs(Collection<Vertex> ends) {
         Set<String> inputs = new TreeSet<>();
         for (Vertex vertex : reach(ends, this::upstream)) {
@@ -213,7 +216,7 @@ final class TopologyGraph {
         return vertex.kind == NodeKind.SINK ? vertex.acrossTopics : vertex.successors;
     }
 
-    /** Returns some vertices, and all that can be reached from them. */
+    /** Returns the start vertices, and all vertices that can be reached from them. */
     List<Vertex> reach(Collection<Vertex> starts, Function<Vertex, List<Vertex>> neighbors) {
         List<Vertex> reached = new ArrayList<>();
         BitSet visited = new BitSet(vertices.size());

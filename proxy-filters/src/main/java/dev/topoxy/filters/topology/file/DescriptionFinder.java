@@ -9,9 +9,9 @@ import java.util.regex.Pattern;
 
 /**
  * Finds the output of {@code Topology#describe()} among the lines of a file, which may be an application's log. A
- * description reaches from its first {@code Sub-topology:} heading to the arrows of its last node, and any line in
- * between that is not understood is an error. The lines may have a prefix such as a timestamp, if only the digits in it
- * vary.
+ * description starts at its first {@code Sub-topology:} heading, and ends with the {@code -->} and {@code <--} lines of
+ * its last node. Any line in between that cannot be parsed is an error. The lines may have a common prefix such as a
+ * timestamp, as long as the prefixes differ only in their digits.
  */
 final class DescriptionFinder {
 
@@ -19,7 +19,10 @@ final class DescriptionFinder {
     private static final Pattern SPACES = Pattern.compile("\\s++");
     private static final Pattern NUMBER = Pattern.compile("\\d++");
 
-    /** A line that starts like one of these was cut off or damaged, or stands for omitted lines. */
+    /**
+     * A line after a description that starts like one of these texts is not a log line. It is a cut-off or damaged part
+     * of the description, or stands for omitted lines.
+     */
     private static final List<String> CONTINUATIONS =
             List.of("Sub-topology:", "Source:", "Processor:", "Sink:", "...", "\u2026");
 
@@ -44,7 +47,7 @@ final class DescriptionFinder {
         return descriptions;
     }
 
-    /** Returns the statements between two titles. */
+    /** Returns the statements in one section of the file. A section ends at the next title, such as "Topologies:". */
     private static List<Statement> statements(List<Line> section) throws TopologyFormatException {
         List<Line> certain =
                 section.stream().filter(line -> Statement.isIn(line.text())).toList();
@@ -60,7 +63,8 @@ final class DescriptionFinder {
         if (statements.isEmpty()) {
             throw notUnderstood(first);
         }
-        // A logger writes its prefix before the first line only.
+        // Take the common prefix from the second line, because a logger writes its own prefix before the first line
+        // only.
         String margin = certain.size() > 1 ? shape(prefix(certain.get(1))) : "";
         int last = section.lastIndexOf(certain.get(certain.size() - 1));
         for (int i = section.indexOf(first) + 1; i < section.size(); i++) {
@@ -96,7 +100,10 @@ final class DescriptionFinder {
         return NUMBER.matcher(SPACES.matcher(text).replaceAll("")).replaceAll("0");
     }
 
-    /** Returns whether the line after a description looks like more of it, and not like the next line of a log. */
+    /**
+     * Returns whether the line after a description looks like a damaged part of the description, and not like a log
+     * line.
+     */
     private static boolean isDamaged(Line line, String margin) {
         String shape = shape(line.text());
         if (!shape.startsWith(margin)) {

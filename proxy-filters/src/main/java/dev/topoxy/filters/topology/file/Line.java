@@ -5,7 +5,8 @@ import dev.topoxy.core.log.LogText;
 /**
  * One line of a file with a topology, and its line number for error messages.
  *
- * @param number the number of the line in the file; all lines of a JSON string have the same
+ * @param number the number of the line in the file; all lines that were unpacked from one JSON string have the same
+ *     number
  */
 record Line(int number, String text) {
 

@@ -69,8 +69,8 @@ final class NodeText {
     }
 
     /**
-     * Returns the topics or the pattern of a source. Both may or may not be in brackets: Kafka 2.0 prints the topic of
-     * a global store without, and a pattern can start and end with a character class.
+     * Returns the topics or the pattern of a source. Brackets alone do not tell the two apart: Kafka 2.0 prints the
+     * topic of a global store without brackets, and a pattern can start and end with a character class.
      */
     private Set<String> sourceTopics(String value, boolean isGlobal) throws TopologyFormatException {
         boolean isList = LIST.matcher(value).matches();
@@ -84,7 +84,10 @@ final class NodeText {
         return Set.of(TopicPatterns.asTopic(value));
     }
 
-    /** Tells a pattern from a list or a line that has lost a part. */
+    /**
+     * Returns whether the brackets and parentheses are balanced. If they are not, the value is a damaged line, not a
+     * pattern.
+     */
     private static boolean isBalanced(String value) {
         return count(value, '[') == count(value, ']') && count(value, '(') == count(value, ')');
     }
@@ -100,7 +103,10 @@ final class NodeText {
         return new TreeSet<>(elements(value));
     }
 
-    /** Returns the topic of a sink. Kafka 2.0 and {@code topoxy describe} print null if an extractor chooses it. */
+    /**
+     * Returns the topic of a sink, or empty if a {@code TopicNameExtractor} chooses the topic. Kafka 2.0 and
+     * {@code topoxy describe} print "null" for such a sink.
+     */
     private Optional<String> sinkTopic() throws TopologyFormatException {
         Optional<String> topic = definition.value().filter(value -> !value.equals("null"));
         if (topic.isPresent() && !TOPIC.matcher(topic.get()).matches()) {
@@ -114,7 +120,9 @@ final class NodeText {
         return content.isBlank() ? List.of() : split(content);
     }
 
-    /** Splits a text at commas. Streamiz prints no space after them. */
+    /**
+     * Splits a text at commas. The space after a comma is optional, because Streamiz (Kafka Streams for .NET) omits it.
+     */
     static List<String> split(String names) {
         return Arrays.stream(names.split(",", -1)).map(String::strip).toList();
     }

@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 
 /**
  * Recovers the lines of {@code Topology#describe()} from a file in which they are wrapped in JSON. HTTP endpoints and
- * structured logs put a whole description into one JSON string, and container logs put each line into its own. Other
- * lines are kept.
+ * structured logs put a whole description into one JSON string. Container logs put each line into a JSON string of its
+ * own. Lines of the file that are not wrapped in JSON are kept.
  */
 final class PrintedLines {
 
@@ -22,7 +22,7 @@ final class PrintedLines {
     private static final Pattern INVISIBLE = Pattern.compile("\\e\\[[0-9;]*+[A-Za-z]|\u200B");
     private static final Pattern SPACE = Pattern.compile("[\\h&&[^ ]]");
 
-    /** A container log can contain a JSON log. */
+    /** The most levels of JSON strings to unpack. A container log can wrap a log that is itself JSON. */
     private static final int MAX_DEPTH = 2;
 
     private static final ObjectMapper MAPPER = new ObjectMapper();
@@ -31,7 +31,10 @@ final class PrintedLines {
 
     private PrintedLines() {}
 
-    /** Returns the lines that are not blank, without colors and with plain spaces. */
+    /**
+     * Returns the lines that are not blank. Removes ANSI color codes, and replaces tabs and special spaces with plain
+     * spaces.
+     */
     static List<Line> of(String content) throws TopologyFormatException {
         PrintedLines printed = new PrintedLines();
         int number = 0;

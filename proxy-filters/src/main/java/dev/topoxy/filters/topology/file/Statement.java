@@ -9,11 +9,15 @@ import java.util.regex.Pattern;
 
 /**
  * One element in the output of {@code Topology#describe()}: the heading of a subtopology, the definition of a node, or
- * an arrow to other nodes. Each starts with a keyword, and Kafka Streams prints each on its own line.
+ * an arrow ({@code -->} or {@code <--}) to other nodes. Each statement starts with a keyword, and Kafka Streams prints
+ * each statement on its own line.
  */
 sealed interface Statement {
 
-    /** The start of any statement. The name of a logger, such as {@code com.example.Processor:}, is none. */
+    /**
+     * Matches the start of any statement. Does not match the end of a logger name, such as
+     * {@code com.example.Processor:}.
+     */
     Pattern KEYWORD = Pattern.compile("(?<![\\w.-])(?:Sub-topology|Source|Processor|Sink)\\s*+:|-->|<--");
 
     Line line();
@@ -43,7 +47,10 @@ sealed interface Statement {
 
         static final Pattern PROPERTY = Pattern.compile("\\(\\s*+(topics|stores|topic|extractor\\s++class)\\s*+:");
 
-        /** Kafka 1.0 prints global stores in a form that is not supported, and must not be taken for a log line. */
+        /**
+         * Matches the start of a definition. Includes Kafka 1.0's unsupported {@code GlobalStore:}, so that such a line
+         * causes an error instead of being skipped as a log line.
+         */
         private static final Pattern START = Pattern.compile("\\b(?:Source|Processor|Sink|GlobalStore)\\s*+:");
 
         private static final Pattern FORM =
@@ -68,14 +75,17 @@ sealed interface Statement {
         }
     }
 
-    /** The successors or the predecessors of the node before it. */
+    /** A line that lists the successors or the predecessors of the node that was defined last. */
     record Arrow(Line line, String direction, String names) implements Statement {
 
         static final String SUCCESSORS = "-->";
         static final String PREDECESSORS = "<--";
     }
 
-    /** Returns whether a text contains a heading or a node. Unlike arrows, these do not occur in other log lines. */
+    /**
+     * Returns whether a text contains a heading or a node definition. Arrows do not count, because they also occur in
+     * unrelated log lines.
+     */
     static boolean isIn(String text) {
         Matcher node = Definition.START.matcher(text);
         return Heading.START.matcher(text).find()
@@ -83,14 +93,15 @@ sealed interface Statement {
     }
 
     /**
-     * Parses the end of a line. It has several statements in Kafka 1.0, and in logs that replace line breaks.
+     * Parses a line from the given index to its end. One line can contain several statements in the output of Kafka
+     * 1.0, and in logs that replace line breaks.
      *
      * @param start the index of the first keyword
      * @return the statements, or none if any part is not understood
      */
     static List<Statement> parse(Line line, int start) {
         String text = line.text().substring(start).strip();
-        // The whole line comes first, because names can contain keywords.
+        // First try to parse the whole text as one statement, because names can contain keywords.
         Optional<Statement> whole = parseOne(line, text);
         if (whole.isPresent()) {
             return List.of(whole.get());

@@ -14,9 +14,9 @@ import java.util.TreeSet;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Node;
 
 /**
- * One subtopology or global store in the output of {@code Topology#describe()}. It collects the nodes and checks their
- * edges. The output lists each edge twice, with {@code -->} and with {@code <--}. Both must agree, which reveals most
- * missing or damaged lines.
+ * One subtopology or global store in the output of {@code Topology#describe()}. This class collects the nodes and
+ * checks their edges. The output lists each edge twice, once with {@code -->} and once with {@code <--}. Checking that
+ * the two lists agree reveals most missing or damaged lines.
  */
 final class SubtopologyText {
 
@@ -25,7 +25,10 @@ final class SubtopologyText {
     private final Heading heading;
     private final List<NodeText> nodes = new ArrayList<>();
 
-    /** The names of the nodes, by their parts between commas. The Processor API allows commas in names. */
+    /**
+     * The node names, keyed by the name split at its commas. The Processor API allows commas in names, so a list of
+     * names cannot simply be split.
+     */
     private final Map<List<String>, String> names = new HashMap<>();
 
     private int mostParts;
@@ -53,7 +56,7 @@ final class SubtopologyText {
         nodes.get(nodes.size() - 1).add(arrow);
     }
 
-    /** Returns the nodes sorted by name, as clients push them. */
+    /** Returns the nodes sorted by name, which is the order in the descriptions that clients send. */
     List<Node> nodes() throws TopologyFormatException {
         if (nodes.isEmpty()) {
             throw heading.line().error("has no nodes: the file is cut off or damaged");
@@ -96,7 +99,7 @@ final class SubtopologyText {
         }
     }
 
-    /** Returns the nodes that an arrow names. The longest name wins. */
+    /** Returns the nodes that an arrow names. If commas in names make the list ambiguous, the longest name wins. */
     private Set<String> resolve(Arrow arrow) throws TopologyFormatException {
         List<String> parts = NodeText.split(arrow.names());
         if (arrow.names().equals(NO_NODES) && !names.containsKey(parts)) {

@@ -13,12 +13,14 @@ import java.nio.charset.Charset;
  */
 final class TextEncoding {
 
-    /** Stands for bytes that are not valid. They are harmless in the log lines around a description. */
+    /**
+     * The character that replaces bytes that cannot be decoded. It is harmless in the log lines around a description.
+     */
     static final char INVALID = '\uFFFD';
 
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
-    /** Every topology contains this, as text and as JSON. */
+    /** Text that occurs in every topology, in both the text format and JSON. Its bytes reveal the encoding. */
     private static final String WORD = "topolog";
 
     private static final String WIDE_WORD = "t\0o\0p\0o\0l\0o\0g";
@@ -26,7 +28,7 @@ final class TextEncoding {
     private TextEncoding() {}
 
     static String decode(byte[] content) throws TopologyFormatException {
-        // Files that were appended to each other have several marks.
+        // A file that was concatenated from several files can have several byte order marks.
         return new String(content, charset(content)).replace(BYTE_ORDER_MARK, "");
     }
 

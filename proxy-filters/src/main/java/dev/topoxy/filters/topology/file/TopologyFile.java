@@ -19,12 +19,12 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
  * A topology that was read from a file or an HTTP response. It may be the text of {@code Topology#describe()} or the
  * JSON of Topoxy's API, and the format is detected from the content.
  *
- * @param written the topology with the names in the file
+ * @param written the topology with the names exactly as the file has them
  * @param isText whether the file contains the output of {@code Topology#describe()}
  */
 public record TopologyFile(StreamsGroupTopologyDescription written, boolean isText) {
 
-    /** The lines of a file must fit into the default heap. */
+    /** The size limit of a file, which ensures that all its lines fit into a heap of the default size. */
     private static final int MAX_MEGABYTES = 4;
 
     /** The size of the largest file. */
@@ -58,8 +58,8 @@ public record TopologyFile(StreamsGroupTopologyDescription written, boolean isTe
     }
 
     /**
-     * Returns the description that a running application has. The output of {@code Topology#describe()} lacks the
-     * application id in the names of internal topics, so it is added.
+     * Returns the description as a running application would send it. Adds the application id to the names of internal
+     * topics, because the output of {@code Topology#describe()} omits that prefix.
      *
      * @param isComplete returns whether the name of an internal topic in the file already has the application id
      */

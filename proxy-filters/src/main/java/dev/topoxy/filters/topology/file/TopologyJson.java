@@ -70,7 +70,10 @@ final class TopologyJson {
 
     private TopologyJson() {}
 
-    /** Returns whether a text is meant to be this JSON, and is not other JSON that contains a description as text. */
+    /**
+     * Returns whether a text should be parsed as Topoxy's JSON. Returns false for other JSON that contains the output
+     * of {@code Topology#describe()} in a string.
+     */
     static boolean recognizes(String content) {
         boolean hasMark = MARK.matcher(content).find();
         return content.stripLeading().startsWith("{")

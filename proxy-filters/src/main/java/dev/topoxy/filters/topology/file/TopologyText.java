@@ -23,12 +23,12 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 
 /**
- * Parses the output of {@code Topology#describe()}, and the same format from {@code topoxy describe} and Streamiz. It
- * rejects a text that is visibly incomplete, because a comparison of topologies could miss a loss of state in the
- * missing part.
+ * Parses the output of {@code Topology#describe()}. The command {@code topoxy describe} and Streamiz (Kafka Streams for
+ * .NET) print the same format. The parser rejects a text that is visibly incomplete, because a comparison of topologies
+ * could overlook a loss of state in the missing part.
  *
- * <p>A text that was cut off between two independent subtopologies looks complete. A pattern that looks like a topic
- * name, such as {@code orders.v1}, is read as that topic.
+ * <p>The parser has two limits. It cannot detect that a text was cut off between two independent subtopologies. And it
+ * reads a pattern that looks like a topic name, such as {@code orders.v1}, as that topic.
  */
 final class TopologyText {
 
@@ -40,7 +40,10 @@ final class TopologyText {
 
     private TopologyText() {}
 
-    /** Parses a text with one topology. It may be there several times, as in the log of a restarted application. */
+    /**
+     * Parses a text with one topology. The same topology may occur several times, as in the log of a restarted
+     * application.
+     */
     static StreamsGroupTopologyDescription parse(String text) throws TopologyFormatException {
         List<List<Statement>> found = DescriptionFinder.find(PrintedLines.of(text));
         if (found.isEmpty()) {
@@ -110,8 +113,9 @@ final class TopologyText {
     }
 
     /**
-     * Fails if an id is repeated or left out. Subtopologies and global stores are numbered together from 0, but
-     * {@code topoxy describe} gives global stores other ids, which may be those of subtopologies.
+     * Fails if an id is repeated or left out. Kafka Streams numbers subtopologies and global stores together, from 0.
+     * But {@code topoxy describe} numbers global stores differently, so a global store may have the same id as a
+     * subtopology.
      */
     private void requireAllIds() throws TopologyFormatException {
         int previous = -1;
@@ -129,7 +133,10 @@ final class TopologyText {
         }
     }
 
-    /** Fails if a file ends between two subtopologies. Kafka Streams reads each repartition topic that it writes. */
+    /**
+     * Fails if a repartition topic is written but never read. Kafka Streams reads each repartition topic that it
+     * writes, so the file must have been cut off between two subtopologies.
+     */
     private void requireReadersOfRepartitionTopics(List<Subtopology> subtopologies) throws TopologyFormatException {
         Set<String> read = TopologyNames.sourceTopics(subtopologies);
         for (Subtopology subtopology : subtopologies) {
@@ -144,7 +151,10 @@ final class TopologyText {
         }
     }
 
-    /** Returns whether Kafka Streams has added a sink. An application can also name an output "a-repartition". */
+    /**
+     * Returns whether Kafka Streams has added this sink for a repartition topic. The topic name alone is not enough,
+     * because an application can name its own output topic "a-repartition".
+     */
     private static boolean isRepartitioning(Sink sink, Subtopology subtopology) {
         String topic = sink.topic().orElse("");
         GeneratedName name = GeneratedName.of(sink.name());
