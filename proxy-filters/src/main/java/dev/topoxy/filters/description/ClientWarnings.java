@@ -10,8 +10,8 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs warnings about single clients. The log is rate-limited, because clients can trigger these warnings at will.
- * Thread-safe.
+ * Logs warnings about the requests of individual clients. The log is rate-limited, because clients can trigger these
+ * warnings at will. Thread-safe.
  */
 final class ClientWarnings {
 

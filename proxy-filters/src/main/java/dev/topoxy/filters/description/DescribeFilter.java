@@ -26,16 +26,17 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
- * Supports StreamsGroupDescribe v1 for brokers that only support v0, and adds the topology descriptions that the plugin
- * has stored. The broker's other data about a group is not changed.
+ * Lets clients use StreamsGroupDescribe v1 with brokers that only support v0, and adds the stored topology description
+ * of each group to the response. The descriptions come from the proxy's description store or plugin. The rest of the
+ * broker's data about a group is not changed.
  */
 final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, StreamsGroupDescribeResponseData> {
 
     private static final ClientWarnings LOG = new ClientWarnings(DescribeFilter.class);
 
     /**
-     * The time after which no further description is loaded. With the default timeout of the last load, the response then
-     * arrives within the 30 s that clients wait by default.
+     * How long the filter keeps starting to load descriptions for one response. Even if the last load runs into the
+     * default plugin timeout, the response arrives within the 30 s that clients wait by default.
      */
     private static final Duration MAX_LOADING = Duration.ofSeconds(15);
 
@@ -72,8 +73,9 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
                 return forward(request, call, apis);
             }
             return nativeSupport.server(call, request.groupIds().get(0)).thenCompose(server -> {
-                // A broker's plugin starts empty, and members push after their next heartbeat. Until then, the proxy's
-                // stored description is the right one. For clients that may not push, the server is unknown.
+                // Add the proxy's descriptions even if the broker has a plugin: that plugin starts empty, and members
+                // only push to it after their next heartbeat. Also ask the broker if it is unknown who serves
+                // descriptions, which is the case for clients that are not allowed to push.
                 request.setIncludeTopologyDescription(server != NativeSupport.Server.PROXY);
                 return forward(request, call, apis).thenCompose(response -> attachAfterPushes(response, call));
             });
@@ -94,8 +96,8 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
     }
 
     /**
-     * Describes the first half of the groups, and postpones the others. Used when there is too little memory for a
-     * response about all groups.
+     * Asks the broker about the first half of the groups, and returns a retriable error for the other half. Used when
+     * there is too little memory for a response about all groups.
      */
     private CompletableFuture<StreamsGroupDescribeResponseData> forwardHalf(
             StreamsGroupDescribeRequestData request, Call call, BrokerApis apis) {
@@ -113,7 +115,7 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
                 });
     }
 
-    /** Sets an error that clients retry. They retry only the groups that have this error. */
+    /** Gives the group a retriable error. Clients then repeat the request only for the groups with this error. */
     private static DescribedGroup postponed(DescribedGroup group, String reason) {
         return group.setErrorCode(Errors.COORDINATOR_LOAD_IN_PROGRESS.code())
                 .setErrorMessage(reason)
@@ -134,7 +136,8 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
                     .filter(DescribeFilter::isWithoutDescription)
                     .toList();
             Loading loading = new Loading(clusterId, call);
-            // Each future loads its groups one after another. More loads would only wait for a thread, and hold heap.
+            // Each future loads its groups one after another. More parallel loads than plugin threads would only wait
+            // for a thread, and hold heap meanwhile.
             int parallel = descriptions.settings().pluginThreads();
             CompletableFuture<?>[] attached = new CompletableFuture<?>[parallel];
             Arrays.fill(attached, CompletableFuture.completedFuture(null));
@@ -150,7 +153,7 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
         return group.errorCode() == Errors.NONE.code() && group.topologyDescriptionStatus() <= Status.NOT_STORED;
     }
 
-    /** Loads the descriptions for one response, for as long as there is time and heap. */
+    /** Loads the descriptions for one response, until the deadline has passed or the heap for the response is full. */
     private final class Loading {
         private final String clusterId;
         private final Call call;
@@ -195,7 +198,10 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
                     .thenApply(stored -> stored.map(found -> keep(found, version))));
         }
 
-        /** Runs on the thread that has loaded the description, because it may be large. */
+        /**
+         * Serializes a description and reserves heap for it. Runs on the thread that loaded the description, because a
+         * large description would hold up the event loop.
+         */
         private SerializedDescription keep(StreamsGroupTopologyDescription stored, short version) {
             SerializedDescription description = SerializedDescription.of(stored, version, authorizesTopics);
             if (!call.tryReserve(HeapSize.of(description))) {

@@ -2,11 +2,11 @@ package dev.topoxy.filters.description;
 
 /**
  * The values of the setting {@code describe.topics}, which says which clients may read a group's topology description.
- * A description reveals topic names.
+ * The setting exists because a description reveals topic names.
  */
 public enum DescribeTopics {
-    /** Clients that may describe the group, as in Kafka 4.4. */
+    /** Any client that may describe the group can read the description, as in Kafka 4.4. */
     GROUP,
-    /** Clients that may describe the group and every topic in the description. */
+    /** A client must be allowed to describe both the group and every topic in the description. */
     AUTHORIZED
 }

@@ -60,8 +60,9 @@ final class DescriptionUpdateFilter
     }
 
     /**
-     * Returns a future that completes when all pushes of this connection have ended. It never fails. A broker processes
-     * the requests of a connection in order, so a later request must see the results of these pushes.
+     * Returns a future that completes when all description pushes on this connection have ended. The future never
+     * fails. A later request waits for it in order to see the pushed descriptions, as it would with a broker, which
+     * processes the requests of a connection in order.
      */
     CompletableFuture<?> pendingPushes() {
         return pendingPushes;
@@ -102,7 +103,10 @@ final class DescriptionUpdateFilter
                 .thenApply(response -> outcomes.answeredByBroker(push, response, call));
     }
 
-    /** Converts the description and removes it from the request, which stays in the heap until the response is sent. */
+    /**
+     * Decodes the description and removes it from the request. This frees heap, because the request is kept until the
+     * response is sent.
+     */
     static StreamsGroupTopologyDescription detachDescription(StreamsGroupTopologyDescriptionUpdateRequestData request) {
         TopologyDescription pushed = request.topologyDescription();
         request.setTopologyDescription(new TopologyDescription());

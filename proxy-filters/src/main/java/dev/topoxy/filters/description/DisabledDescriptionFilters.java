@@ -17,9 +17,12 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The filters that answer KIP-1331 requests while topology descriptions are turned off. They respond like a broker that
- * supports the KIP but has no plugin. They advertise no additional API versions, so only clients that ignore
- * ApiVersions send these requests. Without the filters, an older broker would close the connections of such clients.
+ * Answers KIP-1331 requests while topology descriptions are turned off in the proxy. The responses are those of a
+ * broker that supports the KIP but has no description plugin.
+ *
+ * <p>The filters advertise no additional API versions, so they only answer clients that ignore the ApiVersions
+ * response. Without the filters, an older broker would close the connection when such a client sends a KIP-1331
+ * request.
  */
 public final class DisabledDescriptionFilters implements Feature {
 

@@ -14,17 +14,17 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Lets clients use StreamsGroupHeartbeat v1, which KIP-1331 needs, with brokers that only support v0. It converts
- * requests to v0 and responses to v1, so it must be the last filter of its API before the broker.
+ * Lets clients use StreamsGroupHeartbeat v1, which KIP-1331 needs, with brokers that only support v0. The filter
+ * converts requests to v0 and responses to v1, so it must be the last heartbeat filter before the broker.
  */
 final class HeartbeatFilter implements Filter<StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData> {
 
-    /** The value in responses of brokers that do not support the acceptable recovery lag. */
+    /** The acceptable recovery lag that is reported when the broker does not support that field. */
     private static final long NO_RECOVERY_LAG = -1;
 
     /**
-     * The default of a 4.4 broker. Older brokers return 0, which would make clients collect offsets for every
-     * heartbeat.
+     * The default task offset interval of a Kafka 4.4 broker. Older brokers return 0, which would make clients collect
+     * their task offsets for every heartbeat.
      */
     private static final int TASK_OFFSET_INTERVAL_MS = 60_000;
 
@@ -50,12 +50,12 @@ final class HeartbeatFilter implements Filter<StreamsGroupHeartbeatRequestData, 
         });
     }
 
-    /** Removes the fields that a client sends because v1 was advertised, and that brokers with only v0 reject. */
+    /** Removes the fields that v0 brokers reject. A client only sends these fields because the proxy advertised v1. */
     private static void toOlder(StreamsGroupHeartbeatRequestData request) {
         request.setTaskOffsets(null).setTaskEndOffsets(null);
-        // All releases reject a join with warm-up tasks.
+        // Leave a join (member epoch 0) unchanged, because every Kafka release rejects a join with warm-up tasks.
         if (request.memberEpoch() != 0 && request.warmupTasks() != null) {
-            // Not null, because these brokers require either all three kinds of tasks or none.
+            // Send an empty list, not null: v0 brokers require either all three kinds of tasks or none.
             request.setWarmupTasks(List.of());
         }
     }

@@ -9,11 +9,11 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * The request context that a plugin gets with a pushed topology description. It adds the pushing member and its
- * topology to the context of the client's request.
+ * The request context that a plugin gets with a pushed topology description. It extends the context of the client's
+ * request with the id and the topology of the member that sent the description.
  *
  * @param request the context of the request
- * @param memberId the member that pushed; empty if it is unknown
+ * @param memberId the member that sent the description; empty if the member is unknown
  * @param topology the topology that the member described
  */
 public record MemberContext(AuthorizableRequestContext request, String memberId, TopologyVersion topology)

@@ -2,10 +2,13 @@ package dev.topoxy.filters.description;
 
 /** How the proxy treats a broker that supports KIP-1331 (Kafka 4.4 and later). */
 public enum NativeMode {
-    /** Serves descriptions if the broker has no plugin. Changes nothing if it has one. The proxy asks the broker. */
+    /**
+     * The proxy serves topology descriptions only if the broker has no description plugin. The proxy probes the broker
+     * to find that out.
+     */
     AUTO,
-    /** Serves descriptions as if the broker did not support KIP-1331. */
+    /** The proxy serves topology descriptions as if the broker did not support KIP-1331. */
     ALWAYS_PROXY,
-    /** Changes nothing. */
+    /** The proxy leaves topology descriptions to the broker, whether or not the broker has a plugin. */
     NEVER
 }

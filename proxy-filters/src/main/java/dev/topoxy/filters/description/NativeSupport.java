@@ -13,10 +13,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines for one connection whether the proxy or the broker serves topology descriptions (KIP-1331). A broker that
- * supports the KIP advertises the same APIs with and without a description plugin. The proxy therefore probes it with a
- * pushed description that has no member id. A broker without a plugin responds with UNSUPPORTED_VERSION, and a broker
- * with a plugin with INVALID_REQUEST. Used only on the connection's event loop.
+ * Determines for one connection whether the proxy or the broker serves topology descriptions (KIP-1331). Used only on
+ * the connection's event loop.
+ *
+ * <p>A broker that supports the KIP advertises the same APIs with and without a description plugin. The proxy therefore
+ * probes the broker by sending it a description with an empty member id. A broker without a plugin responds with
+ * UNSUPPORTED_VERSION, and a broker with a plugin responds with INVALID_REQUEST.
  */
 public final class NativeSupport {
 
@@ -45,7 +47,7 @@ public final class NativeSupport {
         this.nanoTime = nanoTime;
     }
 
-    /** Returns whether the settings forbid any change for this broker. */
+    /** Returns whether the broker supports KIP-1331 and the settings tell the proxy never to interfere with it. */
     boolean isExcluded(BrokerApis apis) {
         return mode == NativeMode.NEVER && isNative(apis);
     }
@@ -58,7 +60,7 @@ public final class NativeSupport {
         return switch (mode) {
             case ALWAYS_PROXY -> Server.PROXY;
             case NEVER -> Server.BROKER;
-            // A broker closes the connection if it does not support the version of a request.
+            // Only probe a broker that supports the probe's version. Any other broker would close the connection.
             case AUTO ->
                 apis.supports(ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE, PROBE_VERSION)
                         ? server
@@ -67,7 +69,7 @@ public final class NativeSupport {
     }
 
     /**
-     * Returns which side serves descriptions, and probes the broker if that is not known.
+     * Returns which side serves descriptions, and probes the broker if the answer is not known yet.
      *
      * @param groupId a group on which the client probably has READ; without READ the probe is inconclusive
      */

@@ -8,9 +8,10 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Checks a client's push of a topology description before the description store or plugin gets it: ACLs, size, ids and
- * group membership. The order and the messages are those of a broker. If a check fails, its future fails with the
- * {@link ApiException} to return to the client. Used only on the connection's event loop.
+ * Checks a request in which a client sends ("pushes") its topology description, before the description is stored. The
+ * checks cover ACLs, the size, the group and member ids, and group membership. They run in the same order, and produce
+ * the same messages, as in a broker. If a check fails, the returned future fails with the {@link ApiException} to send
+ * to the client. Used only on the connection's event loop.
  */
 final class PushChecks {
 
@@ -23,7 +24,7 @@ final class PushChecks {
     }
 
     /**
-     * Runs all checks except those of the description's content.
+     * Runs all checks. The content of the description is not validated here.
      *
      * @return the topology that the push describes
      */
@@ -31,7 +32,10 @@ final class PushChecks {
         return checkRequest(push, call).thenCompose(allowed -> members.check(push, call));
     }
 
-    /** Runs the checks that do not depend on the group's members. They are sufficient for a waiting member. */
+    /**
+     * Runs the checks that do not depend on the group's members. Only these checks apply to a client whose join the
+     * proxy holds back during a deployment, because that client is not a member yet.
+     */
     CompletableFuture<Void> checkRequest(PushHeader push, Call call) {
         return PushAclCheck.check(push, call).thenAccept(coordinatorError -> {
             if (coordinatorError == Errors.NONE) {

@@ -8,10 +8,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
 /**
- * Builds the error response when a client's push of a topology description fails, and logs and counts the failure. A
- * Kafka {@code ApiException} keeps its error code, and any other exception becomes
- * STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED. {@code PluginFailures} has already converted a plugin's exceptions:
- * {@code InvalidRequestException} stays, and all others get that error code too.
+ * Builds the error response for a client whose topology description was not accepted, and logs and counts the failure.
+ * A Kafka {@code ApiException} keeps its error code, and any other exception becomes
+ * STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.
+ *
+ * <p>The exceptions of a plugin have already been converted to STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED when they
+ * arrive here. Only an {@code InvalidRequestException} from a plugin with the interface of KIP-1331 arrives unchanged.
  */
 final class PushErrorMapping {
     private static final ClientWarnings LOG = new ClientWarnings(DescriptionUpdateFilter.class);

@@ -9,11 +9,11 @@ import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequ
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
 /**
- * The fields of a StreamsGroupTopologyDescriptionUpdate request other than the pushed description itself. They can also
- * be read from a request that is too large to decode. All values come from the client and are unverified.
+ * The fields of a StreamsGroupTopologyDescriptionUpdate request other than the pushed description itself. These fields
+ * can also be read from a request that is too large to decode. All values come from the client and are unverified.
  *
- * @param descriptionBytes calculates the serialized size of the description, in bytes. Only clients with READ on the
- *     group may cause this work.
+ * @param descriptionBytes calculates the serialized size of the description, in bytes. This takes work, so call it only
+ *     after checking that the client has READ on the group.
  */
 record PushHeader(String groupId, String memberId, int epoch, IntSupplier descriptionBytes) {
 

@@ -4,8 +4,9 @@ import dev.topoxy.filters.description.plugin.PushFailedException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Receives an event whenever a topology description of one cluster is requested, pushed, stored or rejected, for
- * metrics. Called on event loops and plugin threads; must not block or throw.
+ * Collects metrics about the topology descriptions of one cluster. The listener is called whenever a description is
+ * requested from a member, received, stored or rejected. Calls come from event loops and plugin threads, so the methods
+ * must not block or throw.
  */
 public interface PushListener {
 
@@ -28,6 +29,9 @@ public interface PushListener {
      */
     default void pushRejected(Errors error) {}
 
-    /** Called in addition to {@link #pushRejected} if the cause is the description, the store or the plugin. */
+    /**
+     * Called in addition to {@link #pushRejected} if the description itself, the description store or the plugin caused
+     * the rejection.
+     */
     default void pushFailed(PushFailedException.Reason reason) {}
 }

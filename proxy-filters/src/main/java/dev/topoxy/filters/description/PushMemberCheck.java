@@ -14,9 +14,9 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Describe
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Checks that a pushed topology description comes from a member of the group, and names the group's current topology
- * epoch. It asks the broker, or relies on the connection's accepted heartbeats if the client may not describe the
- * group.
+ * Checks that a pushed topology description comes from a member of the group, and that the request has the group's
+ * current topology epoch. The check describes the group at the broker. If the client is not authorized to describe the
+ * group, the check relies on the heartbeats that the broker has accepted on the same connection.
  */
 final class PushMemberCheck {
 

@@ -25,14 +25,18 @@ final class PushOutcomes {
         return new StreamsGroupTopologyDescriptionUpdateResponseData();
     }
 
-    /** Records that a member's description is invalid, or that the store or plugin has not taken it. */
+    /** Records that a member's description is invalid, or that the description store or plugin did not accept it. */
     StreamsGroupTopologyDescriptionUpdateResponseData notStored(PushHeader push, Throwable failure, Call call) {
         showRejection(push, PushErrorMapping.of(failure));
         descriptions.listener().pushFailed(PushFailedException.Reason.of(failure));
         return PushErrorMapping.respond(push, failure, call, descriptions.listener());
     }
 
-    /** Records a failed check. Most say nothing about the group, unless it waits for the push of this member. */
+    /**
+     * Records that a push failed one of the {@code PushChecks}. Any client can send such a push, so the group's status
+     * usually does not show the failure. The status does show it if the proxy is waiting for a description and the
+     * sender is a member, or if the error is STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.
+     */
     StreamsGroupTopologyDescriptionUpdateResponseData failedCheck(PushHeader push, Throwable failure, Call call) {
         ApiError error = PushErrorMapping.of(failure);
         if (Errors.maybeUnwrapException(failure) instanceof PushFailedException) {

@@ -21,10 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sets {@code TopologyDescriptionRequired} in a StreamsGroupHeartbeat response if {@link PushRequests} decides that the
- * member should push its topology description. The filter learns the group's topology from the heartbeats that the
- * broker accepts. If the broker serves descriptions itself, its response is not changed. In the steady state the filter
- * sends no request of its own, and its failure never fails the heartbeat.
+ * Asks a member to send ("push") its topology description, by setting {@code TopologyDescriptionRequired} in the
+ * StreamsGroupHeartbeat response. {@link PushRequests} decides which member is asked. If the broker serves descriptions
+ * itself, the broker's response is not changed.
+ *
+ * <p>The filter learns the group's topology from the heartbeats that the broker accepts, so in the steady state it
+ * sends no requests of its own. A failure in this filter never fails the heartbeat.
  */
 final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData> {
     private static final Logger log = LoggerFactory.getLogger(PushRequestFilter.class);
@@ -85,9 +87,12 @@ final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData
     }
 
     /**
-     * Returns whether the proxy's description store or plugin is consulted for this heartbeat. For a client that can
-     * push, it is if the proxy serves descriptions. A plugin with the KIP's interface also gets the heartbeats of older
-     * clients, as the KIP demands, but the broker is not probed for them.
+     * Returns whether the proxy's description store or plugin is consulted for this heartbeat. For a v1 heartbeat, the
+     * answer is true if the proxy, not the broker, serves descriptions.
+     *
+     * <p>A client with v0 heartbeats cannot push, but KIP-1331 demands that a plugin with the KIP's interface gets
+     * these heartbeats too. The proxy does not probe the broker for such a client. It consults the plugin unless the
+     * broker is already known to serve descriptions.
      */
     private CompletableFuture<Boolean> concernsService(String groupId, Call call) {
         return canPush(call)
@@ -138,8 +143,8 @@ final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData
     }
 
     /**
-     * Returns the group's topology if the member has it. Asks the broker if it is unknown, unless another connection is
-     * already asking.
+     * Returns the group's topology, or empty if the member runs an older topology. If the group's topology is unknown,
+     * asks the broker for it, unless another connection is already asking.
      */
     private CompletableFuture<Optional<TopologyVersion>> topologyOf(
             MemberOnConnection member, String groupId, Call call) {
@@ -163,7 +168,7 @@ final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData
                     if (failure == null && topology.isPresent()) {
                         descriptions.groups().learn(topology.get());
                     } else {
-                        // Without this, the broker would never be asked again.
+                        // Record the failure. Otherwise no connection would ever ask the broker again.
                         descriptions.groups().describeFailed(groupId);
                     }
                 });

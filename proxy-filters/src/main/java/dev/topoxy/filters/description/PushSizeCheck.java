@@ -12,14 +12,17 @@ final class PushSizeCheck {
         this.descriptions = descriptions;
     }
 
-    /** Throws the error for the client if the description is too large. The group is then not asked for it again. */
+    /**
+     * Throws the error for the client if the description is too large. If the sender is a member with the group's
+     * current topology, the proxy also stops asking the group for that description.
+     */
     void check(PushHeader push, Call call) {
         int maxBytes = descriptions.settings().maxBytes();
         int bytes = push.descriptionBytes().getAsInt();
         if (maxBytes <= 0 || bytes <= maxBytes) {
             return;
         }
-        // Other clients must not prevent the members from being asked.
+        // Only a member's push counts. Otherwise any client could stop the proxy from asking the real members.
         if (descriptions.member(push, call).isPresent()) {
             descriptions
                     .groups()
@@ -33,7 +36,10 @@ final class PushSizeCheck {
                         + TopologyDescriptionSettings.MAX_BYTES_NAME + " allows.");
     }
 
-    /** Returns the size above which a request cannot contain an acceptable description, whatever the length of its ids. */
+    /**
+     * Returns the size of the largest request that can contain a description within the limit. The size allows for ids
+     * of the maximum length.
+     */
     static int maxRequestBytes(TopologyDescriptionSettings settings) {
         return settings.maxBytes() <= 0
                 ? Integer.MAX_VALUE

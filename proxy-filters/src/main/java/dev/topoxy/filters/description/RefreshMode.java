@@ -1,14 +1,17 @@
 package dev.topoxy.filters.description;
 
 /**
- * The values of the setting {@code refresh}, which says when the proxy asks a group for its topology description again
- * although one was already stored or rejected.
+ * The values of the setting {@code refresh}. The setting says when the proxy asks a group for its topology description
+ * again, after a description has already been stored or rejected.
  */
 public enum RefreshMode {
-    /** Like ON_RESTART if all proxies can then agree on the newest description. That depends on the kind of plugin. */
+    /**
+     * Like ON_RESTART for the built-in description stores and for plugins that extend {@code TopologyDescriptionStore},
+     * because all proxies then agree on the newest description. Other plugins keep the first description of a topology.
+     */
     AUTO,
-    /** When an instance of the application starts, because it may be of another version. */
+    /** Ask each application instance that starts, because the instance may run a new version of the application. */
     ON_RESTART,
-    /** Never, as long as the broker keeps the group's topology. */
+    /** Do not ask again, as long as the broker keeps the group's topology. */
     NEVER
 }

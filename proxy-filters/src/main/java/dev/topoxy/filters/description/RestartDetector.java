@@ -14,10 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects, before a member joins a streams group, that the group was deleted or has changed its topology without this
- * proxy seeing it. The join does not show this, because its topics and epoch may be those that this proxy saw last. So
- * this filter describes the group before it forwards the join, and discards the proxy's outdated state. It must come
- * before the filter that holds back joins during a deployment.
+ * Detects that a streams group was deleted, or has changed its topology, while this proxy was not watching. The join of
+ * a member does not reveal that, because the join may have the same topics and epoch that this proxy saw last. So
+ * before forwarding a join, this filter describes the group at the broker and discards any outdated state in the proxy.
+ *
+ * <p>This filter must come before the filter that holds back joins during a deployment.
  */
 final class RestartDetector implements Filter<StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData> {
 
@@ -48,7 +49,7 @@ final class RestartDetector implements Filter<StreamsGroupHeartbeatRequestData, 
                                 : examine(request.groupId(), call).thenCompose(examined -> call.proceed(request)));
     }
 
-    /** Never fails. */
+    /** Describes the group at the broker, and discards the proxy's state if it is outdated. The future never fails. */
     private CompletableFuture<Void> examine(String groupId, Call call) {
         long now = descriptions.nanoTime();
         return GroupQueries.describe(call, groupId)
@@ -66,8 +67,8 @@ final class RestartDetector implements Filter<StreamsGroupHeartbeatRequestData, 
 
     private CompletableFuture<Void> forgetIfDeleted(String groupId, long askedAt, Call call) {
         return GroupQueries.isAbsent(call, groupId).thenAccept(isAbsent -> {
-            // When several members join at once, the first of them may have created the group after the broker was
-            // asked.
+            // When several members join at once, the first member may have created the group after the broker reported
+            // it as absent. The state of that new group must be kept.
             if (isAbsent && !descriptions.groups().isNewSince(groupId, askedAt)) {
                 descriptions.disappeared(groupId, call);
             }

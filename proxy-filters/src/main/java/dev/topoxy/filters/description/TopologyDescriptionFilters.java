@@ -23,8 +23,8 @@ import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResp
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
- * Adds the filters for topology descriptions (KIP-1331) to each client connection of one cluster. It also holds the
- * objects that these filters share, such as the description store or plugin, the settings and the known groups.
+ * Adds the filters for topology descriptions (KIP-1331) to each client connection of one cluster. This class also holds
+ * the objects that these filters share, such as the description store or plugin, the settings and the known groups.
  * Thread-safe.
  */
 public final class TopologyDescriptionFilters implements Feature {
@@ -37,11 +37,13 @@ public final class TopologyDescriptionFilters implements Feature {
     private final Optional<PluginHistory> ofPlugin;
 
     /**
-     * Creates the filters for a store or plugin that is already running. The caller closes that.
+     * Creates the filters for a description store or plugin that is already running. The caller remains responsible for
+     * closing the service.
      *
-     * @param groups the groups, whose observers must be attached to the same connections
-     * @param share the heap share for the state of groups
-     * @param nanoTime the clock of the model, like {@link System#nanoTime}
+     * @param groups the known streams groups. The caller must attach the observers that update these groups to the same
+     *     connections as the filters.
+     * @param share the bounded part of the heap that holds the state of groups
+     * @param nanoTime a monotonic clock like {@link System#nanoTime}
      */
     public TopologyDescriptionFilters(
             TopologyDescriptionService service,
@@ -61,7 +63,10 @@ public final class TopologyDescriptionFilters implements Feature {
                 : Optional.of(new PluginHistory(service, groups, share, nanoTime));
     }
 
-    /** Returns the feature that notices groups that were deleted or changed elsewhere. It must see a join before anything holds it back. */
+    /**
+     * Returns the feature that notices when a group was deleted or changed without this proxy seeing it. The feature's
+     * filter must come before any filter that holds back joins.
+     */
     public Feature restarts() {
         return connection -> List.of(new RestartDetector(this));
     }
@@ -84,10 +89,12 @@ public final class TopologyDescriptionFilters implements Feature {
     }
 
     /**
-     * Handles a push that must not be stored, because its sender is not a member yet.
+     * Checks a pushed description and passes it to the inspector instead of storing it. Used when the sender is not a
+     * member of the group yet.
      *
-     * @param inspector gets the description, which fails if the push is invalid or not permitted
-     * @return the response, which has an error if the future of the inspector fails
+     * @param inspector receives a future with the description. That future fails if the push is invalid or not
+     *     authorized.
+     * @return the response for the client. It has an error if the future that the inspector returns fails.
      */
     public CompletableFuture<StreamsGroupTopologyDescriptionUpdateResponseData> inspect(
             StreamsGroupTopologyDescriptionUpdateRequestData request,
@@ -103,7 +110,10 @@ public final class TopologyDescriptionFilters implements Feature {
                         : PushErrorMapping.respond(push, failure, call, listener));
     }
 
-    /** Returns whether this proxy or the plugin may hold state about the group, which must be deleted with it. */
+    /**
+     * Returns whether this proxy or the plugin may hold state about the group. That state must be deleted when the
+     * group is deleted.
+     */
     boolean remembers(String groupId) {
         return groups.knows(groupId) || service.remembers(groupId);
     }
@@ -113,12 +123,18 @@ public final class TopologyDescriptionFilters implements Feature {
         forget(groupId, id -> service.deleteTopology(call.context(), id));
     }
 
-    /** Forgets a group that a client wanted to delete, but the broker did not have. The KIP calls no plugin for it. */
+    /**
+     * Forgets a group for which DeleteGroups returned GROUP_ID_NOT_FOUND. A built-in description store deletes the
+     * group's history. A plugin is not called, because KIP-1331 has no call for this case.
+     */
     void notFound(String groupId, Call call) {
         forget(groupId, id -> service.deleteHistory(call.context(), id));
     }
 
-    /** Forgets a group that the broker no longer has. Brokers remove empty groups by themselves, so its history stays. */
+    /**
+     * Forgets a group that the broker no longer has. A built-in description store keeps the group's earlier
+     * descriptions, because brokers also remove empty groups by themselves.
+     */
     void disappeared(String groupId, Call call) {
         forget(groupId, id -> service.retireTopology(call.context(), id));
     }
@@ -131,12 +147,15 @@ public final class TopologyDescriptionFilters implements Feature {
                 CompletableFuture.completedFuture(groupId).thenAccept(inService);
     }
 
-    /** Returns the member that a push names, if the broker has accepted it on the same connection. */
+    /**
+     * Returns the member whose id is in the push, if the broker has accepted that member's heartbeats on the same
+     * connection.
+     */
     Optional<AcceptedMembers.MemberOnConnection> member(PushHeader push, Call call) {
         return groups.accepted().find(call.connection().id(), push.groupId(), push.memberId());
     }
 
-    /** Passes a pushed description that has passed all checks to the store or plugin. */
+    /** Stores a pushed description that has passed all checks, in the description store or plugin. */
     CompletableFuture<Void> store(
             PushHeader push, TopologyVersion topology, StreamsGroupTopologyDescription description, Call call) {
         var context = new MemberContext(call.context(), push.memberId(), topology);
@@ -146,14 +165,17 @@ public final class TopologyDescriptionFilters implements Feature {
     }
 
     /**
-     * Returns whether a review may take the stored description for that of the running version. A plugin that only has the
-     * KIP's interface keeps the first description of a topology, unless it is told otherwise.
+     * Returns whether the review of a deployment may assume that the stored description is that of the running version.
+     * This is false for a plugin that only implements the interface of KIP-1331, because such a plugin keeps the first
+     * description of a topology. The setting {@code refresh: on-restart} makes it true for these plugins too.
      */
     public boolean allowsReviewOfDescriptions() {
         return !service.decidesPushes() || service.refreshes(RefreshMode.AUTO) || service.refreshes(settings.refresh());
     }
 
-    /** Returns the stored descriptions. A custom plugin only has the current one of each group. */
+    /**
+     * Returns the stored descriptions. For a custom plugin, the history has only the current description of each group.
+     */
     public TopologyHistory history() {
         return service.history().orElseGet(ofPlugin::orElseThrow);
     }

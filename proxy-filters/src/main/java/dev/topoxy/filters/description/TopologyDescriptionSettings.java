@@ -9,19 +9,21 @@ import java.util.Optional;
 /**
  * Settings for the topology descriptions of one cluster.
  *
- * @param plugin name of a store in {@link BuiltInStores}, or of a class that implements the plugin interface of Topoxy
- *     or of Kafka 4.4
+ * @param plugin name of a description store in {@link BuiltInStores}, or of a class that implements the plugin
+ *     interface of Topoxy or of Kafka 4.4
  * @param pluginsDirectory directory of plugin jars; each jar, or each subdirectory of jars, gets a separate class
  *     loader
  * @param pluginConfig settings for the plugin's {@code configure}
  * @param maxBytes maximum size of a description in bytes; 0 for no limit
  * @param nativeMode treatment of brokers that support KIP-1331
- * @param pluginTimeout timeout for a call to the plugin, after which the client gets a response without its result
+ * @param pluginTimeout timeout for a call to the plugin, after which the proxy responds to the client without the
+ *     plugin's result
  * @param pluginThreads number of threads for set, get and delete calls
  * @param pluginQueue maximum number of calls that wait for a thread; further calls are rejected
- * @param refresh time at which stored descriptions are requested again
- * @param describeTopics clients that may read a description
- * @param kafkaCopy settings of a {@code kafka} store that gets a copy of what the plugin accepts
+ * @param refresh when a group is asked again for a description that is already stored
+ * @param describeTopics which clients may read a description
+ * @param kafkaCopy settings of a {@code kafka} description store that keeps a copy of the plugin's descriptions; empty
+ *     if there is no copy
  */
 public record TopologyDescriptionSettings(
         String plugin,
@@ -66,7 +68,10 @@ public record TopologyDescriptionSettings(
                 Optional.empty());
     }
 
-    /** Returns the settings of the {@code kafka} store, whether it is the only store or has the copy of a plugin. */
+    /**
+     * Returns the settings of the {@code kafka} description store, whether that store is used alone or keeps a copy of
+     * a plugin's descriptions.
+     */
     public Optional<Map<String, String>> kafkaStore() {
         return plugin.equals(BuiltInStores.KAFKA) ? Optional.of(pluginConfig) : kafkaCopy;
     }

@@ -16,9 +16,10 @@ import org.apache.kafka.common.security.auth.SslEngineFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets Topoxy's own Kafka clients use the same TLS settings and code as the relay's connections to brokers. Kafka's
- * default factory neither detects the format of a file, nor reads separate PEM files or PKCS1 and SEC1 keys. The class
- * is public because Kafka instantiates it.
+ * An {@code SslEngineFactory} that gives Topoxy's own Kafka clients the same TLS settings and code as the connections
+ * that the proxy opens to brokers for its clients. Kafka's default factory cannot be used: it does not detect the
+ * format of a key file, and cannot read separate PEM files or keys in the PKCS1 and SEC1 formats. The class is public
+ * because Kafka instantiates it.
  */
 public final class BrokerSslEngines implements SslEngineFactory {
 
@@ -26,7 +27,7 @@ public final class BrokerSslEngines implements SslEngineFactory {
 
     private @Nullable SslContext context;
 
-    /** Returns the settings with which a client uses this factory. */
+    /** Returns the settings that make a Kafka client use this factory. */
     static Map<String, Object> clientSettings(BrokerTlsSettings settings) {
         return Map.of(SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG, BrokerSslEngines.class, SETTINGS, settings);
     }

@@ -13,7 +13,9 @@ public sealed interface ClientLogin {
 
     String mechanism();
 
-    /** Returns Kafka's {@code sasl.*} settings, including secrets. Reads files with passwords. */
+    /**
+     * Returns Kafka's {@code sasl.*} settings, including secrets. Reads any password files that the login refers to.
+     */
     Map<String, Object> settings() throws IOException;
 
     /** Kafka's {@code sasl.*} settings as the user wrote them, for any mechanism. */
@@ -30,10 +32,10 @@ public sealed interface ClientLogin {
     }
 
     /**
-     * A login from a file that may change, such as a mounted Secret.
+     * A login from a file that may change, such as a mounted Kubernetes Secret.
      *
      * @param atStart the login that the file had when the configuration was loaded
-     * @param file reads the file again, and returns empty if it has no valid login now
+     * @param file reads the file again, and returns empty if the file currently has no valid login
      */
     record Renewable(ClientLogin atStart, Supplier<Optional<ClientLogin>> file) implements ClientLogin {
         @Override
@@ -47,7 +49,7 @@ public sealed interface ClientLogin {
         }
     }
 
-    /** The login that relayed connections use. */
+    /** The same login that the proxy uses when it connects to brokers on behalf of its clients. */
     record OfRelay(LoginSettings login) implements ClientLogin {
 
         @Override

@@ -99,7 +99,7 @@ public final class ClientSecurityValidator {
         try {
             entries = JaasContext.loadClientContext(config.values()).configurationEntries();
         } catch (KafkaException | IllegalArgumentException e) {
-            // The message of the cause may contain the password.
+            // Do not quote the exception, because its message may contain the password.
             return jaasProblem("is not a valid login entry, or its login module is not allowed" + JAAS_EXAMPLE);
         }
         String mechanism = config.getString(SaslConfigs.SASL_MECHANISM);

@@ -3,8 +3,9 @@ package dev.topoxy.filters.support;
 import dev.topoxy.core.limit.HeapPart;
 
 /**
- * Lists how many percent of a heap share the caches, queues and indexes of Topoxy's coordinator and its description
- * stores may each fill.
+ * The heap limits of the caches, queues and indexes that deal with topology descriptions and their storage. Each limit
+ * is a percentage of a named heap budget (a {@code HeapShare}). For example, the queue of lineage events may fill 25
+ * percent of the budget {@code store}.
  */
 public final class CoordinatorHeapParts {
 

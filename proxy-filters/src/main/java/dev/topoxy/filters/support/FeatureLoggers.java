@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps logger names stable when classes move to other packages, because operators have these names in their
- * configurations. It maps the name of a class to that of its logger. For example, the classes in
+ * Maps the name of a class to the name of its logger. Operators have logger names in their configurations, so a logger
+ * keeps its name when the class moves to another package. For example, the classes in
  * {@code dev.topoxy.monitor.judge.diagnosis} log under {@code dev.topoxy.filters.diagnosis}.
  */
 public final class FeatureLoggers {
@@ -15,12 +15,15 @@ public final class FeatureLoggers {
     private static final String ROOT = "dev.topoxy.filters.";
     private static final String MONITOR = "dev.topoxy.monitor.";
 
-    /** The package of the monitor in Topoxy 0.2, whose class names the API for log levels accepts. */
+    /**
+     * The package that the monitor's classes had in Topoxy 0.2. The API that sets log levels also accepts class names
+     * with this package.
+     */
     private static final String MONITOR_OF_0_2 = ROOT + "monitor.";
 
     private record Prefix(String ofClass, String ofLogger) {}
 
-    /** The first match counts. */
+    /** The first prefix that matches a class name is used. */
     private static final List<Prefix> PREFIXES = List.of(
             new Prefix(MONITOR + "observe.group.RosterQuery", ROOT + "group.RosterFilter"),
             new Prefix(MONITOR + "share.transport.", ROOT + "description.store.kafka."),
@@ -48,7 +51,7 @@ public final class FeatureLoggers {
                 .orElse(className);
     }
 
-    /** Returns the names that the class of a logger may have. */
+    /** Returns the class names that could map to this logger name. The classes need not exist. */
     public static Stream<String> classNames(String logger) {
         return Stream.concat(
                 Stream.of(logger),

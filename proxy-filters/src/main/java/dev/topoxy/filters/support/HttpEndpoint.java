@@ -15,11 +15,11 @@ import java.util.Optional;
 /**
  * An HTTP server that Topoxy sends data to, and how to reach it.
  *
- * @param name how logs call it. Must not contain a secret part of the URL
+ * @param name the name of the server in logs. It must not contain a secret part of the URL.
  * @param headers the headers of each request, such as credentials; never logged
  * @param tls trusted CAs and the client's certificate; empty for Java's defaults
- * @param proxy the HTTP proxy; empty for the one in Java's system properties, if any
- * @param timeout the time limit for a complete exchange
+ * @param proxy the HTTP proxy; empty for the proxy in Java's system properties, if any
+ * @param timeout the time limit for sending a request and receiving the whole response
  */
 public record HttpEndpoint(
         URI url,
@@ -40,12 +40,15 @@ public record HttpEndpoint(
         return new HttpEndpoint(url, withoutQuery(url), headers, Optional.empty(), Optional.empty(), timeout);
     }
 
-    /** Returns a URL without its query, which may contain a key. */
+    /** Returns a URL without its query, because the query may contain an API key. */
     public static String withoutQuery(URI url) {
         return url.toString().split("\\?", 2)[0];
     }
 
-    /** Reads the TLS files. The client follows no redirects, because they could send credentials to another server. */
+    /**
+     * Creates an HTTP client, and reads the TLS files for it. The client follows no redirects, because a redirect could
+     * send credentials to another server.
+     */
     HttpClient newClient() throws IOException {
         HttpClient.Builder client =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(timeout);

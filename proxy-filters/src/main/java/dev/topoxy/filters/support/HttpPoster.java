@@ -24,9 +24,9 @@ public final class HttpPoster {
     private @Nullable HttpClient client;
 
     /**
-     * Creates a poster without a connection.
+     * Creates a poster, but does not connect yet.
      *
-     * @param headers the headers that the protocol needs
+     * @param headers headers to send in addition to those of the endpoint, such as {@code Content-Type}
      */
     public HttpPoster(HttpEndpoint endpoint, Map<String, String> headers) {
         this.endpoint = endpoint;
@@ -36,7 +36,7 @@ public final class HttpPoster {
     /**
      * Sends one request.
      *
-     * @throws IOException if there is no response. Its message names the reason, and never contains the URL
+     * @throws IOException if there is no response. The exception's message names the reason, and never contains the URL
      */
     public HttpReply post(byte[] body) throws IOException, InterruptedException {
         HttpRequest.Builder request =
@@ -56,7 +56,7 @@ public final class HttpPoster {
             }
         } catch (IOException | ExecutionException | TimeoutException e) {
             if (endpoint.tls().isPresent()) {
-                // The next client reads the files again, which may have a renewed certificate.
+                // Discard the client. The next client reads the TLS files again, and may find a renewed certificate.
                 client = null;
             }
             Throwable cause = e instanceof ExecutionException ? Objects.requireNonNullElse(e.getCause(), e) : e;
@@ -68,7 +68,10 @@ public final class HttpPoster {
         }
     }
 
-    /** Returns a sentence after a space if a failure of {@link #post} has a likely fix, and otherwise nothing. */
+    /**
+     * Returns advice to append to the log message for a failure of {@link #post}. The advice starts with a space.
+     * Returns an empty string if the failure has no likely fix.
+     */
     public static String advice(IOException failure) {
         return failure.getCause() instanceof SSLException ? " Check the settings in tls, such as the truststore." : "";
     }

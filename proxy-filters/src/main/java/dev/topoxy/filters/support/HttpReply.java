@@ -9,7 +9,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 
 /**
- * The response of an HTTP server to one POST request of Topoxy, or the lack of a response.
+ * The result of one POST request that Topoxy has sent: the server's response, or status 0 if no response arrived.
  *
  * @param status the HTTP status, or 0 if there was no response
  * @param body the beginning of the body

@@ -16,10 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Posts queued items to one HTTP server, on a separate thread. It backs off while the server is unavailable or
- * overloaded. The queue is bounded, so a slow server loses items but never delays clients. Thread-safe.
+ * Posts queued items to one HTTP server, on a separate thread. The worker backs off while the server is unavailable or
+ * overloaded. The queue is bounded: if the server is slow, items are dropped, and Kafka clients are never delayed.
+ * Thread-safe.
  *
- * @param <T> the items; plain data
+ * @param <T> the type of the items. Items must be plain data, because the queue measures their size in the heap.
  */
 public final class HttpWorker<T> implements AutoCloseable {
 
@@ -32,8 +33,8 @@ public final class HttpWorker<T> implements AutoCloseable {
     /**
      * The server and its protocol.
      *
-     * @param content what the items are, for logs
-     * @param headers the headers that the protocol needs
+     * @param content the name of the items in log messages, such as "lineage events"
+     * @param headers headers to send in addition to those of the endpoint, such as {@code Content-Type}
      * @param retriable tests whether a request may be sent again after a response with this status
      */
     public record Target(
@@ -46,7 +47,10 @@ public final class HttpWorker<T> implements AutoCloseable {
     /** Turns items into requests, on the thread of the worker. */
     @FunctionalInterface
     public interface Sender<T> {
-        /** Sends an item with {@link HttpWorker#post}. May add further items from {@link HttpWorker#poll}. */
+        /**
+         * Sends an item with {@link HttpWorker#post}. The sender may take further items with {@link HttpWorker#poll}
+         * and send them in the same request.
+         */
         void send(T item) throws InterruptedException;
     }
 
@@ -65,9 +69,9 @@ public final class HttpWorker<T> implements AutoCloseable {
     private int failures;
 
     /**
-     * Creates a worker without a thread or a connection.
+     * Creates a worker, but does not start its thread or connect yet.
      *
-     * @param share the heap for the queue
+     * @param share the heap budget for the queued items
      */
     public HttpWorker(Target target, Backoff backoff, HeapShare share) {
         this.target = target;
@@ -84,9 +88,9 @@ public final class HttpWorker<T> implements AutoCloseable {
     }
 
     /**
-     * Adds an item at the end of the queue, and removes an older one with the same key. Does not block.
+     * Adds an item at the end of the queue, and removes an older item with the same key. Does not block.
      *
-     * @return false if the share is full or the worker is closed
+     * @return false if the item does not fit into the heap budget, or if the worker is closed
      */
     public synchronized boolean offer(Object key, T item) {
         remove(key);
@@ -128,7 +132,7 @@ public final class HttpWorker<T> implements AutoCloseable {
                 try {
                     sender.send(next.get());
                 } catch (RuntimeException | StackOverflowError e) {
-                    // Hostile content must not stop the thread.
+                    // An item may contain malicious data from a client, which must not stop the thread.
                     warnings.warn("failed", "Cluster '{}': cannot send {}", target.clusterName, target.content, e);
                 }
             }
@@ -146,8 +150,8 @@ public final class HttpWorker<T> implements AutoCloseable {
     }
 
     /**
-     * Sends one request. If it {@linkplain #shouldRetry should be retried}, returns after the backoff. Only a
-     * {@link Sender} may call this method.
+     * Sends one request. If the request {@linkplain #shouldRetry should be retried}, waits for the backoff before
+     * returning, but does not retry by itself. Only a {@link Sender} may call this method.
      *
      * @throws InterruptedException if the worker was closed before the request succeeded
      */
@@ -166,7 +170,7 @@ public final class HttpWorker<T> implements AutoCloseable {
                     reply.status(),
                     target.content);
         }
-        // The header may contain 0, for example if a server rounds a short time.
+        // Wait at least for the backoff, because Retry-After may be 0, for example if the server rounds a short time.
         long delayMs = Math.max(backoff.delayMs(failures++), reply.retryAfter().toMillis());
         if (closed.await(delayMs, TimeUnit.MILLISECONDS)) {
             throw new InterruptedException("closed");

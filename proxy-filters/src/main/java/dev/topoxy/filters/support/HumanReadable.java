@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/** Writes numbers, durations and names for people. */
+/** Formats numbers, durations and lists of names for messages that people read. */
 public final class HumanReadable {
 
     private static final int MAX_NAMES = 3;
@@ -27,7 +27,7 @@ public final class HumanReadable {
      * The web page has the same format in {@code lib/format.js}.
      */
     public static String duration(Duration duration) {
-        // The clock of another proxy may be slightly ahead, so that its event lies in the future.
+        // A duration can be negative if it is measured from an event of another proxy whose clock is slightly ahead.
         if (duration.isNegative()) {
             return duration(Duration.ZERO);
         }

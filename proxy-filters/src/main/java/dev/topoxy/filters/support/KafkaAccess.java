@@ -20,12 +20,14 @@ import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
- * How Topoxy's own Kafka clients reach a cluster. Equal instances connect in the same way, and {@link #toString} reveals
- * no secrets. Files with keys and passwords are read whenever a client is created, so a client that the brokers have
- * rejected should be replaced.
+ * The addresses, TLS settings and login with which Topoxy's own Kafka clients connect to a cluster. Equal instances
+ * connect in the same way, and {@link #toString} reveals no secrets.
+ *
+ * <p>Key files and password files are only read when a client is created. If the brokers reject a client, create a new
+ * client to pick up renewed credentials.
  *
  * @param bootstrapServers the addresses, separated by commas
- * @param plugins finds the classes that settings name, such as callback handlers
+ * @param plugins finds the classes that are named in client settings, such as callback handlers
  */
 public record KafkaAccess(
         String bootstrapServers, Optional<BrokerTlsSettings> tls, Optional<ClientLogin> login, Plugins plugins) {
@@ -47,7 +49,10 @@ public record KafkaAccess(
         return new KafkaAccess(bootstrapServers, Optional.empty(), Optional.empty(), Plugins.NONE);
     }
 
-    /** Returns the access with the TLS and the login of relayed connections. */
+    /**
+     * Returns the access with the TLS settings and the login that the proxy uses to connect to brokers on behalf of its
+     * clients.
+     */
     public static KafkaAccess of(UpstreamSettings upstream, Plugins plugins) {
         return new KafkaAccess(
                 upstream.bootstrapServers().stream().map(HostPort::toString).collect(Collectors.joining(",")),
@@ -56,7 +61,10 @@ public record KafkaAccess(
                 plugins);
     }
 
-    /** Returns the access for clients whose settings say how they connect. They can still use the plugins. */
+    /**
+     * Returns this access without TLS and login, for clients that have their own security settings. These clients can
+     * still load classes from the plugins.
+     */
     public KafkaAccess withoutSecurity() {
         return new KafkaAccess(bootstrapServers, Optional.empty(), Optional.empty(), plugins);
     }
@@ -65,7 +73,10 @@ public record KafkaAccess(
         return new KafkaAccess(bootstrapServers, tls, Optional.of(other), plugins);
     }
 
-    /** Returns whether Topoxy has a login or a client certificate. Without them, it can only use an open cluster. */
+    /**
+     * Returns whether Topoxy has a login or a client certificate. With neither, Topoxy's own clients can only use a
+     * cluster that requires no authentication.
+     */
     public boolean hasCredentials() {
         return login.isPresent()
                 || tls.filter(settings -> !settings.tls().keys().isEmpty()).isPresent();
@@ -89,8 +100,8 @@ public record KafkaAccess(
     }
 
     /**
-     * Creates a client, as in {@code create(settings, KafkaConsumer::new)}. Blocks: it reads files, resolves names and
-     * may fetch a token.
+     * Creates a client, as in {@code create(settings, KafkaConsumer::new)}. This method blocks: it reads files,
+     * resolves names and may fetch a token.
      *
      * @param settings further settings of the client, which take precedence
      * @throws KafkaException if the client cannot be created
@@ -117,8 +128,8 @@ public record KafkaAccess(
     }
 
     /**
-     * Runs an action that loads the classes which client settings name. Kafka looks for them in the context class
-     * loader, and the threads of a client inherit it.
+     * Runs an action with a context class loader that can find the classes named in the client settings. Kafka loads
+     * these classes from the context class loader, and the threads of a new client inherit that loader.
      */
     public <T> T withPlugins(Map<String, ?> settings, Supplier<T> action) {
         Thread thread = Thread.currentThread();
@@ -145,7 +156,7 @@ public record KafkaAccess(
         return KafkaAccess.class.getClassLoader();
     }
 
-    /** Returns the classes that the settings name and that are not Kafka's. */
+    /** Returns the names of the classes in the settings, except for Kafka's own classes. */
     private static List<String> classNames(Map<String, ?> settings) {
         List<String> names = new ArrayList<>();
         new TreeMap<>(settings).forEach((key, value) -> {

@@ -2,7 +2,7 @@ package dev.topoxy.filters.support;
 
 import org.apache.kafka.common.internals.Topic;
 
-/** Kafka's rule for the names of topics, which is not part of its public API. */
+/** Checks whether a topic name is legal. Wraps Kafka's own check, which is not part of Kafka's public API. */
 public final class LegalTopicNames {
 
     private LegalTopicNames() {}

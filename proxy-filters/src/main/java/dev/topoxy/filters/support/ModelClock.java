@@ -4,8 +4,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 
 /**
- * The source of time for the coordinator and the monitor, which tests replace. It has two clocks. {@link #instant} is
- * the wall clock, for people and other proxies, and may jump. {@link #nanoTime} is steady, for measuring durations.
+ * The source of time for Topoxy's features, such as deployment reviews and application monitoring. Tests replace it.
+ * {@link #instant} is the wall clock, which may jump. Use it for times that people or other proxies see.
+ * {@link #nanoTime} is monotonic. Use it to measure durations.
  */
 public interface ModelClock extends InstantSource {
 
@@ -26,6 +27,8 @@ public interface ModelClock extends InstantSource {
         }
     };
 
-    /** Returns the steady time, like {@link System#nanoTime}. Only differences have a meaning. */
+    /**
+     * Returns the monotonic time, like {@link System#nanoTime}. Only the difference between two values has a meaning.
+     */
     long nanoTime();
 }

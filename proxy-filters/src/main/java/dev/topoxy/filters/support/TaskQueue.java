@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs tasks one after another, in the background. A task may block, which only delays its own queue. The queue has no
- * limit, so its owner must not add tasks faster than they run. Thread-safe; only the methods that wait block.
+ * Runs tasks one after another, in the background. A task may block, which only delays the later tasks of the same
+ * queue. The queue is unbounded, so its owner must not add tasks faster than they run. Thread-safe; only
+ * {@code executeAndWait} and {@code closeAndWait} block.
  */
 public final class TaskQueue implements AutoCloseable {
 
@@ -33,7 +34,7 @@ public final class TaskQueue implements AutoCloseable {
         this.backend = backend;
     }
 
-    /** Runs a task after those that are due. Does nothing if the queue is closed. */
+    /** Runs a task after the tasks that are already queued. Does nothing if the queue is closed. */
     public synchronized void execute(Runnable task) {
         if (!closed) {
             add(task);
@@ -58,7 +59,10 @@ public final class TaskQueue implements AutoCloseable {
         backend.schedule(delay, () -> execute(task));
     }
 
-    /** Runs a task until the queue is closed, with a pause before each run. A failure does not end that. */
+    /**
+     * Runs a task repeatedly until the queue is closed, with a pause before each run. The task is repeated even if it
+     * fails.
+     */
     public void repeat(Supplier<Duration> pause, Runnable task) {
         schedule(pause.get(), () -> {
             try {
@@ -69,7 +73,7 @@ public final class TaskQueue implements AutoCloseable {
         });
     }
 
-    /** Returns whether no task runs or is due. */
+    /** Returns whether no task is running or waiting to run. Tasks whose delay has not passed yet do not count. */
     public synchronized boolean isIdle() {
         return !busy;
     }
@@ -85,7 +89,7 @@ public final class TaskQueue implements AutoCloseable {
             try {
                 backend.execute(name, this::runDue);
             } catch (OutOfMemoryError noThread) {
-                // The next task tries again.
+                // No thread could be started. Adding the next task tries to start a thread again.
                 busy = false;
                 throw noThread;
             }
@@ -113,7 +117,7 @@ public final class TaskQueue implements AutoCloseable {
         return task;
     }
 
-    /** Drops the tasks that wait, and interrupts the one that runs. */
+    /** Drops the waiting tasks, and interrupts the running task. */
     @Override
     public synchronized void close() {
         if (!closed) {
@@ -125,7 +129,7 @@ public final class TaskQueue implements AutoCloseable {
         }
     }
 
-    /** Closes the queue, and runs a last task when no other one runs any more. Repeated calls have no effect. */
+    /** Closes the queue, and runs a last task after the running task has ended. Repeated calls have no effect. */
     public synchronized void closeWith(Runnable last) {
         if (!closed) {
             close();

@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.util.concurrent.Future;
 
 /**
- * Gives the coordinator and the monitor their background threads and their clock. Each {@link TaskQueue} that it
- * creates runs one task at a time. A test replaces the {@link Backend} with virtual time, and so runs hours of
- * background work on its own thread. Thread-safe.
+ * Provides the background threads and the clock for Topoxy's features, such as deployment reviews and application
+ * monitoring. Each {@link TaskQueue} that the runner creates runs one task at a time. A test can supply a
+ * {@link Backend} with simulated time, to run hours of background work on the test's own thread. Thread-safe.
  */
 public final class TaskRunner {
 
-    /** Uses the time of the system, and threads that exist only while there is work. */
+    /** The runner with the system clock, and with threads that are started on demand. */
     public static final TaskRunner SYSTEM = new TaskRunner(new ThreadBackend());
 
     /** The source of time and threads. */
@@ -42,7 +42,7 @@ public final class TaskRunner {
         return backend.clock();
     }
 
-    /** Creates a queue. A thread has its name while it runs one of its tasks. */
+    /** Creates a queue. While a thread runs one of the queue's tasks, the thread has the name of the queue. */
     public TaskQueue newQueue(String name) {
         return new TaskQueue(name, backend);
     }

@@ -6,8 +6,8 @@ import java.util.Comparator;
 public final class Wildcard {
 
     /**
-     * Orders patterns by the length of their text without stars, the most specific one last. Their order in the file
-     * does not matter, because Helm sorts the keys of a map.
+     * Orders patterns from the least to the most specific. The more characters other than stars a pattern has, the more
+     * specific it is. The order in the configuration file cannot be used instead, because Helm sorts the keys of a map.
      */
     public static final Comparator<String> BY_SPECIFICITY = Comparator.comparingInt(
                     (String pattern) -> pattern.replace("*", "").length())
@@ -16,7 +16,10 @@ public final class Wildcard {
 
     private Wildcard() {}
 
-    /** Matches each part at its first occurrence, so that the time is linear in the length of the name. */
+    /**
+     * Returns whether the name matches the pattern. Each text between two stars is matched at its first occurrence,
+     * without backtracking, so the time is linear in the length of the name.
+     */
     public static boolean matches(String pattern, String name) {
         String[] parts = pattern.split("\\*", -1);
         if (parts.length == 1) {

@@ -29,8 +29,8 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 
 /**
  * Writes a topology description as the JSON of an OpenLineage event. The Streams application is the OpenLineage job,
- * and its input and output topics are the datasets. Internal topics only appear in Topoxy's topology facet, which is
- * left out for a version that has no description.
+ * and its input and output topics are the datasets. Internal topics are not datasets. They only appear in Topoxy's own
+ * facet, {@code topoxy_topology}. That facet is left out if only the topics of the application are known.
  */
 final class JobEventWriter {
 
@@ -110,14 +110,14 @@ final class JobEventWriter {
         json.writeEndObject();
     }
 
-    /** Writes the start of a run whose id is the same at all proxies. */
+    /** Writes the fields that start a run. All proxies derive the same run id from the group id and the topology id. */
     private static void writeRun(JsonGenerator json, TopologyVersion version) throws IOException {
         byte[] name = (version.groupId() + "/" + version.id()).getBytes(StandardCharsets.UTF_8);
         json.writeStringField("eventType", "START");
         json.writeObjectFieldStart("run");
         json.writeStringField("runId", UUID.nameUUIDFromBytes(name).toString());
         json.writeObjectFieldStart("facets");
-        // DataHub rejects the runs of a producer that it does not know, unless they name their engine.
+        // DataHub rejects a run from an unknown OpenLineage producer, unless the run names its processing engine.
         startFacet(json, "processing_engine", ENGINE_SCHEMA);
         json.writeStringField("name", "kafka-streams");
         json.writeStringField("version", "unknown");

@@ -22,19 +22,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends an OpenLineage event over HTTP to a data catalog for each stored topology description. The queue holds at most
- * one description per group, and drops the oldest one when it is full. If the catalog is unavailable or responds with
- * 5xx or 429, the event goes to the end of the queue, so that it cannot hold up the others. Other errors are not
- * retried. Thread-safe.
+ * Sends an OpenLineage event over HTTP to a data catalog for each stored topology description. Thread-safe.
+ *
+ * <p>The queue holds at most one description per group. When the queue is full, the oldest description is dropped. If
+ * the catalog is unavailable or responds with 5xx or 429, the event is retried from the end of the queue, so that it
+ * cannot hold up other events. Other errors are not retried.
  */
 public final class LineageExporter implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(LineageExporter.class);
 
-    /** Catalogs also respond with this status to an event that they will never accept. */
+    /**
+     * HTTP status 500. Its retries are limited, because catalogs also return it for an event that they will never
+     * accept.
+     */
     private static final int SERVER_ERROR = 500;
 
-    /** Enough for an outage of a quarter of an hour. */
+    /**
+     * The number of 500 responses after which an event is dropped. With the backoff, this outlasts an outage of about
+     * 15 minutes.
+     */
     private static final int MAX_SERVER_ERRORS = 20;
 
     private final String clusterName;
@@ -47,7 +54,7 @@ public final class LineageExporter implements AutoCloseable {
     /**
      * Starts the export.
      *
-     * @param share the heap of the description stores, of which the queue may use a quarter
+     * @param share the heap budget of the description stores. The queue may use a quarter of it.
      */
     public LineageExporter(String clusterName, OpenLineageSettings settings, Backoff backoff, HeapShare share) {
         this.clusterName = clusterName;
@@ -68,7 +75,10 @@ public final class LineageExporter implements AutoCloseable {
         enqueue(new QueuedDescription(topology, PackedJson.of(description), Instant.now(), 0));
     }
 
-    /** Queues the event for a version that was seen running without a push. May block to unpack its description. */
+    /**
+     * Queues the event for a topology that the proxy saw running although no client pushed its description. May block
+     * while it decompresses a description.
+     */
     public void observed(String groupId, DescriptionVersion version) {
         var topology = new TopologyVersion(groupId, version.topologyEpoch(), version.id());
         version.partialTopology().ifPresent(running -> {
@@ -87,7 +97,7 @@ public final class LineageExporter implements AutoCloseable {
         }
     }
 
-    /** Queues a description again, unless a newer one has taken its place. */
+    /** Queues a description again, unless the queue has a newer description of the same group. */
     private synchronized void retry(QueuedDescription description) {
         if (!worker.contains(description.groupId())
                 && (worker.size() >= settings.queue() || !worker.offer(description.groupId(), description))) {

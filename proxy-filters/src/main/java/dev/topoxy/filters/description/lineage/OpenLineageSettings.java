@@ -5,8 +5,8 @@ import dev.topoxy.filters.support.HttpEndpoint;
 /**
  * Settings for the export of lineage events.
  *
- * @param namespace the namespace of jobs
- * @param datasetNamespace the namespace of topics
+ * @param namespace the OpenLineage namespace of the jobs, which are the Streams applications
+ * @param datasetNamespace the OpenLineage namespace of the datasets, which are the topics
  * @param queue the maximum number of queued events
  */
 public record OpenLineageSettings(

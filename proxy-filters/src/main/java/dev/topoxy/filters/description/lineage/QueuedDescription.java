@@ -9,9 +9,9 @@ import java.util.Optional;
 /**
  * A topology description that waits in the queue of {@link LineageExporter} to be sent to the data catalog.
  *
- * @param topics stands in for the description of a version that has none
- * @param time when it was stored
- * @param serverErrors how often the catalog has failed on it
+ * @param topics the observed topics of an application that has no description; empty if there is a description
+ * @param time when the description was stored
+ * @param serverErrors how often the catalog has responded to this event with HTTP status 500
  */
 record QueuedDescription(
         TopologyVersion version,

@@ -16,17 +16,18 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The base class of the services that run a built-in description store or a plugin. It adds two things to their calls:
- * it exports each stored topology description to the data catalog, and it tracks the deletions of descriptions.
+ * The base class of the services that run a built-in description store or a plugin. This class exports each stored
+ * topology description to the data catalog, if a catalog is configured. It also tracks the deletions of descriptions
+ * until they succeed.
  *
- * <p>A group that is created again with the same id and topics has the same topology id as before. It must not get the
- * deleted group's description, even if the deletion is slow or fails. So these rules apply:
+ * <p>A group that is created again with the same id and topics has the same topology id as before. The new group must
+ * not get the deleted group's description, even if the deletion is slow or fails. So these rules apply:
  *
  * <ul>
  *   <li>While a deletion is pending or has failed, reads return no description.
- *   <li>A push waits until a pending deletion has ended, so that the deletion cannot remove the new description.
- *   <li>A failed deletion is retried while the new group sends heartbeats through this proxy. It is forgotten when a
- *       new description is stored, or when another proxy may have stored one.
+ *   <li>A new description is only stored after a pending deletion has ended, so that the deletion cannot remove it.
+ *   <li>A failed deletion is retried while the new group sends heartbeats through this proxy. The retries stop when
+ *       this proxy stores a new description, or when another proxy may have stored a new description.
  * </ul>
  *
  * <p>Example: a client deletes a group at 0 s, and the plugin fails to delete its description. The group is created
@@ -35,15 +36,15 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class AbstractDescriptionService implements TopologyDescriptionService {
 
-    /** The time after which what is known about a group without heartbeats is dropped. */
+    /** How long the state of a group is kept after the group's last heartbeat. */
     static final Duration FORGET_AFTER = Duration.ofDays(7);
 
     private static final long RETRY_NANOS = Duration.ofSeconds(30).toNanos();
 
     /**
-     * What a service works with. The service closes the calls and the exporter.
+     * The dependencies of a service. The service closes {@code calls} and the lineage exporter.
      *
-     * @param groups the heap for the state of groups
+     * @param groups the heap budget for the state of groups
      * @param nanoTime a clock like {@link System#nanoTime}
      */
     record Parts(PluginCalls calls, Optional<LineageExporter> lineage, HeapShare groups, LongSupplier nanoTime) {}
@@ -68,7 +69,7 @@ abstract class AbstractDescriptionService implements TopologyDescriptionService 
     /**
      * Stores a description. Fails with the error for the client.
      *
-     * @param refresh whether it is a call of {@link #refreshTopology}
+     * @param refresh whether the description came from {@link #refreshTopology}
      */
     abstract CompletableFuture<Void> store(
             AuthorizableRequestContext context,
@@ -76,13 +77,15 @@ abstract class AbstractDescriptionService implements TopologyDescriptionService 
             StreamsGroupTopologyDescription description,
             boolean refresh);
 
-    /** Reads a description. Completes with null if there is none. */
+    /** Reads a description. Completes with null if no description is stored. */
     abstract CompletableFuture<@Nullable StreamsGroupTopologyDescription> load(
             AuthorizableRequestContext context, TopologyVersion topology);
 
     abstract CompletableFuture<Void> remove(AuthorizableRequestContext context, String groupId);
 
-    /** Like {@link #remove}, but keeps the history if there is one. */
+    /**
+     * Like {@link #remove}, but a description store that has a history keeps the group's descriptions in that history.
+     */
     CompletableFuture<Void> retire(AuthorizableRequestContext context, String groupId) {
         return remove(context, groupId);
     }
@@ -127,8 +130,8 @@ abstract class AbstractDescriptionService implements TopologyDescriptionService 
     }
 
     /**
-     * Stores a description of the new group after the deletion has ended. If the deletion failed, this replaces the old
-     * description.
+     * Stores a description after any pending deletion of the group's old description has ended. If the deletion failed,
+     * the new description replaces the old description.
      */
     private CompletableFuture<Void> afterDeletion(String groupId, Supplier<CompletableFuture<Void>> storing) {
         Deletion deletion = deletions.get(groupId);
@@ -151,7 +154,8 @@ abstract class AbstractDescriptionService implements TopologyDescriptionService 
 
     @Override
     public final CompletableFuture<Void> retireTopology(AuthorizableRequestContext context, String groupId) {
-        // If a client has deleted the group, its history must still go.
+        // If an unfinished deletion was to remove the history too, because a client deleted the group, this deletion
+        // must also remove the history.
         Deletion unfinished = deletions.get(groupId);
         return delete(context, groupId, nanoTime.getAsLong(), unfinished == null || unfinished.keepsHistory);
     }
@@ -169,7 +173,10 @@ abstract class AbstractDescriptionService implements TopologyDescriptionService 
         });
     }
 
-    /** Returns the deletion that is pending or has failed, unless another proxy may have stored the new description. */
+    /**
+     * Returns the group's pending or failed deletion, or null. A failed deletion is discarded if another proxy may have
+     * stored a new description since then.
+     */
     private @Nullable Deletion unfinishedDeletion(String groupId) {
         Deletion last = deletions.get(groupId);
         if (last == null || !last.hasFailed()) {
@@ -177,8 +184,8 @@ abstract class AbstractDescriptionService implements TopologyDescriptionService 
         }
         long now = nanoTime.getAsLong();
         Instant deletedAt = Instant.now().minusNanos(now - last.groupDeletedAt);
-        // A plugin does not tell when it stored something. If no heartbeat has caused a retry, the group runs
-        // elsewhere.
+        // A plugin does not report when it stored a description. So if no heartbeat has caused a retry for two retry
+        // intervals, assume that the group runs behind another proxy, which has stored a new description.
         boolean isObsolete = history()
                 .map(history -> history.summary(groupId)
                         .filter(description -> description.storedAt().isAfter(deletedAt))
@@ -210,14 +217,14 @@ abstract class AbstractDescriptionService implements TopologyDescriptionService 
         lineage.ifPresent(LineageExporter::close);
     }
 
-    /** One attempt to delete a description, identified by its reference. */
+    /** One attempt to delete a description. Attempts are compared by identity. */
     private static final class Deletion {
         private final long groupDeletedAt;
         private final long startedAt;
         private final boolean keepsHistory;
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-        /** Whether a description of the new group is being stored, which a retry must not delete. */
+        /** Whether a description of the new group is being stored. The deletion must not be retried meanwhile. */
         private volatile boolean replacing;
 
         private Deletion(long groupDeletedAt, long startedAt, boolean keepsHistory) {
@@ -226,7 +233,10 @@ abstract class AbstractDescriptionService implements TopologyDescriptionService 
             this.keepsHistory = keepsHistory;
         }
 
-        /** A deletion that succeeds is forgotten before it ends. */
+        /**
+         * Returns whether the deletion has failed and may be retried. A successful deletion is removed from
+         * {@code deletions} before {@code ended} completes, so an ended deletion in that map has failed.
+         */
         private boolean hasFailed() {
             return ended.isDone() && !replacing;
         }

@@ -15,11 +15,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a class declares and what it uses, read from its class file (chapter 4 of the JVM specification). Reflection does
- * not show what a class uses, and fails on any method whose signature names a missing class.
+ * The fields and methods that a class declares, and the classes and members that its code uses. They are read from the
+ * class file (chapter 4 of the JVM specification). Reflection is not enough: it does not show what a class uses, and it
+ * fails on any method whose signature names a missing class.
  *
  * @param declared the modifiers of each field and method
- * @param usedClasses names for {@link Class#forName(String)}. The owners of {@code usedMembers} may be left out.
+ * @param usedClasses the names of the used classes, in the form that {@link Class#forName(String)} takes. A class that
+ *     owns one of the {@code usedMembers} may be left out.
  */
 record ClassFile(Map<Member, Integer> declared, Set<String> usedClasses, List<Reference> usedMembers) {
 
@@ -52,7 +54,7 @@ record ClassFile(Map<Member, Integer> declared, Set<String> usedClasses, List<Re
     private static final int DYNAMIC = 17;
     private static final int INVOKE_DYNAMIC = 18;
 
-    /** Reads the file of a loaded class. The JVM has therefore checked its format. */
+    /** Reads the class file of a loaded class. The format is not validated, because the JVM has already checked it. */
     static ClassFile of(Class<?> type) throws IOException {
         URL url = type.getResource("/" + type.getName().replace('.', '/') + ".class");
         if (url == null) {
@@ -66,7 +68,7 @@ record ClassFile(Map<Member, Integer> declared, Set<String> usedClasses, List<Re
         }
     }
 
-    /** Returns the methods that are abstract, or else all other members. */
+    /** Returns the abstract methods if {@code isAbstract} is true, and otherwise all members that are not abstract. */
     List<Member> members(boolean isAbstract) {
         return declared.entrySet().stream()
                 .filter(member -> Modifier.isAbstract(member.getValue()) == isAbstract)
@@ -152,8 +154,9 @@ record ClassFile(Map<Member, Integer> declared, Set<String> usedClasses, List<Re
         }
 
         /**
-         * The compiler lists each nested class that the file mentions, with its outer class. That is no use: an annotation
-         * such as {@code @ApiStatus.Internal} is listed too, and need not exist at run time.
+         * Removes the classes in the InnerClasses attribute from the used classes. The compiler lists each nested class
+         * that the file mentions there, with its outer class, even if no code uses it. For example, an annotation such
+         * as {@code @ApiStatus.Internal} is listed, and need not exist at run time.
          */
         private void dropNestedClasses() throws IOException {
             for (int count = in.readUnsignedShort(); count > 0; count--) {
@@ -166,7 +169,10 @@ record ClassFile(Map<Member, Integer> declared, Set<String> usedClasses, List<Re
             }
         }
 
-        /** An array has no class file. The class of its elements has a constant of its own wherever code calls it. */
+        /**
+         * Returns whether a class constant names an array type. Array types are skipped, because they have no class
+         * file. If code calls a method of the element class, that class has a constant of its own.
+         */
         private boolean isArray(int index) {
             return className(index).startsWith("[");
         }

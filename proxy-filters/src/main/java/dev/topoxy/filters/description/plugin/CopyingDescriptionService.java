@@ -17,13 +17,13 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
  * Wraps a custom plugin and copies its topology descriptions to a built-in description store, because a plugin keeps no
- * history. The web page and viewers read the copy. Kafka clients only get the plugin's answers, and never wait for the
- * copy.
+ * history. The copy is read by the web page, and by viewers (Topoxy processes without Kafka clients that show the
+ * applications of other proxies). Kafka clients only get the plugin's answers, and never wait for the copy.
  *
- * <p>The copy has what the plugin returns, not what was pushed, because a plugin may drop a push or remove names from
- * it. Whenever the copy differs from the description that this proxy last read from the plugin, the proxy copies it
- * again. That repairs a failed write, and a write that has overtaken that of another proxy. Thread-safe; no method
- * blocks.
+ * <p>The proxy copies the description that the plugin returns, not the description that the client sent, because a
+ * plugin may discard a description or remove names from it. Whenever the copy differs from the description that this
+ * proxy last read from the plugin, the proxy copies the description again. This repairs the copy after a failed write,
+ * or after the writes of two proxies arrived in the wrong order. Thread-safe; no method blocks.
  */
 final class CopyingDescriptionService extends ForwardingService {
 
@@ -33,7 +33,7 @@ final class CopyingDescriptionService extends ForwardingService {
     private final TopologyDescriptionService store;
     private final Supplier<TopologyDescriptionService> plugin;
 
-    /** The digest of what the plugin has last returned for a topology. */
+    /** For each topology, the digest of the description that the plugin returned last; empty if it returned none. */
     private final BoundedMap<TopologyVersion, Optional<String>> lastRead;
 
     private final BoundedMap<TopologyVersion, Boolean> triedRecently;
@@ -69,7 +69,7 @@ final class CopyingDescriptionService extends ForwardingService {
     @Override
     public PushNeed pushNeed(AuthorizableRequestContext context, TopologyVersion topology) {
         PushNeed need = super.pushNeed(context, topology);
-        // The store learns from this call which topology is running.
+        // The result is not needed. The call tells the description store which topology is running.
         PushNeed unused = store.pushNeed(context, topology);
         if (need != PushNeed.NEEDED && store.isLoaded() && triedRecently.get(topology) == null && mayDiffer(topology)) {
             copy(new MemberContext(context, "", topology), topology).thenAccept(read -> lastRead.put(topology, read));
@@ -97,7 +97,10 @@ final class CopyingDescriptionService extends ForwardingService {
         return super.refreshTopology(context, topology, description).thenRun(() -> copy(context, topology));
     }
 
-    /** Copies what the plugin has, and completes with its digest. The plugin's service and the store log failures. */
+    /**
+     * Copies the plugin's description to the description store, and completes with the description's digest. Failures
+     * are not logged here, because the two underlying services log them.
+     */
     private CompletableFuture<Optional<String>> copy(AuthorizableRequestContext context, TopologyVersion topology) {
         lastRead.remove(topology);
         triedRecently.put(topology, true);
@@ -134,7 +137,7 @@ final class CopyingDescriptionService extends ForwardingService {
         return super.retireTopology(context, groupId);
     }
 
-    /** Closes the store of the copy. The plugin stays open. */
+    /** Closes the description store that holds the copy. The plugin stays open. */
     @Override
     public void close() {
         store.close();

@@ -11,7 +11,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * A {@link TopologyDescriptionService} that delegates every call to another one. The subclass chooses the delegate,
+ * A {@link TopologyDescriptionService} that delegates every call to another service. The subclass chooses the delegate,
  * which may change between calls.
  */
 public abstract class ForwardingService implements TopologyDescriptionService {

@@ -22,11 +22,13 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the brokers which groups have stopped running, before a plugin lets their topology descriptions expire. It is
- * not enough that this proxy sees no heartbeats, because an application may run behind another proxy.
+ * Asks the brokers which groups have stopped running, before a plugin lets their topology descriptions expire. A lack
+ * of heartbeats at this proxy does not prove that a group has stopped, because an application may run behind another
+ * proxy.
  *
- * <p>A group is idle if it had no members at this check and the last one, and its epoch is the same. The epoch reveals a job
- * that ran between the checks. A group that cannot be described is not idle. Thread-safe.
+ * <p>A group is idle if it had no members at both this check and the previous check, and its group epoch has not
+ * changed in between. A changed epoch reveals an application that ran briefly between the checks. A group that does not
+ * exist counts as having no members. A group that cannot be described does not count as idle. Thread-safe.
  */
 final class IdleGroups {
 
@@ -44,7 +46,7 @@ final class IdleGroups {
         this.cluster = cluster;
     }
 
-    /** Completes with those of the groups that are known to be idle. Does not block. */
+    /** Completes with the subset of the given groups that is known to be idle. Does not block. */
     CompletableFuture<Set<String>> among(Set<String> groupIds) {
         return groupIds.isEmpty()
                 ? CompletableFuture.completedFuture(Set.of())

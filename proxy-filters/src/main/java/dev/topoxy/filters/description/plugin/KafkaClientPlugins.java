@@ -10,18 +10,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Finds classes in the plugins directory for Topoxy's own Kafka clients, such as a SASL login module that their
- * settings name.
+ * Lets Topoxy's own Kafka clients load classes from the plugins directory. For example, the settings of a client may
+ * name a custom SASL login module.
  */
 public record KafkaClientPlugins(Path directory) implements KafkaAccess.Plugins {
 
     /**
-     * The loaders by their jars. They last as long as the process, because a login module registers its SASL mechanism
-     * in the JVM, and because clients are created again and again.
+     * The class loaders, keyed by the list of their jars. A loader is kept as long as the process runs, because a login
+     * module registers its SASL mechanism in the JVM, and because clients are created repeatedly.
      */
     private static final Map<String, ClassLoader> LOADERS = new HashMap<>();
 
-    /** Returns the classes in the directory, if it exists. */
+    /** Returns a finder for the classes in the directory. Without a directory, the finder finds no class. */
     public static KafkaAccess.Plugins of(Optional<Path> directory) {
         return directory.<KafkaAccess.Plugins>map(KafkaClientPlugins::new).orElse(NONE);
     }
@@ -29,7 +29,8 @@ public record KafkaClientPlugins(Path directory) implements KafkaAccess.Plugins 
     @Override
     public Optional<ClassLoader> loaderOf(String className) throws IOException {
         try {
-            // A loader opens its jars on first use, so one that is not kept needs no closing.
+            // A class loader only opens its jars on first use, so a new loader that shared() discards need not be
+            // closed.
             return new PluginsDirectory(directory).findLoader(className).map(KafkaClientPlugins::shared);
         } catch (PluginLoadException e) {
             throw new IOException(e.getMessage(), e);

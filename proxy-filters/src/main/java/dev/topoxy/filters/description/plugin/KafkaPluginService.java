@@ -18,21 +18,30 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs a topology description plugin that implements the interface of Kafka 4.4, in the same way as a 4.4 broker.
  *
- * <p>Such a plugin identifies descriptions by group and topology epoch, and a group that is created again with other
- * topics has the same epoch. A broker knows whether the plugin's description is current. A proxy cannot know that,
- * because another proxy may have replaced it. So a read returns the plugin's description, with two exceptions. It
- * returns none while this proxy is storing a push of the group, or if the description is the one that this proxy stored
- * for other topics.
+ * <p>Such a plugin identifies a description by group id and topology epoch. If a group is deleted and created again
+ * with different topics, the epoch is the same, so the plugin may return the old group's description. A broker knows
+ * whether the plugin's description is current. A proxy cannot know that, because another proxy may have replaced the
+ * description.
+ *
+ * <p>A read therefore returns whatever the plugin has, with two exceptions. The read returns no description while this
+ * proxy is storing a new description of the group. It also returns no description if the plugin still has the
+ * description that this proxy stored for a topology with different topics.
  */
 final class KafkaPluginService extends AbstractDescriptionService {
 
-    /** The message of a Kafka 4.4 broker, which clients may compare. */
+    /**
+     * The error message of a Kafka 4.4 broker whose plugin threw an exception or returned null instead of a future.
+     * Clients may compare the text.
+     */
     private static final String NO_FUTURE = "Topology description plugin failed.";
 
-    /** The time without heartbeats after which a group may run behind other proxies only. */
+    /**
+     * How long a group's last push is remembered without heartbeats. After that time, the group may be running only
+     * behind other proxies, which may have replaced the description.
+     */
     private static final Duration PUSH_EXPIRY = Duration.ofMinutes(5);
 
-    /** The last push of a group through this proxy. It has no digest until the plugin has stored it. */
+    /** The last push of a group through this proxy. The digest is empty until the plugin has stored the description. */
     private record Push(Uuid topologyId, Optional<String> digest) {}
 
     private final StreamsGroupTopologyDescriptionPlugin plugin;
@@ -63,7 +72,10 @@ final class KafkaPluginService extends AbstractDescriptionService {
         return false;
     }
 
-    /** Counts a description that the plugin cannot read as missing, because some plugins only forward them. */
+    /**
+     * Returns the digest of the stored description. A failed read counts as a missing description, because some plugins
+     * only forward descriptions to another system and cannot read them back.
+     */
     @Override
     public CompletableFuture<Optional<String>> lookUp(AuthorizableRequestContext context, TopologyVersion topology) {
         return storedDigest(context, topology)
@@ -94,13 +106,13 @@ final class KafkaPluginService extends AbstractDescriptionService {
             TopologyVersion topology, StreamsGroupTopologyDescription description) {
         var stored = new Push(topology.id(), Optional.of(DescriptionDigest.of(description)));
         CompletableFuture<Void> future = plugin.setTopology(topology.groupId(), topology.epoch(), description);
-        // This also runs after the timeout, because the plugin then has the description.
+        // Record the push even if the plugin finishes after the timeout, because the plugin then has the description.
         return future == null ? null : future.thenRun(() -> pushes.put(topology.groupId(), stored));
     }
 
     /**
-     * Returns the error for the client. As in a broker, it has the plugin's message, and a call that returned no future
-     * is a permanent failure.
+     * Returns the error for the client. As in a broker, the error has the plugin's message. If the plugin threw an
+     * exception or returned null instead of a future, the failure is permanent.
      */
     private static PushFailedException toClientError(Throwable failure) {
         Throwable cause = Errors.maybeUnwrapException(failure);

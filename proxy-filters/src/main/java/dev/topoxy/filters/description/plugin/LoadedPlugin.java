@@ -6,10 +6,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A created and configured description store or plugin, with the class loader and the jars that belong to it. A plugin
- * may implement the interface of KIP-1331 or that of Kafka 4.4.
+ * A description store or plugin that has been created and configured, with its class loader and its jars. A plugin may
+ * implement the interface of KIP-1331 or that of Kafka 4.4.
  *
- * @param name the configured name: a built-in store or a class name
+ * @param name the configured name: the name of a built-in description store, or a class name
  * @param instance the plugin
  * @param loader the context class loader for calls to the plugin
  * @param resources the plugin's jars, which are closed after the plugin

@@ -11,18 +11,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts a topology description plugin on a background thread, so that the proxy can relay traffic meanwhile. It
- * retries until the plugin has started or this object is closed. Thread-safe.
+ * Starts a topology description plugin on a background thread, so that the proxy can relay traffic meanwhile. The
+ * thread retries until the plugin has started or this object is closed. Thread-safe.
  *
- * <p>Every failure is retried, with a new class loader. Even a missing jar may still arrive: the init containers of an
- * application run after its sidecar has started, and a ConfigMap can be corrected.
+ * <p>Every failure is retried, with a new class loader. Even a missing jar may still arrive. For example, if the proxy
+ * is a sidecar in Kubernetes, the application's init containers run after the proxy has started. An operator can also
+ * correct a ConfigMap.
  */
 final class PendingPlugin implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(PendingPlugin.class);
     private static final Backoff BACKOFF = Backoff.of(1_000, 60_000, 0.2);
 
-    /** How long the proxy waits for the first attempt, so that a working plugin serves the first clients. */
+    /**
+     * How long the proxy waits for the first attempt, so that a working plugin is ready before the first clients
+     * connect.
+     */
     private static final Duration FIRST_ATTEMPT = Duration.ofSeconds(5);
 
     private final ServiceSetup setup;
@@ -55,7 +59,7 @@ final class PendingPlugin implements AutoCloseable {
         return pending;
     }
 
-    /** Passes the plugin to its new owner as soon as it has started, which may be at once. */
+    /** Passes the plugin to its new owner as soon as it has started, or immediately if it has already started. */
     void whenStarted(Consumer<LoadedPlugin> owner) {
         CompletableFuture<Void> unused = started.thenAccept(owner);
     }

@@ -9,8 +9,9 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The description service that is used while a plugin has not started yet ({@link PendingPlugin}). It asks no member
- * for its topology description, and fails all reads, writes and deletions as in any outage of a plugin.
+ * The description service that is used while a plugin has not started yet ({@link PendingPlugin}). This service asks no
+ * member for its topology description. All reads, writes and deletions fail with an error that says that the plugin is
+ * unavailable.
  */
 final class PendingService extends AbstractDescriptionService {
 

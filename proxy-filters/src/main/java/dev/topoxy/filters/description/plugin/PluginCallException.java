@@ -3,13 +3,14 @@ package dev.topoxy.filters.description.plugin;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports that a call to a topology description plugin has no result: the plugin threw, returned null or timed out, or
- * the call was refused because its queue was full or the plugin was closing. The message may be returned to clients.
+ * Reports that a call to a topology description plugin produced no result. Either the plugin threw an exception,
+ * returned null or timed out, or the proxy refused the call because the queue was full or the plugin was closing. The
+ * message is safe to return to clients.
  */
 final class PluginCallException extends RuntimeException {
 
     enum Reason {
-        /** The plugin's method threw an exception, which is the cause. */
+        /** The plugin's method threw an exception. {@code getCause} returns that exception. */
         THREW,
         RETURNED_NULL,
         TIMED_OUT,

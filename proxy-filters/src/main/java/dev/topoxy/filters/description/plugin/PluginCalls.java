@@ -25,27 +25,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls a description store or plugin, and isolates the proxy from its failures and delays. Methods that must not
- * block, such as {@code requiresTopologyPush}, run on the calling thread. Reads, writes and deletions run on a small
- * thread pool with a bounded queue. Each of these has exactly one result within the timeout, regardless of the plugin's
- * behavior. If a call times out, its thread is interrupted. Thread-safe.
+ * Calls a description store or plugin, and protects the proxy from failures and delays in these calls. Methods that
+ * must not block, such as {@code requiresTopologyPush}, run on the calling thread. Reads, writes and deletions run on a
+ * small thread pool with a bounded queue. Each call on the pool completes or fails within the timeout, regardless of
+ * the plugin's behavior. If a call times out, its thread is interrupted. Thread-safe.
  */
 final class PluginCalls implements AutoCloseable {
 
     private static final int IDLE_SECONDS = 30;
 
     /**
-     * The ratio of other calls to pushes that may wait. One request can describe or delete hundreds of groups, and only
-     * a waiting push holds a description.
+     * How many reads and deletions may be queued for each write that may be queued. One request can describe or delete
+     * hundreds of groups, and only a queued write holds a description in the heap.
      */
     private static final int OTHERS_PER_PUSH = 16;
 
-    /** The time above which a heartbeat decision counts as blocking. It delays every client of the event loop. */
+    /**
+     * A call of {@code requiresTopologyPush} that takes longer than this counts as blocking. Such a call delays every
+     * client on the same event loop.
+     */
     private static final long BLOCKING_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /**
-     * The number of consecutive slow decisions before a warning. A single one may be caused by garbage collection or a
-     * busy machine.
+     * The number of consecutive blocking calls that causes a warning. A single slow call may be caused by garbage
+     * collection or a busy machine.
      */
     private static final int SLOW_IN_A_ROW = 3;
 
@@ -65,12 +68,12 @@ final class PluginCalls implements AutoCloseable {
     private final AtomicInteger slowInARow = new AtomicInteger();
     private final AtomicBoolean slowReported = new AtomicBoolean();
 
-    /** One task for each pending call, which fails the call when the plugin is closed. */
+    /** One task for each pending call. The task fails its call when the plugin is closed. */
     private final Set<Runnable> aborts = ConcurrentHashMap.newKeySet();
 
     /**
-     * Set after the first decision. Earlier decisions load the plugin's classes, possibly on several event loops at
-     * once.
+     * Whether a call of {@code requiresTopologyPush} has finished. Calls that start before then never count as
+     * blocking, because they load the plugin's classes, possibly on several event loops at once.
      */
     private volatile boolean warm;
 
@@ -102,8 +105,8 @@ final class PluginCalls implements AutoCloseable {
     }
 
     /**
-     * Calls the plugin on this thread, which may be an event loop. Returns UNKNOWN if the plugin fails. Logs
-     * failures, and warns if the plugin repeatedly blocks.
+     * Asks the plugin whether a member must push its description. The call runs on this thread, which may be an event
+     * loop. Returns UNKNOWN if the plugin fails. Logs failures, and warns if the plugin repeatedly blocks.
      */
     PushNeed decide(AuthorizableRequestContext context, String groupId, Supplier<PushNeed> decision) {
         if (closed) {
@@ -123,7 +126,10 @@ final class PluginCalls implements AutoCloseable {
         return need.orElse(PushNeed.UNKNOWN);
     }
 
-    /** Calls another method that must not block, on this thread. Logs its failure, and then returns empty. */
+    /**
+     * Calls any other non-blocking method of the plugin on this thread. If the method fails, logs the failure and
+     * returns empty.
+     */
     <T> Optional<T> callHere(String method, Supplier<T> call) {
         return closed
                 ? Optional.empty()
@@ -167,7 +173,7 @@ final class PluginCalls implements AutoCloseable {
     }
 
     /**
-     * Starts a call. Logs its failure. Never blocks or throws.
+     * Starts a call on the thread pool, and logs a failure of the call. Never blocks or throws.
      *
      * @param context the context of the request that caused the call, for the log
      * @return a future with the result of the plugin's future; it fails with {@link PluginCallException} if the call
@@ -283,7 +289,10 @@ final class PluginCalls implements AutoCloseable {
         plugin.close(timeout);
     }
 
-    /** A call that releases its permit when it ends or is cancelled, even if a thread is still blocked in it. */
+    /**
+     * A call on the thread pool. The call releases its permit when it ends or is cancelled, even if its thread is still
+     * blocked in the plugin.
+     */
     private static final class PooledTask extends FutureTask<@Nullable Void> {
         private final Semaphore permits;
         private final AtomicBoolean hasPermit = new AtomicBoolean(true);

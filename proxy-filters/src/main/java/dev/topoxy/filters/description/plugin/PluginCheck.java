@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Checks that a configured topology description plugin could start, without creating it: its constructor or
- * {@code configure} may connect to its backend. The only code of the plugin that is called is the optional method
- * {@code public static void check(Map<String, ?> configs)}.
+ * Checks that a configured topology description plugin could start. The check does not create the plugin, because the
+ * plugin's constructor or {@code configure} method may connect to an external system. The only plugin method that is
+ * called is the optional {@code public static void check(Map<String, ?> configs)}.
  */
 public final class PluginCheck {
 
@@ -29,7 +29,7 @@ public final class PluginCheck {
     private PluginCheck() {}
 
     /**
-     * Checks that the class exists, is a complete plugin, and accepts its settings.
+     * Checks that the class exists, implements all methods of a plugin interface, and accepts its settings.
      *
      * @throws PluginLoadException if the plugin would not start
      */
@@ -46,10 +46,11 @@ public final class PluginCheck {
     }
 
     /**
-     * Checks that the plugin has all classes and methods that it uses. A start does not check this, because a plugin works
-     * as long as no call needs what is missing.
+     * Checks that all classes and methods that the plugin uses can be loaded. The proxy does not check this at startup,
+     * because a plugin works as long as no call needs the missing code.
      *
-     * @return warnings about what this class cannot decide
+     * @return warnings about possible problems: classes that are missing from the plugin's libraries but may be
+     *     optional, and settings that cannot be checked
      * @throws PluginLoadException if the plugin's own code uses something that is missing
      */
     public static List<String> checkLinks(TopologyDescriptionSettings settings) throws PluginLoadException {
@@ -89,7 +90,7 @@ public final class PluginCheck {
         }
     }
 
-    /** Returns the class's own method {@code check}, or the one that it inherits. */
+    /** Returns the static method {@code check} that the class declares or inherits, if there is such a method. */
     private static Optional<Method> settingsCheck(Class<?> type) {
         try {
             return Optional.of(type.getMethod("check", Map.class))

@@ -20,7 +20,8 @@ import org.apache.kafka.common.config.ConfigException;
 
 /**
  * Loads the class of a plugin from its jars, checks that it implements a plugin interface, and runs its code with the
- * right context class loader. Failures become a {@link PluginLoadException} whose message names the fix.
+ * plugin's class loader as the context class loader. Failures become a {@link PluginLoadException} whose message names
+ * the fix.
  */
 final class PluginClass implements Closeable {
 
@@ -42,7 +43,10 @@ final class PluginClass implements Closeable {
     private final Optional<Path> directory;
     private final Optional<URLClassLoader> jars;
 
-    /** Looks for the jars that belong to a class. If no jar contains it, it is loaded from the class path. */
+    /**
+     * Looks for the jars that contain the class and its libraries. If no jar contains the class, the class is loaded
+     * from the class path.
+     */
     PluginClass(String name, Optional<Path> pluginsDirectory) throws PluginLoadException {
         this.name = name;
         this.directory = pluginsDirectory;
@@ -53,7 +57,10 @@ final class PluginClass implements Closeable {
         return jars.isPresent() ? jars.get() : PRODUCT;
     }
 
-    /** Loads the class without running its code, and returns its constructor if it is a complete plugin. */
+    /**
+     * Loads the class without running its code, checks that it implements all methods of a plugin interface, and
+     * returns its constructor.
+     */
     Constructor<?> constructor() throws PluginLoadException {
         try {
             Class<?> type = Class.forName(name, false, loader());
@@ -66,7 +73,7 @@ final class PluginClass implements Closeable {
         } catch (LinkageError e) {
             throw linkage(e);
         } catch (IOException | SecurityException e) {
-            // A jar that merges signed libraries, and keeps their signatures, causes a SecurityException.
+            // A fat jar that includes signed libraries together with their signatures causes a SecurityException.
             throw failure(NOT_LINKED, "cannot be loaded (" + e + "): build its jar again", e);
         }
     }
@@ -84,8 +91,8 @@ final class PluginClass implements Closeable {
         }
         List<String> missing = PluginLinkageCheck.unimplementedMethods(type);
         if (!missing.isEmpty()) {
-            // The KIP's draft and Kafka 4.4 have different interfaces of the same name. The proxy shares that of
-            // Kafka 4.4 with the plugin, which hides a copy of the draft's interface in the plugin's jar.
+            // The draft of KIP-1331 and Kafka 4.4 have different interfaces with the same name. A plugin always gets
+            // Kafka 4.4's interface from the proxy, even if the plugin's jar contains a copy of the draft's interface.
             String fix = INTERFACE_OF_KIP.isAssignableFrom(type)
                     ? "compile it against the plugin API of this release, and the libraries that it runs with"
                     : "it was compiled against another " + INTERFACE_OF_KAFKA.getName() + " than that of Kafka 4.4."
@@ -157,7 +164,7 @@ final class PluginClass implements Closeable {
         return new PluginLoadException(reason, "plugin: class " + name + " " + problem, cause);
     }
 
-    /** Closes the jars. Classes that are not loaded yet are then missing. */
+    /** Closes the jars. No further classes can be loaded from them afterwards. */
     @Override
     public void close() throws IOException {
         if (jars.isPresent()) {

@@ -37,7 +37,10 @@ final class PluginFailures {
                 || (failure instanceof PluginCallException call && call.reason() == Reason.THREW);
     }
 
-    /** Returns whether the plugin was not called, so the failure says nothing about its data. */
+    /**
+     * Returns whether the call failed before it reached the plugin, or was aborted because the plugin is closing. Such
+     * a failure says nothing about the plugin's data.
+     */
     static boolean wasNotCalled(@Nullable Throwable failure) {
         return failure != null
                 && cause(failure) instanceof PluginCallException call
@@ -45,8 +48,9 @@ final class PluginFailures {
     }
 
     /**
-     * Fails with the plugin's INVALID_REQUEST error, or STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED for all other failures,
-     * with the plugin's exception as its cause.
+     * Returns a future that has failed with the error for the client. An {@code InvalidRequestException} of the plugin
+     * is kept. Any other failure becomes STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED, with the plugin's exception as the
+     * cause.
      */
     static CompletableFuture<Void> toClientError(Throwable failure) {
         Throwable cause = cause(failure);
@@ -73,8 +77,8 @@ final class PluginFailures {
     }
 
     /**
-     * Returns the class, message and origin of an exception for a log line. A full stack trace would spread client text
-     * over many lines.
+     * Returns the class, message and origin of an exception for a log line. The stack trace is left out, because it
+     * would write text from clients to the log unescaped and over many lines.
      */
     static String describe(Throwable failure) {
         if (failure instanceof PluginCallException || failure instanceof DescriptionStoreException) {

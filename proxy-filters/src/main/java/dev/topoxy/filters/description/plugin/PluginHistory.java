@@ -31,9 +31,10 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
  * Presents the topology descriptions of a custom plugin as a {@link TopologyHistory} with one version for each group,
- * so that the admin API can show them. Plugins cannot list their content, so the history only has groups whose topology
- * this proxy knows. The time of a version is when this proxy first saw it, and its sender is unknown. Only
- * {@link #document} reads from the plugin. Thread-safe.
+ * so that the admin API can show them. A plugin cannot list its descriptions, so the history only has the groups whose
+ * topology this proxy knows. A plugin also does not report when a description was stored, or by which member. So a
+ * version has the time at which this proxy first saw the description, and no member. Only {@link #document} reads from
+ * the plugin. Thread-safe.
  */
 public final class PluginHistory implements TopologyHistory {
 
@@ -47,7 +48,10 @@ public final class PluginHistory implements TopologyHistory {
             "topoxy-admin",
             0);
 
-    /** The time for which a result or a timeout is trusted. Lists then repeat no calls, and still follow other proxies. */
+    /**
+     * How long the result of a read is reused, and how long reads are skipped after a timeout. Listing the groups
+     * repeatedly then does not call the plugin each time, but still shows the changes of other proxies soon.
+     */
     private static final Duration RETRY = Duration.ofSeconds(10);
 
     private final TopologyDescriptionService service;
@@ -61,7 +65,7 @@ public final class PluginHistory implements TopologyHistory {
     /**
      * Creates the view of a plugin.
      *
-     * @param share the heap for the state of groups
+     * @param share the heap budget for the state of groups
      * @param nanoTime a clock like {@link System#nanoTime}
      */
     public PluginHistory(
@@ -127,7 +131,7 @@ public final class PluginHistory implements TopologyHistory {
         return service.remembers(groupId);
     }
 
-    /** Returns false, because a broker would not make these calls. */
+    /** Returns false, because a broker would not read from the plugin without a request either. */
     @Override
     public boolean allowsBackgroundReads() {
         return false;
@@ -185,7 +189,7 @@ public final class PluginHistory implements TopologyHistory {
         }
     }
 
-    /** The plugin's own message is only in the log, because it may contain secrets. */
+    /** Returns a generic error. The plugin's own message is only logged, because it may contain secrets. */
     private static CompletionException failed() {
         return new CompletionException(new DescriptionStoreException(
                 "The topology description plugin has failed or is not responding. See the proxy log."));

@@ -16,17 +16,22 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds the classes and methods that a plugin lacks, without running any of its code. The JVM links lazily, so it would
- * only report them at the first call that needs them, which may be the first push in production.
+ * Finds the classes and methods that a plugin uses but cannot load, without running any of the plugin's code. The JVM
+ * links lazily, so it would only report a missing class at the first call that needs the class. That call may come when
+ * the first description is stored in production.
  *
- * <p>The search starts at the plugin's class, and follows what each class uses through the plugin's jars. It tells the
- * plugin's own code from its libraries, because a library may use a missing class on purpose. For example, a connection
- * pool uses a library for metrics only if it is there. A class is the plugin's own if it is in the same jar, and its
- * package has the same first two names, such as {@code com.example}.
+ * <p>The search starts at the plugin's class, and follows the references of each class through the plugin's jars. The
+ * result distinguishes the plugin's own code from its libraries, because a library may refer to a missing class on
+ * purpose. For example, a connection pool uses a metrics library only if that library is present. A class counts as the
+ * plugin's own code if it is in the same jar as the plugin class, and both package names start with the same two parts,
+ * such as {@code com.example}.
  */
 final class PluginLinkageCheck {
 
-    /** What is missing, as texts such as "a.B uses the missing class c.D". Each missing package appears only once. */
+    /**
+     * Messages about missing code, such as "a.B uses the missing class c.D". Only one missing class is listed for each
+     * package.
+     */
     record Missing(List<String> inOwnCode, List<String> inLibraries) {}
 
     private final Class<?> plugin;

@@ -1,8 +1,8 @@
 package dev.topoxy.filters.description.plugin;
 
 /**
- * Receives an event for every plugin call, for metrics. Called on event loops and plugin threads; must not block or
- * throw.
+ * Collects metrics about the calls to a description store or plugin. The listener is called on event loops and plugin
+ * threads, so it must not block or throw.
  */
 @FunctionalInterface
 public interface PluginListener {

@@ -1,12 +1,12 @@
 package dev.topoxy.filters.description.plugin;
 
 /**
- * Reports that the configured plugin cannot be used. The message contains the plugin, the setting and how to fix the
- * problem. It may quote the plugin, and thereby a secret, so it belongs in the log only.
+ * Reports that the configured plugin cannot be used. The message names the plugin and the setting, and says how to fix
+ * the problem. The message belongs only in the log, because it may quote an error of the plugin that contains a secret.
  */
 public final class PluginLoadException extends Exception {
 
-    /** The step that failed. Its text contains no secret, so health checks may show it. */
+    /** The step that failed. The text of a reason contains no secrets, so health checks may show it. */
     enum Reason {
         NOT_FOUND("its class cannot be found"),
         NOT_LINKED("its class cannot be linked"),

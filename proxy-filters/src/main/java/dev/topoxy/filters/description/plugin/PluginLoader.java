@@ -14,7 +14,10 @@ import org.apache.kafka.common.Configurable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Loads the plugin that is configured for a cluster, and other classes that users provide. */
+/**
+ * Loads the topology description plugin that is configured for a cluster. Also loads other classes that users provide
+ * in the plugins directory.
+ */
 public final class PluginLoader {
 
     private static final Logger log = LoggerFactory.getLogger(PluginLoader.class);
@@ -28,7 +31,8 @@ public final class PluginLoader {
     }
 
     /**
-     * Loads any class without initializing it. Its libraries may differ in version from the proxy's.
+     * Loads a user's class without initializing it. A class from the plugins directory may use other versions of
+     * libraries than the proxy does.
      *
      * @param pluginsDirectory the directory of plugins, if it exists. The class may also be on the class path
      * @throws PluginLoadException if the class does not exist or cannot be loaded; the message says how to fix that
@@ -45,7 +49,7 @@ public final class PluginLoader {
         }
     }
 
-    /** Creates and configures the built-in store or plugin. See {@link BuiltInStores#create}. */
+    /** Creates and configures the built-in description store or the plugin. See {@link BuiltInStores#create}. */
     LoadedPlugin load(KafkaAccess cluster, HeapShare storeShare, StartPolicy policy) throws PluginLoadException {
         Optional<HistoryStore> store = BuiltInStores.create(name, cluster, storeShare);
         if (store.isPresent()) {

@@ -1,6 +1,6 @@
 package dev.topoxy.filters.description.plugin;
 
-/** The operations of a plugin. */
+/** The kinds of calls to a topology description plugin, for logs and metrics. */
 public enum PluginOperation {
     REQUIRES_PUSH("decide whether to request the topology description"),
     SET("store the topology description"),

@@ -22,20 +22,25 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a topology description plugin that implements the interface of KIP-1331. An application can change its code and
- * keep its topics, and then pushes a different description for the same topology id. The kind of plugin decides what
- * happens to that description:
+ * Runs a topology description plugin that implements the interface of KIP-1331. If an application changes its code but
+ * keeps its topics, it sends ("pushes") a different description with the same topology id. The kind of plugin decides
+ * what happens to that description:
  *
  * <ul>
- *   <li>A {@link TopologyDescriptionStore} replaces descriptions, so it gets the new one under the same id.
- *   <li>Any other plugin may rely on equal data for an equal id, so it keeps the first one.
- *   <li>With {@code refresh: on-restart}, such a plugin gets the new one under a derived id, which only this process
- *       knows, unless the plugin is a {@link RefreshableTopologyPlugin}.
+ *   <li>A {@link TopologyDescriptionStore} can replace descriptions, so it gets the new description under the same id.
+ *   <li>Any other plugin may assume that the description for an id never changes. By default, it does not get the new
+ *       description, and keeps the first.
+ *   <li>With {@code refresh: on-restart}, any other plugin gets the new description under a new id, which is derived
+ *       from the content. Only this proxy process knows the new id, unless the plugin is a
+ *       {@link RefreshableTopologyPlugin} and so remembers the newest id itself.
  * </ul>
  */
 final class PluginService extends AbstractDescriptionService {
 
-    /** Longer than stores keep the description of a group without heartbeats. */
+    /**
+     * How long a derived id is remembered without use. This is longer than description stores, by default, keep the
+     * description of a group that sends no heartbeats.
+     */
     private static final Duration REPLACED_EXPIRY = Duration.ofDays(30);
 
     private record Replaced(Uuid baseId, Uuid newestId) {}
@@ -48,7 +53,10 @@ final class PluginService extends AbstractDescriptionService {
     private final StoreSettings pushSettings;
     private final ConcurrentMap<String, Pending> pending = new ConcurrentHashMap<>();
 
-    /** The groups whose description was replaced since the proxy started, unless the plugin keeps the newest ids. */
+    /**
+     * The newest id of each group whose description was stored under a derived id since the proxy started. Not
+     * consulted if the plugin remembers the newest ids itself.
+     */
     private final BoundedMap<String, Replaced> replaced;
 
     PluginService(StreamsGroupTopologyDescriptionPlugin plugin, StoreSettings pushSettings, Parts parts) {
@@ -118,7 +126,8 @@ final class PluginService extends AbstractDescriptionService {
         var push = new Pending(DescriptionDigest.of(description), new CompletableFuture<>());
         Pending earlier = pending.putIfAbsent(groupId, push);
         if (earlier != null && !earlier.digest.equals(push.digest)) {
-            // Equal pushes run concurrently, as in a broker. A different one must see the result of the earlier one.
+            // Pushes of the same description run concurrently, as in a broker. A push of a different description waits,
+            // because it must see the result of the earlier push.
             return earlier.ended.thenCompose(ended -> store(context, topology, description, refresh));
         }
         return calls.call(
@@ -133,7 +142,10 @@ final class PluginService extends AbstractDescriptionService {
                 .exceptionallyCompose(PluginFailures::toClientError);
     }
 
-    /** Runs on a thread of the plugin's pool, which may block until the call times out. */
+    /**
+     * Passes a description to the plugin, under the topology's id or a derived id. Runs on a plugin thread, and may
+     * block until the call times out.
+     */
     private @Nullable CompletableFuture<Void> set(
             AuthorizableRequestContext context,
             TopologyVersion topology,
@@ -162,7 +174,10 @@ final class PluginService extends AbstractDescriptionService {
                 : storing.thenRun(() -> replaced.put(groupId, new Replaced(topology.id(), derived)));
     }
 
-    /** Returns empty if the read fails, because some plugins only forward descriptions. */
+    /**
+     * Returns the description that the plugin has under an id. Returns empty if the read fails, because some plugins
+     * only forward descriptions to another system and cannot read them back.
+     */
     private Optional<StreamsGroupTopologyDescription> read(
             AuthorizableRequestContext context, String groupId, Uuid id) {
         try {

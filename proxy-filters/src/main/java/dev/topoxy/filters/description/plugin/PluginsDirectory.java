@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The directory of plugin jars. Each jar and each sub-directory of jars is one plugin with a separate class loader.
  *
- * <p>Names that start with a dot are ignored. The volume of a ConfigMap or Secret shows each file three times: as {@code
- * a.jar}, as {@code ..data/a.jar}, and in a directory such as {@code ..2026_01_31_12_00_00.1}.
+ * <p>Names that start with a dot are ignored. Otherwise a plugin would be found several times, because the volume of a
+ * Kubernetes ConfigMap or Secret shows each file three times: as {@code a.jar}, as {@code ..data/a.jar}, and in a
+ * directory such as {@code ..2026_01_31_12_00_00.1}.
  */
 final class PluginsDirectory {
 
@@ -36,11 +37,12 @@ final class PluginsDirectory {
     }
 
     /**
-     * Returns a class loader for the jar or sub-directory that contains the class. The caller must close it. A directory
-     * that does not exist contains no class.
+     * Returns a class loader for the jar or sub-directory that contains the class. The caller must close the loader. A
+     * directory that does not exist contains no class.
      *
-     * @throws PluginLoadException if several entries contain the class, or if none does and one cannot be read. An entry
-     *     such as the {@code lost+found} of a volume does not matter as long as the class is found.
+     * @throws PluginLoadException if several jars or sub-directories contain the class. Also thrown if the class is not
+     *     found and a jar or sub-directory cannot be read. An unreadable entry, such as the {@code lost+found} of a
+     *     volume, is ignored if the class is found elsewhere.
      */
     Optional<URLClassLoader> findLoader(String className) throws PluginLoadException {
         Map<String, List<Path>> matches = new TreeMap<>();

@@ -6,12 +6,13 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED error for a pushed topology description that was not stored. Kafka has
- * one error code for all causes, so this exception adds the reason, and whether another push would fail too.
+ * The STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED error for a topology description that a client has sent ("pushed") but
+ * that was not stored. Kafka has one error code for all causes. This exception adds the reason, and says whether a
+ * retry would fail too.
  */
 public final class PushFailedException extends StreamsTopologyDescriptionUpdateFailedException {
 
-    /** Why a description was not stored. The names are values of a metric. */
+    /** Why a description was not stored. The names of the constants are used in metrics. */
     public enum Reason {
         TOO_LARGE,
         /** The plugin has found the content invalid, or has failed permanently. */
@@ -20,7 +21,7 @@ public final class PushFailedException extends StreamsTopologyDescriptionUpdateF
         TOO_SLOW,
         BROKEN;
 
-        /** Returns the reason for any failure of a push that has passed the checks of its sender. */
+        /** Classifies any failure that occurs after the proxy has checked that the sender may push the description. */
         public static Reason of(Throwable failure) {
             Throwable cause = Errors.maybeUnwrapException(failure);
             if (cause instanceof PushFailedException failed) {
@@ -33,7 +34,7 @@ public final class PushFailedException extends StreamsTopologyDescriptionUpdateF
     private final Reason reason;
     private final boolean permanent;
 
-    /** Creates an exception whose message the client gets. */
+    /** Creates an exception. The message is returned to the client. */
     public PushFailedException(Reason reason, @Nullable String message) {
         this(reason, message, reason == Reason.TOO_LARGE || reason == Reason.INVALID);
     }

@@ -1,13 +1,16 @@
 package dev.topoxy.filters.description.plugin;
 
 /**
- * The answer of a description store or plugin, at a member's heartbeat, to whether the group should push its topology
- * description.
+ * Whether a group should send ("push") its topology description. The description store or plugin gives this answer for
+ * each heartbeat of a member.
  */
 public enum PushNeed {
-    /** The store lacks the description, or the plugin asks for it. */
+    /** The description store lacks the description, or the plugin asks for the description. */
     NEEDED,
     NOT_NEEDED,
-    /** Only a read can tell. For a plugin that decides about pushes, this means that it has failed. */
+    /**
+     * The proxy must read the stored description to find out. For a plugin that decides about pushes itself, this value
+     * means that the call to the plugin has failed.
+     */
     UNKNOWN
 }

@@ -21,12 +21,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the description store or plugin of a cluster, and replaces it when its settings change. Filters keep this object
- * across such changes. While no store or plugin runs, calls fail with errors that clients retry.
+ * Starts the description store or plugin of a cluster, and replaces the store or plugin when its settings change.
+ * Filters keep using this same object across such changes. While no store or plugin is running, calls fail with errors
+ * that clients retry.
  *
- * <p>A change has three steps: {@link #release}, {@link #start} and {@link #settle}. Until {@code settle} has run, the
- * same steps with the previous settings undo the change, and no description is lost. One thread at a time may call
- * them.
+ * <p>A change of settings has three steps: {@link #release}, {@link #start} and {@link #settle}. As long as
+ * {@code settle} has not run, you can undo the change without losing descriptions, by running the three steps with the
+ * previous settings. Only one thread at a time may call these methods.
  */
 public final class ReloadableService extends ForwardingService {
 
@@ -44,12 +45,15 @@ public final class ReloadableService extends ForwardingService {
     private final HeapShare storeShare;
     private final HeapShare groupShare;
 
-    /** The store or plugin in use. During a change, also the memory store that it replaces. */
+    /**
+     * The description store or plugin in use. During a change, the list also has the memory store that is being
+     * replaced.
+     */
     private final List<Running> open = new ArrayList<>();
 
     private volatile @Nullable AbstractDescriptionService current;
 
-    /** Runs the store that has a copy of a plugin's descriptions. */
+    /** The service that copies a plugin's descriptions to a {@code kafka} description store, if that is configured. */
     private volatile Optional<CopyingDescriptionService> copy = Optional.empty();
 
     /**
@@ -57,8 +61,8 @@ public final class ReloadableService extends ForwardingService {
      *
      * @param clusterName the name of the cluster, for logs and thread names
      * @param listener the listener for all calls of the store or plugin
-     * @param storeShare the heap for stored descriptions
-     * @param groupShare the heap for the state of groups, which can be evicted
+     * @param storeShare the heap budget for stored descriptions
+     * @param groupShare the heap budget for the state of groups. That state can be evicted.
      */
     public ReloadableService(String clusterName, PluginListener listener, HeapShare storeShare, HeapShare groupShare) {
         this.clusterName = clusterName;
@@ -68,8 +72,9 @@ public final class ReloadableService extends ForwardingService {
     }
 
     /**
-     * Closes a store or plugin that the next settings cannot use, because its successor may need the same directory or port.
-     * The memory store stays open, because it would lose its descriptions.
+     * Closes the running store or plugin if the next settings need a different instance. This comes first, because the
+     * new instance may need the same directory or port. The memory store stays open, because closing it would lose its
+     * descriptions.
      */
     public void release(Optional<ServiceSetup> next) {
         closeIf(running -> !running.canServe(next) && !running.setup.isMemory());
@@ -84,7 +89,8 @@ public final class ReloadableService extends ForwardingService {
     }
 
     /**
-     * Passes all calls to the store or plugin with these settings. Starts it, unless it is running.
+     * Starts the store or plugin with these settings, unless it is already running, and directs all further calls to
+     * it.
      *
      * @throws PluginLoadException if the plugin cannot be used; the message explains the problem and how to fix it
      */
@@ -130,7 +136,10 @@ public final class ReloadableService extends ForwardingService {
         pending.whenStarted(plugin -> replace(standIn, plugin, setup.settings().pluginTimeout()));
     }
 
-    /** Uses a plugin that has started in the background. Closes it if a change has removed its stand-in. */
+    /**
+     * Replaces the placeholder with the plugin that has started in the background. If a change of settings has removed
+     * the placeholder meanwhile, closes the plugin instead.
+     */
     private synchronized void replace(LoadedPlugin standIn, LoadedPlugin plugin, Duration closeTimeout) {
         Predicate<Running> isStandIn = running -> running.plugin.equals(standIn);
         open.stream()
@@ -198,7 +207,11 @@ public final class ReloadableService extends ForwardingService {
         return new KafkaPluginService(plugin, parts);
     }
 
-    /** Returns the settings with which the base class backs off. Other plugins may use the same names for anything. */
+    /**
+     * Returns the timeout and backoff for requesting descriptions. They are only read from the plugin's settings if the
+     * plugin extends {@code TopologyDescriptionStore}, because other plugins may give the same keys a different
+     * meaning.
+     */
     private static StoreSettings pushSettings(StreamsGroupTopologyDescriptionPlugin plugin, ServiceSetup setup) {
         return plugin instanceof TopologyDescriptionStore
                 ? StoreSettings.of(setup.settings().pluginConfig())
@@ -215,7 +228,10 @@ public final class ReloadableService extends ForwardingService {
         return Objects.requireNonNull(current, "The service has not been started");
     }
 
-    /** Tells the data catalog about a version that no client has pushed, if there is a catalog. May block to unpack it. */
+    /**
+     * Tells the data catalog, if one is configured, about a topology version whose description no client has pushed.
+     * May block while it decompresses the description.
+     */
     public void exportLineage(String groupId, DescriptionVersion version) {
         Optional.ofNullable(current).ifPresent(service -> service.exportLineage(groupId, version));
     }

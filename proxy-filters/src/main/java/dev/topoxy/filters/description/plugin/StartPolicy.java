@@ -1,9 +1,18 @@
 package dev.topoxy.filters.description.plugin;
 
-/** What happens if a plugin cannot start for any reason, or if the brokers refuse the {@code kafka} store. */
+/**
+ * What the proxy does if a topology description plugin cannot start, or if the brokers refuse the login or the topic of
+ * the {@code kafka} description store.
+ */
 public enum StartPolicy {
-    /** The start fails. This suits gateways, whose previous replicas keep running. */
+    /**
+     * The proxy fails to start. This suits a proxy that many applications share, because its previous replicas keep
+     * running.
+     */
     FAIL_FAST,
-    /** Descriptions are unavailable until a retry succeeds. This suits sidecars, whose applications wait for them. */
+    /**
+     * The proxy starts, and descriptions are unavailable until a retry succeeds. This suits a sidecar proxy, because
+     * the application cannot start without its sidecar.
+     */
     RETRY
 }

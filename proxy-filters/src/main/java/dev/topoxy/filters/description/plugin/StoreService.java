@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a built-in description store ({@code memory}, {@code file} or {@code kafka}) as a
- * {@link TopologyDescriptionService}. At a heartbeat, the store's index in memory tells whether a description is
- * missing. Reads and writes may block, so they run on the threads of {@link PluginCalls}, with the same timeout and
- * metrics as the calls of a plugin.
+ * {@link TopologyDescriptionService}. For each heartbeat, the service checks the store's in-memory index to see whether
+ * the group's description is missing. Reads and writes may block, so they run on the threads of {@link PluginCalls},
+ * with the same timeout and metrics as the calls of a plugin.
  */
 final class StoreService extends AbstractDescriptionService {
 
     private final HistoryStore store;
 
-    /** Creates a service for a store that is configured. */
+    /** Creates a service for a description store that has already been configured. */
     StoreService(HistoryStore store, Parts parts) {
         super(parts);
         this.store = store;
@@ -66,7 +66,10 @@ final class StoreService extends AbstractDescriptionService {
                 .exceptionallyCompose(PluginFailures::toClientError);
     }
 
-    /** Returns the id of the topology, or a derived one if the description replaces another one of that topology. */
+    /**
+     * Returns the id under which to store a description. The first description of a topology gets the topology's id. A
+     * different description of the same topology gets an id that is derived from its content.
+     */
     private Uuid idOf(TopologyVersion topology, StreamsGroupTopologyDescription description) {
         String digest = DescriptionDigest.of(description);
         return newest(topology)

@@ -15,24 +15,29 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
  * The interface through which filters store, read and delete topology descriptions, whichever description store or
  * plugin is configured. No method throws or blocks, regardless of the plugin's behavior. Every future completes within
  * the plugin timeout. Methods are called on event loops, and futures may complete on any thread.
+ *
+ * <p>A push is the request in which a member of a streams group sends its description (KIP-1331).
  */
 public interface TopologyDescriptionService extends AutoCloseable {
 
     /** Records that the broker accepted a heartbeat of a member, so the group is alive. */
     void groupSeen(String groupId);
 
-    /** Returns whether a description is needed, at a heartbeat of a member that runs this topology. */
+    /**
+     * Returns whether the description of this topology is needed. Called for the heartbeats of members that run the
+     * topology.
+     */
     PushNeed pushNeed(AuthorizableRequestContext context, TopologyVersion topology);
 
     /**
-     * Returns whether the plugin has the KIP's interface, and so has its own backoff. It must then get {@link #pushNeed} for
-     * every heartbeat, and each NEEDED is a request for one push.
+     * Returns whether the plugin implements the interface of KIP-1331, and so decides about pushes with its own
+     * backoff. If true, {@link #pushNeed} must be called for every heartbeat, and each NEEDED result requests one push.
      */
     default boolean decidesPushes() {
         return false;
     }
 
-    /** Returns the timeout and backoff for the requests that the proxy decides on. */
+    /** Returns the timeout and backoff that apply when the proxy, not the plugin, decides to ask for a description. */
     default StoreSettings pushSettings() {
         return StoreSettings.DEFAULTS;
     }
@@ -46,13 +51,17 @@ public interface TopologyDescriptionService extends AutoCloseable {
     CompletableFuture<Void> setTopology(
             AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description);
 
-    /** Returns whether each new instance is asked, so that the stored description follows all changes of an application. */
+    /**
+     * Returns whether each new application instance is asked for its description, so that the stored description
+     * follows all changes of the application.
+     */
     default boolean refreshes(RefreshMode mode) {
         return mode != RefreshMode.NEVER;
     }
 
     /**
-     * Stores the description of a new instance, which the plugin has not asked for. Does nothing if it is already stored.
+     * Stores a description that the proxy, not the plugin, has requested from a new application instance. Does nothing
+     * if the same description is already stored.
      *
      * @return a future that fails like that of {@link #setTopology}
      */
@@ -64,19 +73,25 @@ public interface TopologyDescriptionService extends AutoCloseable {
         return topology.id();
     }
 
-    /** Returns whether the plugin has started, or the store has been read. Until then, nobody knows what is stored. */
+    /**
+     * Returns whether the plugin has started, or the description store has read its existing data. Until then, the
+     * proxy does not know which descriptions are stored.
+     */
     default boolean isLoaded() {
         return true;
     }
 
-    /** Returns why the store or plugin cannot be used, if that is known, as a sentence for the operator. */
+    /**
+     * Returns a sentence for the operator that says why the description store or plugin is unavailable. Returns empty
+     * if no outage is known.
+     */
     default Optional<String> outage() {
         return Optional.empty();
     }
 
     /**
-     * Returns the versions of the groups, for users to look at. It may lag behind a plugin, so only {@link #getTopology} and
-     * {@link #storedDigest} tell what is stored.
+     * Returns the history of each group's descriptions, for display to users. The history may lag behind a plugin, so
+     * use {@link #getTopology} or {@link #storedDigest} to find out what is stored.
      */
     default Optional<TopologyHistory> history() {
         return Optional.empty();
@@ -90,15 +105,19 @@ public interface TopologyDescriptionService extends AutoCloseable {
             AuthorizableRequestContext context, TopologyVersion topology);
 
     /**
-     * Returns the {@link DescriptionDigest} of the description that is stored for that version. The built-in stores know
-     * it without reading the description. The future fails like that of {@link #getTopology}.
+     * Returns the {@link DescriptionDigest} of the description that is stored for that version. The built-in
+     * description stores know the digest without reading the description. The future fails like that of
+     * {@link #getTopology}.
      */
     default CompletableFuture<Optional<String>> storedDigest(
             AuthorizableRequestContext context, TopologyVersion topology) {
         return getTopology(context, topology).thenApply(stored -> stored.map(DescriptionDigest::of));
     }
 
-    /** Like {@link #storedDigest}, to decide whether a member is asked. After a failure, the lookup is repeated later. */
+    /**
+     * Like {@link #storedDigest}, but used to decide whether to ask a member for its description. If the future fails,
+     * the caller repeats the lookup later.
+     */
     default CompletableFuture<Optional<String>> lookUp(AuthorizableRequestContext context, TopologyVersion topology) {
         return storedDigest(context, topology);
     }
@@ -114,12 +133,16 @@ public interface TopologyDescriptionService extends AutoCloseable {
     /** Deletes the description of a deleted group. The plugin may not know the group. */
     CompletableFuture<Void> deleteTopology(AuthorizableRequestContext context, String groupId);
 
-    /** Deletes the history of a group that a client wanted to delete, but the broker no longer had. Calls no plugin. */
+    /**
+     * Deletes the history of a group for which DeleteGroups returned GROUP_ID_NOT_FOUND. Only the built-in description
+     * stores do this. Plugins are not called.
+     */
     default void deleteHistory(AuthorizableRequestContext context, String groupId) {}
 
     /**
-     * Ends the description of a group that the broker no longer has, although no client was seen to delete it. Plugins
-     * delete it. The built-in stores keep it in the group's history.
+     * Stops serving the description of a group that has disappeared from the broker without a DeleteGroups request
+     * through this proxy. Plugins delete the description. The built-in description stores keep it in the group's
+     * history.
      */
     default CompletableFuture<Void> retireTopology(AuthorizableRequestContext context, String groupId) {
         return deleteTopology(context, groupId);

@@ -11,9 +11,9 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine that decides, for one group and topology, which member is asked to push the topology description,
- * and when. {@link PushState} shows how such a request proceeds, and has the timeouts and the backoff. This class adds
- * the events that start a request:
+ * The state machine that decides, for one group and topology, which member is asked to send ("push") the topology
+ * description, and when. {@link PushState} defines the phases of such a request, with the timeouts and the backoff.
+ * This class adds the events that start a request. In the diagram, "the store" is the description store or plugin:
  *
  * <pre>
  * UNKNOWN, STORED --- the store lacks the description ----------> WANTED   from any member
@@ -23,46 +23,57 @@ import org.jspecify.annotations.Nullable;
  * any phase --------- the store has it, and no instance is new -> STORED
  * </pre>
  *
- * <p>A new instance may be of a new version, which the broker cannot tell if the topics are the same. The instance that
- * joined last is called the newcomer, until it has pushed. Example: version 2 joins beside version 1, and the request
- * for its description is lost. It is asked again when it repeats its join, or else after the backoff. Version 1 is not
- * asked.
+ * <p>A new application instance may run a new version of the code. The broker cannot detect that if the topics are the
+ * same. So the instance that joined last, called the newcomer, is asked until it has pushed. A reviewed instance has
+ * already sent its description for the review of a deployment. That instance is not asked if the digest (hash) of its
+ * description equals the stored digest.
  *
- * <p>A plugin with the KIP's interface decides by itself about a missing description. Its request is only held back in
- * the phase REJECTED, and while the newcomer's push is awaited. Times are in milliseconds. Thread-safe.
+ * <p>For example, an instance with version 2 joins a group that runs version 1, and the request for its description is
+ * lost. The new instance is asked again when it repeats its join, or else after the backoff. The instances with version
+ * 1 are not asked.
+ *
+ * <p>A plugin that implements the interface of KIP-1331 decides by itself when to request a missing description. This
+ * class only holds back the plugin's request in the phase REJECTED, and while waiting for the newcomer's push. Times
+ * are in milliseconds. Thread-safe.
  */
 final class GroupPushState {
 
     /**
-     * How the store or plugin wants to be treated.
+     * The rules for requesting descriptions, which depend on the description store or plugin and on the settings.
      *
-     * @param pluginDecides whether the plugin has the KIP's interface
+     * @param pluginDecides whether the plugin implements the interface of KIP-1331, and so decides when to request a
+     *     push
      * @param asksNewInstances whether a new instance is asked although a description is stored
-     * @param forgivesSize whether a plugin may ask a new instance although the last description was too large
+     * @param forgivesSize whether the plugin may request a push again when a new instance joins, even if the last
+     *     description was too large
      */
     record Rules(boolean pluginDecides, boolean asksNewInstances, boolean forgivesSize, StoreSettings settings) {}
 
     /**
      * A push that has arrived.
      *
-     * @param newcomer the sender, if it is the newcomer
-     * @param isRefresh whether only the proxy wants it, so that it need not be stored if nothing has changed
+     * @param newcomer the instance that sent the push, if that instance is the newcomer; otherwise null
+     * @param isRefresh whether the push was requested only by the proxy, not by the plugin. Such a push need not be
+     *     stored if the description is unchanged.
      */
     record Push(@Nullable Instance newcomer, boolean isRefresh) {}
 
     private final PushState state;
     private @Nullable Instance newcomer;
 
-    /** Whether a join has not been acted on. That waits for the store or plugin, which may still be starting. */
+    /**
+     * Whether a join still has to be handled. Joins are handled with a heartbeat, once the description store or plugin
+     * has started.
+     */
     private boolean hasJoin;
 
-    /** The hash code of the member that was asked last. Ids can be long. */
+    /** The hash code of the id of the member that was asked last. The id itself is not kept, because it can be long. */
     private int askedMember;
 
     /** Whether the plugin has requested a push, and no member has been asked yet. */
     private boolean pluginWaits;
 
-    /** Whether a member was asked for the plugin, and no push has arrived yet. */
+    /** Whether a member was asked on behalf of the plugin, and no push has arrived yet. */
     private boolean askedForPlugin;
 
     GroupPushState(Uuid topologyId, Phase phase) {
@@ -79,7 +90,7 @@ final class GroupPushState {
         if (isNew) {
             newcomer = instance;
         }
-        // A member that repeats its join has not received the response.
+        // A member that repeats its join has not received the response that asked for its description.
         hasJoin |= isNew || state.phase() == Phase.UNKNOWN || (instance.equals(newcomer) && wasAsked(memberId));
     }
 
@@ -87,7 +98,10 @@ final class GroupPushState {
         return state.phase() == Phase.REQUESTED && askedMember == memberId.hashCode();
     }
 
-    /** Records a heartbeat. Returns whether the caller must read the stored digest, and pass it to {@link #lookedUp}. */
+    /**
+     * Records a heartbeat. If the result is true, the caller must read the digest of the stored description and pass
+     * that digest to {@link #lookedUp}.
+     */
     synchronized boolean heartbeat(String memberId, PushNeed need, Rules rules, long now) {
         boolean isMissing = need == PushNeed.NEEDED && !rules.pluginDecides;
         if (hasJoin) {
@@ -96,7 +110,7 @@ final class GroupPushState {
         }
         boolean isSettled = state.phase() == Phase.STORED || state.phase() == Phase.REJECTED;
         if (isSettled && newcomer != null && isOfNewcomer(memberId)) {
-            // The push that has ended came from an earlier instance, so the newcomer's description is still missing.
+            // The last push came from an earlier instance, so the newcomer's description is still missing.
             awaitNewcomer(newcomer);
         }
         if (rules.pluginDecides) {
@@ -138,7 +152,10 @@ final class GroupPushState {
         }
     }
 
-    /** Returns whether to ask a member that can push, after its {@link #heartbeat}. The caller must then ask it. */
+    /**
+     * Returns whether to ask a member for its description. Call this after {@link #heartbeat}, and only for a member
+     * that can push. If the result is true, the caller must ask the member.
+     */
     synchronized boolean tryAsk(String memberId, PushNeed need, Rules rules, long now) {
         boolean anyMemberWillDo = !rules.pluginDecides && (newcomer == null || need == PushNeed.NEEDED);
         boolean forProxy = (anyMemberWillDo || isOfNewcomer(memberId)) && state.tryRequest(rules.settings, now);
@@ -168,7 +185,7 @@ final class GroupPushState {
         return push;
     }
 
-    /** Records that the store or plugin has accepted a push, or has failed. */
+    /** Records that the description store or plugin has accepted a push, or has failed to store it. */
     synchronized void ended(Push push, @Nullable Throwable failure, Rules rules, long now) {
         pluginWaits = false;
         if (failure == null) {
@@ -188,7 +205,10 @@ final class GroupPushState {
         settle(isOfNewcomer(memberId) ? newcomer : null, Phase.REJECTED);
     }
 
-    /** Ends the request with the result of a push. If a newcomer was asked meanwhile, its request stays open. */
+    /**
+     * Enters the phase that results from a push. The phase stays unchanged if a newcomer has been asked in the
+     * meantime, because the newcomer's push is still expected.
+     */
     private void settle(@Nullable Instance sender, Phase result) {
         if (sender != null && sender.equals(newcomer)) {
             newcomer = null;

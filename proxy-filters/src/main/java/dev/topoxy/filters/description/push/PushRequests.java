@@ -19,9 +19,9 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which members of one cluster's groups are asked to push their topology description, and passes the pushed
- * descriptions to the description store or plugin. It keeps a {@link GroupPushState} state machine for each group, and makes
- * the calls to the store or plugin that this state requires. Thread-safe; no method blocks.
+ * Decides which members of one cluster's groups are asked to send ("push") their topology description, and passes the
+ * pushed descriptions to the description store or plugin. This class keeps a {@link GroupPushState} state machine for
+ * each group, and makes the calls that the state machine requires. Thread-safe; no method blocks.
  */
 public final class PushRequests {
 
@@ -34,7 +34,10 @@ public final class PushRequests {
     private final LongSupplier nanoTime;
     private final BoundedMap<String, GroupPushState> states;
 
-    /** Creates an object without state. It reports each request to {@code groups}, but only for display to users. */
+    /**
+     * Creates an instance that knows no group yet. Each request for a description is reported to {@code groups}, but
+     * only so that users can see it.
+     */
     public PushRequests(
             TopologyDescriptionService service,
             StreamsGroups groups,
@@ -51,7 +54,7 @@ public final class PushRequests {
     /**
      * Records the accepted join of a member that can push.
      *
-     * @param isNew whether it is the first accepted join of its instance
+     * @param isNew whether this is the first accepted join of any member of the instance
      */
     public void joined(TopologyVersion topology, Instance instance, boolean isNew, String memberId) {
         states.compute(topology.groupId(), known -> {
@@ -61,7 +64,10 @@ public final class PushRequests {
         });
     }
 
-    /** Records an accepted heartbeat, and returns whether its member must push. The caller must then ask it. */
+    /**
+     * Records an accepted heartbeat, and returns whether the member must push its description. If the result is true,
+     * the caller must ask the member.
+     */
     public boolean mustAsk(
             AuthorizableRequestContext client, TopologyVersion topology, String memberId, boolean canPush) {
         if (!service.isLoaded()) {
@@ -72,7 +78,7 @@ public final class PushRequests {
         groups.pluginDecided(topology.groupId(), rules.pluginDecides() && need == PushNeed.UNKNOWN);
         GroupPushState group = stateOf(topology);
         if (group.heartbeat(memberId, need, rules, now())) {
-            // If this fails, it is repeated after the backoff.
+            // A failed lookup is repeated after the backoff.
             CompletableFuture<Void> unused = service.lookUp(client, topology).thenAccept(group::lookedUp);
         }
         boolean ask = canPush && group.tryAsk(memberId, need, rules, now());
@@ -83,7 +89,7 @@ public final class PushRequests {
     }
 
     /**
-     * Passes a pushed description that has passed all checks to the store or plugin. Fails like
+     * Stores a pushed description that has passed all checks. Fails like
      * {@link TopologyDescriptionService#setTopology}.
      */
     public CompletableFuture<Void> store(
@@ -99,12 +105,17 @@ public final class PushRequests {
         return storing.whenComplete((stored, failure) -> group.ended(push, failure, rules(), now()));
     }
 
-    /** Records that a member's description has exceeded the size limit, so that another push would also fail. */
+    /**
+     * Records that a member's description has exceeded the size limit, which means that another push would fail too.
+     */
     public void tooLarge(TopologyVersion topology, String memberId) {
         stateOf(topology).tooLarge(memberId);
     }
 
-    /** Records the topology that the broker has. The group may have changed it behind another proxy. */
+    /**
+     * Records the topology that the broker reports for a group. The topology may have changed through members that use
+     * another proxy.
+     */
     public void described(TopologyVersion topology) {
         states.compute(topology.groupId(), known -> known == null ? null : orNew(known, topology));
     }
@@ -125,7 +136,8 @@ public final class PushRequests {
         if (known == null) {
             return new GroupPushState(topology.id(), Phase.UNKNOWN);
         }
-        // No lookup after a change: a plugin for Kafka 4.4 would return the description of the previous topics.
+        // After a change of topology, ask for a push without looking up the stored description. A plugin with the
+        // interface of Kafka 4.4 would return the description of the previous topology.
         return known.topologyId().equals(topology.id()) ? known : new GroupPushState(topology.id(), Phase.WANTED);
     }
 

@@ -1,4 +1,7 @@
-/** Decides which member is asked for its description, and when. Start at {@code GroupPushState}. */
+/**
+ * Decides which member of a streams group is asked for its topology description, and when. Start at
+ * {@code GroupPushState}.
+ */
 @NullMarked
 package dev.topoxy.filters.description.push;
 

@@ -24,10 +24,10 @@ public final class BuiltInStores {
     private BuiltInStores() {}
 
     /**
-     * Creates a store without configuring it. Returns empty if no store has the name.
+     * Creates a description store without configuring it. Returns empty if no built-in store has this name.
      *
-     * @param cluster the cluster that the store is for
-     * @param share the heap for the stores of all clusters
+     * @param cluster the cluster whose descriptions the store keeps
+     * @param share the heap budget that the description stores of all clusters share
      */
     public static Optional<HistoryStore> create(String name, KafkaAccess cluster, HeapShare share) {
         return switch (name) {

@@ -3,12 +3,13 @@ package dev.topoxy.filters.description.store;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when a store cannot read or write the document of a group until an operator acts, and has left it unchanged.
- * The message names the cause and the fix. Clients and the API show it.
+ * Thrown when a description store cannot read or write the topology descriptions of a group, and an operator must fix
+ * the cause. The stored descriptions are left unchanged. The message names the cause and the fix, and is shown to Kafka
+ * clients and in the admin API.
  */
 public final class DescriptionStoreException extends RuntimeException {
 
-    /** For clients and readers, who may not learn the reason. */
+    /** A generic message for Kafka clients and API users who are not allowed to see the cause. */
     public static final String UNAVAILABLE = "The description store or plugin is unavailable. See the proxy log.";
 
     private static final long serialVersionUID = 1L;

@@ -18,22 +18,25 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One version of a streams group's topology description, with the member that pushed it (KIP-1331) or the person who
- * published it through the API. For an application that does neither, a version holds only the topics that Topoxy has
- * observed.
+ * One version of a streams group's topology description, with its origin. A description is either pushed by a member of
+ * the group (KIP-1331), or published by a user through Topoxy's API. If an application has no description from either
+ * source, its version holds only the topics that Topoxy has observed in the traffic.
  *
  * @param id the TopologyDescriptionId that the description is stored under
- * @param baseId the id of the described topology; differs from {@code id} if a restarted group replaced another
- *     description of that topology. {@link Uuid#ZERO_UUID} if the group that pushed it has ended.
+ * @param baseId the id of the described topology. It differs from {@code id} if this description has replaced an
+ *     earlier description of the same topology. It is {@link Uuid#ZERO_UUID} if the group that pushed the description
+ *     no longer exists.
  * @param topologyEpoch the epoch that the description was pushed for; -1 if unknown
  * @param storedAt the time of the first push, with millisecond precision
- * @param memberId the member that pushed the description, or one that was running at the time; empty if unknown
+ * @param memberId the member that pushed the description, or a member that was running at the time; empty if unknown
  * @param clientId the client id of that member
  * @param principal the principal of that member, as text
  * @param digest the {@link DescriptionDigest} that distinguishes the description from others
- * @param packed the description, as written by {@link DescriptionJson}; an empty one if the origin is {@code OBSERVED}
+ * @param packed the compressed description, as written by {@link DescriptionJson}; an empty description if the origin
+ *     is {@code OBSERVED}
  * @param topics the {@link PartialTopology} of a version that was seen running without a push
- * @param unknown what a later release has stored about this version
+ * @param unknown the JSON fields of this version that a later Topoxy release has written, and this release does not
+ *     know
  */
 public record DescriptionVersion(
         Uuid id,
@@ -63,8 +66,8 @@ public record DescriptionVersion(
             PackedJson.of("{\"subtopologies\":[],\"globalStores\":[]}".getBytes(StandardCharsets.UTF_8));
 
     /**
-     * The only pushed version in the document of a group whose clients have pushed nothing. Earlier releases treat a
-     * document without any version as damaged.
+     * The entry that fills the list of pushed versions when a group's clients have pushed nothing. It is needed because
+     * earlier Topoxy releases treat a group's stored JSON as damaged if that list is empty.
      */
     static final DescriptionVersion PLACEHOLDER = new DescriptionVersion(
             Uuid.ZERO_UUID,
@@ -143,9 +146,10 @@ public record DescriptionVersion(
     }
 
     /**
-     * Returns the version for a topology that is running. Its id depends on both its topics and its description.
+     * Returns the version for a topology that was seen running without a push. The version's id depends on both the
+     * topics and the description.
      *
-     * @param published the published description that matches it
+     * @param published the published description that matches the topology, if there is such a description
      * @param memberId a member that is running; empty if there is none
      */
     public static DescriptionVersion observed(
@@ -167,7 +171,7 @@ public record DescriptionVersion(
                 UnknownFields.NONE);
     }
 
-    /** Returns this version with the time and the unknown fields of an earlier view of the same version. */
+    /** Returns this version with the time and the unknown fields of the earlier entry that it replaces. */
     DescriptionVersion replacing(DescriptionVersion earlier) {
         return new DescriptionVersion(
                 id,
@@ -188,7 +192,10 @@ public record DescriptionVersion(
         return id.equals(Uuid.ZERO_UUID) && digest.equals(PLACEHOLDER.digest);
     }
 
-    /** Unpacks the topics of a version that was seen running without a push. Empty for others, and if they are damaged. */
+    /**
+     * Unpacks the topics of a version that was seen running without a push. Returns empty for any other version, or if
+     * the stored topics are damaged.
+     */
     public Optional<PartialTopology> partialTopology() {
         return topics.flatMap(PackedJson::partialTopology);
     }
@@ -203,7 +210,8 @@ public record DescriptionVersion(
      * member of the first push.
      */
     DescriptionVersion withIdsOf(DescriptionVersion other) {
-        // A longer description has fields of a later release, unless it is damaged.
+        // Keep this version's JSON if it is longer and intact, because it then has fields that a later release has
+        // added.
         boolean hasMore = packed.jsonBytes() > other.packed.jsonBytes() && isIntact();
         return new DescriptionVersion(
                 other.id,
@@ -230,8 +238,8 @@ public record DescriptionVersion(
     }
 
     /**
-     * Returns this version with ids that match no topology, for a group that has ended. Every release of Topoxy then
-     * keeps the version in the history, but does not serve it to a new group with the same topics.
+     * Returns this version with ids that match no topology, for a group that no longer exists. Every release of Topoxy
+     * then keeps the version in the history, but does not serve it to a new group with the same topics.
      */
     DescriptionVersion retired() {
         Uuid ownId = id.equals(baseId) ? DescriptionDigest.deriveId(baseId, digest) : id;
@@ -251,7 +259,7 @@ public record DescriptionVersion(
     }
 
     /**
-     * Unpacks the description, which takes many times more heap than its packed form.
+     * Decompresses and parses the description. The result takes many times more heap than the compressed form.
      *
      * @throws IllegalStateException if the description was altered after it was stored
      * @throws TopologyDescriptionTooLargeException if the description takes more heap than the proxy can spare
@@ -273,7 +281,7 @@ public record DescriptionVersion(
         return description;
     }
 
-    /** Compares descriptions by digest, which does not depend on the order of their elements. */
+    /** Compares the descriptions by their digests, so the order of the elements in a description does not matter. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof DescriptionVersion version

@@ -20,8 +20,8 @@ final class DirectoryLock implements AutoCloseable {
     static final String FILE = ".lock";
 
     /**
-     * Directories locked by this process. Opening and closing the lock file a second time would release the lock of
-     * the process, so other stores of this process must not touch the file.
+     * The directories that this process has locked. A second description store in this process must not even open the
+     * lock file, because closing the file again would release the lock for the whole process.
      */
     private static final Set<Path> LOCKED_HERE = ConcurrentHashMap.newKeySet();
 
@@ -46,7 +46,7 @@ final class DirectoryLock implements AutoCloseable {
     /**
      * Locks an existing directory.
      *
-     * @throws IOException if another store uses the directory, or if it is not writable
+     * @throws IOException if another description store uses the directory, or if the directory is not writable
      */
     static DirectoryLock acquire(Path directory) throws IOException {
         Path real = directory.toRealPath();

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks every two seconds whether the directory of the {@code file} description store, or a group's file in it, was
- * removed. Heartbeats are answered from an index in memory. Without this check, a group whose file is gone would not be
- * asked to push its topology description again.
+ * removed. The proxy decides from an in-memory index whether to ask a group for its topology description. Without this
+ * check, the index would still list a group whose file is gone, and the group would not be asked again.
  */
 final class DirectoryWatch implements AutoCloseable {
 

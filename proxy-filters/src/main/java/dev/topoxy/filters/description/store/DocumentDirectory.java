@@ -26,17 +26,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directory of the {@code file} description store, with one JSON file for the topology descriptions of each group.
- * Only one description store at a time can open it.
+ * The directory of the {@code file} description store. Each group has one JSON file, called its document, with the
+ * group's topology descriptions. Only one description store at a time can open the directory.
  *
- * <p>Writes are atomic, and the file is on disk when a write returns. The files of different groups can be used
- * concurrently, but the file of one group cannot. All methods block.
+ * <p>Writes are atomic, and the file is on disk when a write returns. Calls for different groups may run concurrently,
+ * but calls for the same group must not. All methods block.
  */
 final class DocumentDirectory implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(DocumentDirectory.class);
 
-    /** Maximum size of a file that is read. Written ones are much smaller, see {@link HistoryLimits}. */
+    /**
+     * Maximum size of a file that is read. The files that Topoxy writes are much smaller, see {@link HistoryLimits}.
+     */
     private static final long MAX_FILE_BYTES = 64 << 20;
 
     private static final String UNFINISHED = ".tmp";
@@ -80,7 +82,7 @@ final class DocumentDirectory implements AutoCloseable {
     /**
      * Checks that a directory can be opened, without creating or locking it.
      *
-     * @throws IOException if it cannot be created or written
+     * @throws IOException if the directory cannot be created or written
      */
     static void checkWritable(Path path) throws IOException {
         Path directory = path.toAbsolutePath().normalize();
@@ -95,7 +97,7 @@ final class DocumentDirectory implements AutoCloseable {
         while (!Files.exists(existing) && existing.getParent() != null) {
             existing = existing.getParent();
         }
-        // Permissions do not show whether root can write.
+        // Create a real file, because the permission bits do not show whether root can write here.
         Files.delete(Files.createTempFile(existing, ".topoxy-check", null));
     }
 
@@ -191,7 +193,8 @@ final class DocumentDirectory implements AutoCloseable {
     }
 
     /**
-     * Reads the group's document. Returns empty if there is none or if it is damaged. A damaged file is set aside.
+     * Reads the group's document. Returns empty if the file is missing or damaged. A damaged file is renamed with the
+     * suffix {@code .damaged}.
      *
      * @throws DescriptionStoreException if the document has a newer format
      */
@@ -221,8 +224,8 @@ final class DocumentDirectory implements AutoCloseable {
     }
 
     /**
-     * Reads the summary of a file. Returns empty and logs a warning if the file cannot be read. A damaged file is set
-     * aside.
+     * Reads the ids and times in a group's file, without the descriptions. Returns empty and logs a warning if the file
+     * cannot be read. A damaged file is renamed with the suffix {@code .damaged}.
      */
     Optional<GroupSummary> summary(Path file) {
         try {
@@ -249,7 +252,8 @@ final class DocumentDirectory implements AutoCloseable {
     }
 
     /**
-     * Returns whether the file of any group had a newer format or an I/O error. It may be readable when it is needed.
+     * Returns whether {@code summary} has skipped a file because of a newer format or an I/O error. Such a file may
+     * turn out to be readable when its group is needed.
      */
     boolean hasUnreadable() {
         return hasUnreadable;
@@ -269,7 +273,7 @@ final class DocumentDirectory implements AutoCloseable {
         }
     }
 
-    /** Renames a damaged file, without replacing one that was renamed before. */
+    /** Renames a damaged file, without overwriting a damaged file that was renamed earlier. */
     private void setAside(Path file, DamagedDocumentException damage) throws IOException {
         Path aside = directory.resolve(file.getFileName() + DAMAGED);
         for (int number = 2; Files.exists(aside, LinkOption.NOFOLLOW_LINKS); number++) {
@@ -283,14 +287,17 @@ final class DocumentDirectory implements AutoCloseable {
                 aside.getFileName());
     }
 
-    /** Removes the group's document, unless it cannot be read. */
+    /** Removes the group's document. A document that cannot be read is not removed. */
     void remove(String groupId) throws IOException {
         if (read(groupId, 1).isPresent() && Files.deleteIfExists(file(groupId))) {
             sync();
         }
     }
 
-    /** Stores the time at which the group was last seen. A machine crash can undo this. */
+    /**
+     * Stores the time at which the group was last seen, as the modification time of its file. The change is not
+     * flushed, so a machine crash can undo it.
+     */
     void touch(String groupId, Instant seen) throws IOException {
         Files.setLastModifiedTime(file(groupId), FileTime.from(seen));
     }

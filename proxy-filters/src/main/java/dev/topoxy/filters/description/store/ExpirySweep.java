@@ -15,19 +15,19 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One pass over a description store that removes the groups from which no proxy has seen a heartbeat within the expiry
- * time. For the other groups, the sweep stores the time of the last heartbeat, so that other proxies keep them too, and
- * so does this proxy after a restart.
+ * time. For each active group, the sweep stores the time of the last heartbeat. The stored time keeps other proxies,
+ * and this proxy after a restart, from removing the group.
  *
  * <p>To save writes, the stored time may lag by an eighth of the expiry time, and the removal waits that much longer.
- * With an expiry of 8 hours, an active group's time is stored at most once an hour, and a group is removed when its
- * stored time is over 9 hours old.
+ * For example, with an expiry of 8 hours, an active group's time is stored at most once an hour, and a group is removed
+ * when its stored time is over 9 hours old.
  */
 final class ExpirySweep {
 
     private static final RateLimitedLog warnings =
             new RateLimitedLog(LoggerFactory.getLogger(ExpirySweep.class), Duration.ofMinutes(1));
 
-    /** Divisor of the expiry. The result is how far the stored time of a group's last heartbeat may lag behind. */
+    /** The stored time of a group's last heartbeat may lag behind by the expiry time divided by this constant. */
     private static final int LAG_DIVISOR = 8;
 
     private static final int MAX_CONCURRENT_CHANGES = 100;
@@ -43,7 +43,9 @@ final class ExpirySweep {
         this.clock = clock;
     }
 
-    /** Visits all groups. Blocks, and gives up if the store is too slow. The next sweep retries what has failed. */
+    /**
+     * Visits all groups. Blocks, and gives up if the store is too slow. The next sweep retries the changes that failed.
+     */
     void run() {
         Semaphore permits = new Semaphore(MAX_CONCURRENT_CHANGES);
         try {
@@ -63,7 +65,9 @@ final class ExpirySweep {
         }
     }
 
-    /** Starts the change that a group needs, if any. */
+    /**
+     * Starts to store the time of the group's last heartbeat, or to remove the group. Returns empty if neither is due.
+     */
     private Optional<CompletableFuture<Void>> change(SummaryIndex.Entry group) {
         StoreSettings settings = store.settings();
         Duration expiry = Duration.ofMillis(settings.expiryMs());

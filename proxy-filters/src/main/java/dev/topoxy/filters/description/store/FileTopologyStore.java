@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The {@code file} description store: keeps the topology descriptions of each group as one readable JSON file in a
- * directory. It is for a single proxy whose descriptions must survive restarts.
+ * directory. This store suits a single proxy whose descriptions must survive restarts.
  */
 public final class FileTopologyStore extends HistoryStore {
 
@@ -70,7 +70,7 @@ public final class FileTopologyStore extends HistoryStore {
     }
 
     /**
-     * Opens the directory and reads the summaries of its groups.
+     * Opens the directory and builds the in-memory index of the groups that have a file there.
      *
      * @throws ConfigException if the directory cannot be used
      */
@@ -158,7 +158,10 @@ public final class FileTopologyStore extends HistoryStore {
         }
     }
 
-    /** Names the cause that the operating system gives, but no path, because clients get the message. */
+    /**
+     * Returns an exception with the cause that the operating system reports. The message has no file path, because
+     * Kafka clients receive it.
+     */
     private static DescriptionStoreException explain(String action, Exception e) {
         if (e instanceof DescriptionStoreException explained) {
             return explained;

@@ -11,17 +11,19 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Everything that a description store keeps about the topology of one streams group: the versions that have run, and
- * those that a deployment review has rejected. It is read and written as a whole. Immutable.
+ * Everything that a description store keeps about the topology of one streams group. This includes the versions of the
+ * topology that have run, and the versions that Topoxy's review of a deployment has rejected. A description store reads
+ * and writes this document as a whole. Immutable.
  *
  * @param groupId the group
- * @param lastSeen the last time at which the group is known to have been alive; may lag behind
- * @param versions the last distinct descriptions that have run, newest first; at least one, which is a
- *     placeholder if no client has pushed any
- * @param rejected the last distinct versions that were rejected, newest first. They only get the room that
- *     {@code versions} leaves.
- * @param observed the versions that no client has pushed
- * @param unknown what a later release has stored about the group
+ * @param lastSeen the last time at which the group is known to have been alive; the group may have been alive later
+ * @param versions the last distinct descriptions that members have sent ("pushed"), newest first. The list is never
+ *     empty: it has a placeholder if no member has pushed a description.
+ * @param rejected the last distinct versions that were rejected, newest first. When the document is too large, rejected
+ *     versions are dropped before any of {@code versions}.
+ * @param observed the versions that Topoxy has seen running without a push, or that users have published through the
+ *     API
+ * @param unknown the JSON fields that a later Topoxy release has written, and this release does not know
  */
 public record GroupDocument(
         String groupId,
@@ -82,7 +84,10 @@ public record GroupDocument(
         return versions.stream().filter(version -> version.id().equals(id)).findFirst();
     }
 
-    /** Returns the version that was running when another was rejected, unless the history no longer has it. */
+    /**
+     * Returns the version that was running at the time of a rejection. Returns empty if the history no longer has that
+     * version.
+     */
     public Optional<DescriptionVersion> runningAt(RejectedVersion rejection) {
         Instant time = rejection.version().storedAt();
         return allVersions().stream()
@@ -91,8 +96,9 @@ public record GroupDocument(
     }
 
     /**
-     * Returns the document after a rejection. A version that is rejected again only gets a new time and reason if
-     * another version is running by now, so that a crash loop does not change the document.
+     * Returns the document with a rejected version added. If the same description was already rejected while the same
+     * version was running, the document stays unchanged, so that a crash loop causes no writes. If a different version
+     * is running by now, the rejected version gets the new time and reason.
      */
     GroupDocument with(RejectedVersion rejection) {
         boolean isKnown = rejected.stream()
@@ -110,7 +116,10 @@ public record GroupDocument(
         return new GroupDocument(groupId, lastSeen, versions, rejected, changed, unknown);
     }
 
-    /** Returns the newest of these and the other rejected versions, each description once. */
+    /**
+     * Combines this document's rejected versions with the given versions, and returns the newest entries. Each
+     * description appears only once.
+     */
     private List<RejectedVersion> rejectedWith(List<RejectedVersion> others) {
         Map<String, RejectedVersion> byDigest = new LinkedHashMap<>();
         Stream.concat(others.stream(), rejected.stream())
@@ -139,7 +148,10 @@ public record GroupDocument(
                 .seen(version.storedAt());
     }
 
-    /** Returns the document of a group that has ended. It has all versions, but none of them is current. */
+    /**
+     * Returns the document for a group that no longer exists. The document keeps all versions, but no version is served
+     * as the group's current description.
+     */
     GroupDocument retired() {
         List<DescriptionVersion> after = new ArrayList<>(versions);
         after.set(0, current().retired());
@@ -147,9 +159,11 @@ public record GroupDocument(
     }
 
     /**
-     * Returns this document with the versions that only the earlier one has. For a document whose writer did not know
-     * the earlier one. The newest version of this document stays the newest, unless the earlier document had already
-     * replaced it with a newer one.
+     * Merges this document with an earlier document that the writer of this document had not seen. The result has the
+     * versions of both.
+     *
+     * <p>The newest version of this document stays the newest. The exception is a version that the earlier document had
+     * already replaced: the newest version of the earlier document then stays the newest.
      *
      * @param keep the maximum number of versions in the result; ignored if this document already has more
      */
@@ -179,8 +193,9 @@ public record GroupDocument(
     }
 
     /**
-     * Returns the document without its oldest rejected version. If there is none, returns it without its oldest observed
-     * ones, or else without the oldest quarter of its pushed ones, at least one. The newest pushed one is always kept.
+     * Returns a smaller document, for a write that was too large. Drops the oldest rejected version. If there is no
+     * rejected version, drops the oldest entries of {@code observed}. If {@code observed} is empty too, drops the
+     * oldest quarter of the pushed versions, but at least one version. The newest pushed version is always kept.
      */
     public GroupDocument shortened() {
         if (!rejected.isEmpty()) {
@@ -194,8 +209,8 @@ public record GroupDocument(
     }
 
     /**
-     * Returns the document without the oldest versions that exceed a size as JSON. Rejected versions go
-     * first. The newest version is always kept.
+     * Drops old versions until the descriptions take at most {@code maxBytes} as JSON. Rejected versions are dropped
+     * first. The newest pushed version is always kept.
      */
     GroupDocument trimmed(long maxBytes) {
         long bytes = 0;
@@ -230,13 +245,15 @@ public record GroupDocument(
         return new GroupDocument(groupId, later(lastSeen, when), versions, rejected, observed, unknown);
     }
 
-    /** Returns the summary that a store keeps in memory. */
+    /** Returns the ids and times that a description store keeps in memory for this document. */
     public GroupSummary summary() {
         return summary((int)
                 versions.stream().filter(version -> !version.isPlaceholder()).count());
     }
 
-    /** Returns the summary of a document of which only the newest of this many versions was read. */
+    /**
+     * Returns the summary with the given number of pushed versions. Used when only the newest version has been read.
+     */
     GroupSummary summary(int versionCount) {
         return new GroupSummary(
                 groupId,

@@ -16,16 +16,18 @@ import java.util.Optional;
 
 /**
  * Defines the stored JSON format of a {@link GroupDocument}, the history of a group's topology descriptions.
- * Descriptions use the field names of the Kafka protocol's JSON form. Reading is streamed, and compresses each
- * description without creating its objects.
+ * Descriptions use the field names of the Kafka protocol's JSON form. The reader streams the JSON, and compresses each
+ * description without parsing it into Java objects.
  *
- * <p>A later release can add fields without raising the format number, because unknown fields are written back
- * unchanged. The format number is the first field. If it is newer than this release supports, the rest of the document
- * is not read.
+ * <p>The first field of the JSON is the format number. If the number is higher than this Topoxy release supports, the
+ * rest of the JSON is not read. A later release can add fields without raising the number, because unknown fields are
+ * written back unchanged.
  */
 public final class GroupDocumentJson {
 
-    /** Newest format that this version can read. Other proxies may write newer ones, see {@link #read}. */
+    /**
+     * The newest format that this Topoxy release can read. Other proxies may write newer formats, see {@link #read}.
+     */
     static final int NEWEST_FORMAT = 1;
 
     static final String FORMAT = "format";
@@ -48,7 +50,10 @@ public final class GroupDocumentJson {
     static final String PRINCIPAL = "principal";
     static final String DESCRIPTION = "topologyDescription";
 
-    /** The heap for one document with packed descriptions. It must not fall below what released versions have read. */
+    /**
+     * The heap limit for one document with compressed descriptions. Do not lower the limit: every document that an
+     * earlier Topoxy release could read must stay readable.
+     */
     private static final long MAX_HEAP_BYTES =
             Math.max(5 << 20, Runtime.getRuntime().maxMemory() / 16);
 
@@ -78,7 +83,7 @@ public final class GroupDocumentJson {
         json.writeStringField(GROUP_ID, document.groupId());
         json.writeStringField(LAST_SEEN, document.lastSeen().toString());
         writeVersions(VERSIONS, document.versions(), json);
-        // Optional. Older proxies skip it like any unknown field, so the format stays the same.
+        // This field is optional. Older proxies skip it like any unknown field, so it needs no new format number.
         if (!document.rejected().isEmpty()) {
             json.writeArrayFieldStart(REJECTED);
             for (RejectedVersion rejection : document.rejected()) {
@@ -135,13 +140,13 @@ public final class GroupDocumentJson {
     }
 
     /**
-     * Reads a document that {@link #write} wrote. Does not check whether a description was altered since, which
-     * {@link DescriptionVersion#unpack} does.
+     * Reads a document that {@link #write} wrote. Does not check whether a description was altered after it was
+     * written; {@link DescriptionVersion#unpack} checks that.
      *
      * @param in the document; closed by this method
-     * @param maxVersions the maximum number of versions to read, newest first, at least 1. With 1, rejected
-     *     and observed versions and unknown fields are skipped as well.
-     * @return the document, or empty if it has a newer format than this version supports
+     * @param maxVersions the maximum number of versions to read, newest first, at least 1. With 1, rejected and
+     *     observed versions and unknown fields are skipped as well.
+     * @return the document, or empty if it has a newer format than this release supports
      * @throws DamagedDocumentException if the content is not a document
      * @throws DescriptionStoreException if the versions do not fit into the heap
      * @throws UncheckedIOException if the stream cannot be read
@@ -161,14 +166,14 @@ public final class GroupDocumentJson {
         }
     }
 
-    /** Reads the summary of a document, see {@link #readSummary(InputStream)}. */
+    /** Reads the ids and times of a document, see {@link #readSummary(InputStream)}. */
     public static Optional<GroupSummary> readSummary(byte[] bytes) throws DamagedDocumentException {
         return readSummary(new ByteArrayInputStream(bytes));
     }
 
     /**
-     * Reads only the summary of a document. Skips descriptions, but still detects truncated or malformed JSON. The
-     * stream, the result and the exceptions are the same as for {@link #read(InputStream, int)}.
+     * Reads only the ids and times of a document. Skips descriptions, but still detects truncated or malformed JSON.
+     * The stream, the result and the exceptions are the same as for {@link #read(InputStream, int)}.
      */
     static Optional<GroupSummary> readSummary(InputStream in) throws DamagedDocumentException {
         try (JsonParser json = PackedJson.FACTORY.createParser(in)) {
@@ -181,7 +186,8 @@ public final class GroupDocumentJson {
     /**
      * Converts a failure to read a document to an exception that reports damage.
      *
-     * @throws UncheckedIOException if the stream could not be read, which does not mean that the document is damaged
+     * @throws UncheckedIOException if the failure is an I/O error of the stream. The document itself may then be
+     *     intact.
      */
     private static DamagedDocumentException damage(Exception failure) {
         Throwable cause = failure instanceof UncheckedIOException unchecked ? unchecked.getCause() : failure;

@@ -41,8 +41,8 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the stored topology descriptions of one group, in the format of {@link GroupDocumentJson}. Fails if the result
- * would exceed a limit for the heap.
+ * Parses a group's document, the stored JSON with the group's topology descriptions, in the format of
+ * {@link GroupDocumentJson}. Fails if the result would exceed a heap limit.
  */
 final class GroupDocumentReader {
 
@@ -51,10 +51,13 @@ final class GroupDocumentReader {
     private static final Set<String> VERSION_TEXTS =
             Set.of(ID, BASE_ID, DIGEST, EPOCH, STORED_AT, MEMBER_ID, CLIENT_ID, PRINCIPAL);
 
-    /** Stands for the description that the reader of a summary has skipped. */
+    /** The placeholder for a description that was skipped because only the summary is read. */
     private static final PackedJson SKIPPED = PackedJson.of(new byte[0]);
 
-    /** The number of versions to read for a summary. It needs the fields of the newest one, but no description. */
+    /**
+     * The value of {@code maxVersions} that reads only a summary. A summary needs the ids and times of the newest
+     * version, but no description.
+     */
     private static final int SUMMARY = 0;
 
     private final JsonParser json;
@@ -74,7 +77,9 @@ final class GroupDocumentReader {
         this.maxHeapBytes = maxHeapBytes;
     }
 
-    /** Returns the summary of the document, or empty if it has a newer format. */
+    /**
+     * Returns the ids and times of the document without its descriptions, or empty if the document has a newer format.
+     */
     static Optional<GroupSummary> summary(JsonParser json, long maxHeapBytes)
             throws IOException, DamagedDocumentException {
         var reader = new GroupDocumentReader(json, SUMMARY, maxHeapBytes);
@@ -152,7 +157,10 @@ final class GroupDocumentReader {
         }
     }
 
-    /** Returns whether the skipped version is the placeholder, which an earlier release keeps when it stores a push. */
+    /**
+     * Skips a version, and returns whether it was the placeholder for "nothing pushed yet". The placeholder can follow
+     * real versions, because an earlier Topoxy release keeps it when storing a pushed description.
+     */
     private boolean skipVersion() throws IOException {
         if (!json.isExpectedStartObjectToken()) {
             json.skipChildren();
@@ -171,7 +179,10 @@ final class GroupDocumentReader {
         return hasNoTime && isEmpty;
     }
 
-    /** Skips incomplete entries, which must not cost a group the versions that have run. */
+    /**
+     * Reads the rejected versions. An incomplete entry is skipped, so that it does not make the group's other versions
+     * unreadable.
+     */
     private void readRejected() throws IOException {
         while (json.nextToken() != JsonToken.END_ARRAY) {
             if (maxVersions > 1 && json.isExpectedStartObjectToken()) {
@@ -184,7 +195,7 @@ final class GroupDocumentReader {
         }
     }
 
-    /** Skips incomplete entries, like {@link #readRejected}. */
+    /** Reads the observed or the published versions. Skips incomplete entries, like {@link #readRejected}. */
     private void readUnpushed(List<DescriptionVersion> into) throws IOException {
         while (json.nextToken() != JsonToken.END_ARRAY) {
             if (maxVersions != 1 && json.isExpectedStartObjectToken()) {
@@ -236,7 +247,10 @@ final class GroupDocumentReader {
         return PackedJson.read(json);
     }
 
-    /** Fails instead of returning a part of the document, which the next push would store in place of the whole. */
+    /**
+     * Fails if the heap limit is exceeded. Returning part of the document instead would lose data, because the next
+     * write would replace the whole document with that part.
+     */
     private void requireHeap() {
         if (heapBytes > maxHeapBytes) {
             throw new DescriptionStoreException("The stored history of the group takes more than the " + maxHeapBytes
@@ -250,7 +264,7 @@ final class GroupDocumentReader {
         }
     }
 
-    /** The fields of one JSON object. Each method that reads consumes the value at which the parser is. */
+    /** The fields of one JSON object. Each read method consumes the value at the parser's current position. */
     private final class Fields {
         private final Map<String, String> texts = new HashMap<>();
         private final Map<String, PackedJson> unknown = new LinkedHashMap<>();

@@ -7,8 +7,8 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * Derives from a group id the name of the group's file in the {@code file} description store. For any group id, the
- * name has at most 78 characters and is valid on every file system. It is unique for each group, even on
+ * Derives the name of a group's file in the {@code file} description store from the group id. For any group id, the
+ * name has at most 78 characters and is valid on every file system. The name is unique for each group, even on
  * case-insensitive file systems.
  */
 final class GroupFileName {
@@ -44,7 +44,9 @@ final class GroupFileName {
         return kept ? c : '_';
     }
 
-    /** Hashes the UTF-16 form, which keeps malformed strings distinct. */
+    /**
+     * Hashes the UTF-16 form of the id, because UTF-8 would give different ids with unpaired surrogates the same bytes.
+     */
     private static String hash(String groupId) {
         ByteBuffer chars = ByteBuffer.allocate(groupId.length() * Character.BYTES);
         chars.asCharBuffer().put(groupId);

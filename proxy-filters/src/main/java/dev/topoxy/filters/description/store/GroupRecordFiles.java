@@ -15,8 +15,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Keeps the monitor's timelines or checkpoints (its saved state) in the {@code file} description store: one file for
- * each group, in a subdirectory that earlier releases ignore.
+ * Stores one file for each group in a subdirectory of the {@code file} description store. Topoxy's application monitor
+ * uses one instance for the event timelines of applications, and another instance for the state that the monitor
+ * restores after a restart. Earlier Topoxy releases ignore the subdirectories.
  */
 final class GroupRecordFiles implements GroupRecords {
 
@@ -35,7 +36,7 @@ final class GroupRecordFiles implements GroupRecords {
         return true;
     }
 
-    /** No other proxy can use the directory. */
+    /** Returns false, because the directory is locked against other proxies. */
     @Override
     public boolean isShared() {
         return false;

@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Lets the monitor persist one byte array for each group in a description store, apart from the topology descriptions.
- * One instance holds the timelines of applications, and another their checkpoints, which restore the monitor's state
- * after a restart. Thread-safe.
+ * Lets Topoxy's application monitor save one byte array, called a record, for each group. The records are kept in a
+ * description store, separately from the topology descriptions. One instance holds the event timelines of applications.
+ * Another instance holds the state that the monitor restores after a restart. Thread-safe.
  */
 public interface GroupRecords {
 
@@ -21,7 +21,9 @@ public interface GroupRecords {
     /** Returns a number that changes when another proxy writes or removes a group's record. Does not block. */
     long revision(String groupId);
 
-    /** Returns a group's record, which anyone may have written. Blocks. */
+    /**
+     * Returns a group's record. Do not trust the content, because anyone with write access may have written it. Blocks.
+     */
     Optional<byte[]> read(String groupId) throws IOException;
 
     /** Reads all records, one at a time. Blocks. */
@@ -30,6 +32,6 @@ public interface GroupRecords {
     /** Replaces a group's record, and returns its revision. Blocks. */
     long write(String groupId, byte[] value) throws IOException;
 
-    /** Removes the records that were last written before a time. Blocks. */
+    /** Removes the records that were last written before the given time. Blocks. */
     void removeBefore(Instant time) throws IOException;
 }

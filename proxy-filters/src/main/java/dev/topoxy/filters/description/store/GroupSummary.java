@@ -5,17 +5,19 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The ids and times of a group's stored topology descriptions, without the descriptions. A description store keeps this
- * in memory to answer heartbeats without I/O. Its size does not depend on the size of the descriptions.
+ * The ids and times of a group's stored topology descriptions, without the descriptions themselves. A description store
+ * keeps a summary of each group in memory, so that it can tell at each heartbeat, without I/O, whether a description is
+ * missing. The size of a summary does not depend on the size of the descriptions.
  *
  * @param groupId the group
  * @param lastSeen the last time at which the group is known to have been alive
  * @param id the id of the newest version
- * @param baseId the base id of the newest version
+ * @param baseId the id of the topology that the newest version describes
  * @param digest the digest of the newest version
  * @param storedAt the time at which the newest version was stored
- * @param versions the number of pushed versions, to which the other components refer too
- * @param observed the versions that no client has pushed, if there are any
+ * @param versions the number of versions that members have sent ("pushed"). The ids, the digest and {@code storedAt}
+ *     refer to the newest of these versions.
+ * @param observed the summary of the versions that no member has pushed, if there are any
  */
 public record GroupSummary(
         String groupId,
@@ -31,8 +33,8 @@ public record GroupSummary(
      * The summary of an {@link ObservedHistory}.
      *
      * @param versions the number of versions that were seen running
-     * @param storedAt the time at which the newest of them was first seen
-     * @param published whether a published description matches the newest of them
+     * @param storedAt the time at which the newest observed version was first seen
+     * @param published whether a published description matches the newest observed version
      */
     public record Observed(Instant changedAt, int versions, Instant storedAt, boolean published) {
 
@@ -55,7 +57,10 @@ public record GroupSummary(
         this(groupId, lastSeen, id, baseId, digest, storedAt, versions, Optional.empty());
     }
 
-    /** Returns whether a description was pushed, or a published one is that of the newest observed version. */
+    /**
+     * Returns whether a member has pushed a description, or a user has published a description that matches the newest
+     * observed version.
+     */
     public boolean hasDescription() {
         return versions > 0 || observed.filter(Observed::published).isPresent();
     }
@@ -65,7 +70,10 @@ public record GroupSummary(
         return versions + observed.map(Observed::versions).orElse(0);
     }
 
-    /** Returns whether the newest version can be that of a running group: it is neither retired nor damaged. */
+    /**
+     * Returns whether the newest version may be served as the group's current description. This is false if the group
+     * that pushed the version no longer exists, or if the description is damaged.
+     */
     public boolean hasCurrent() {
         return !baseId.equals(Uuid.ZERO_UUID);
     }

@@ -9,8 +9,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Adds versions to the history of a group's topology descriptions, and drops the oldest ones when the history exceeds
- * its limit in versions or in bytes. Logs the dropped versions.
+ * Adds versions to the history of a group's topology descriptions, and drops the oldest versions when the history has
+ * too many versions or too many bytes. Logs the dropped versions.
  */
 public final class HistoryLimits {
 
@@ -29,14 +29,17 @@ public final class HistoryLimits {
         return maxVersions;
     }
 
-    /** Returns the document after a push. */
+    /** Returns the group's history with a pushed version added, and without the old versions that exceed the limits. */
     GroupDocument add(GroupDocument before, DescriptionVersion version) {
         GroupDocument after = before.with(version, maxVersions);
         logDropped(Level.INFO, before.with(version, Integer.MAX_VALUE), after, versionLimit());
         return trim(after, before);
     }
 
-    /** Returns the document with another observed history, without the oldest entries that exceed the limits. */
+    /**
+     * Returns the group's history with its observed (not pushed) versions replaced. Drops the oldest observed entries
+     * that exceed the limits.
+     */
     GroupDocument withObserved(GroupDocument before, ObservedHistory changed) {
         ObservedHistory kept = changed.limited(maxVersions);
         while (kept.length() > 1 && kept.jsonBytes() > MAX_JSON_BYTES / 2) {
@@ -55,7 +58,7 @@ public final class HistoryLimits {
         return before.with(kept);
     }
 
-    /** Returns one document for two concurrent writes. See {@link GroupDocument#mergedWith}. */
+    /** Merges the histories that two proxies have written concurrently. See {@link GroupDocument#mergedWith}. */
     public GroupDocument merge(GroupDocument later, GroupDocument earlier) {
         GroupDocument merged = later.mergedWith(earlier, maxVersions);
         logDropped(Level.INFO, later.mergedWith(earlier, Integer.MAX_VALUE), merged, versionLimit());
@@ -66,7 +69,10 @@ public final class HistoryLimits {
         return "It keeps " + maxVersions + " versions. To keep more, raise history in plugin.config.";
     }
 
-    /** Returns the document after a rejection, which never drops a version that has run. */
+    /**
+     * Returns the group's history with a version added that the review of a deployment has rejected. A version that has
+     * run is never dropped to make room for a rejected version.
+     */
     GroupDocument add(GroupDocument before, RejectedVersion version) {
         GroupDocument after = before.with(version);
         logDropped(Level.INFO, before, after, "It keeps " + GroupDocument.MAX_REJECTED + " rejected versions.");

@@ -36,21 +36,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Base class of the built-in description stores. Keeps the last distinct topology descriptions of each group as one
- * {@link GroupDocument}, which a subclass stores in memory, in a file or in a topic. For example, with {@code history}
- * set to 3, pushes of the descriptions A, B, B, C and A leave A, C and B, newest first.
+ * Base class of the built-in description stores. Keeps the last distinct topology descriptions of each group in one
+ * {@link GroupDocument}, called the group's document. A subclass stores the documents in memory, in files or in a
+ * topic. For example, if {@code history} is 3 and members send ("push") the descriptions A, B, B, C and A, the document
+ * has A, C and B, newest first.
  *
- * <p>This class keeps a {@link GroupSummary} of each group in memory, to answer heartbeats without I/O. Summaries are
- * never evicted: when the heap share is full, pushes of new groups fail with {@link StoreFullException}, and stored
- * descriptions are kept.
+ * <p>This class keeps an index in memory with the ids and times of each group's document (a {@link GroupSummary}), so
+ * that heartbeats need no I/O. Index entries are never evicted. When the heap budget of the description stores is full,
+ * pushes of new groups fail with {@link StoreFullException}, and stored descriptions are kept.
  *
  * <p>A change reads the document, modifies it and writes it back. The operations of one group therefore run one at a
  * time, and a document that cannot be read is not replaced. Methods that return a future may block, and must not run on
  * an event loop.
  *
- * <p>A subclass implements {@link #put}, {@link #delete} and {@link #fetch}. They may block, but must complete, or the
- * group's later operations wait forever. The subclass reports the changes that other proxies make with
- * {@link #register} and {@link #unregister}.
+ * <p>A subclass implements {@link #put}, {@link #delete} and {@link #fetch}. These methods may block, but their futures
+ * must complete, or the group's later operations wait forever. The subclass reports the changes that other proxies make
+ * with {@link #register} and {@link #unregister}.
  */
 public abstract class HistoryStore implements TopologyHistory, Configurable, AutoCloseable {
 
@@ -64,7 +65,10 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
 
     private static final int DOCUMENT_TIMEOUT_SECONDS = 10;
 
-    /** The least that a waiting operation counts in the backlog, for its futures. */
+    /**
+     * The minimum number of bytes that a waiting operation counts for in the backlog. This covers the operation's
+     * futures.
+     */
     private static final int MIN_WAITING_BYTES = 1_000;
 
     private static final ConfigDef DEFINITION = StoreSettings.definition()
@@ -95,7 +99,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
     /**
      * Creates a store. {@link #configure} starts it.
      *
-     * @param share the heap for the stores of all clusters
+     * @param share the heap budget that the description stores of all clusters share
      * @param clock the clock for pushes and heartbeats
      */
     @SuppressWarnings("this-escape") // The writer only keeps the reference until a version is rejected.
@@ -129,30 +133,31 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
     }
 
     /**
-     * Replaces the group's document. Completes when the new document is durable. If this fails, the previous document
-     * is kept.
+     * Replaces the group's document. Completes when the new document is durable. If the write fails, the previous
+     * document is kept.
      */
     protected abstract CompletableFuture<Void> put(GroupDocument document);
 
     /**
-     * Like {@link #put}, for a document that only adds a rejected version. Override this if {@code put} drops versions
-     * to make a document fit.
+     * Like {@link #put}, for a write that only adds a version that the review of a deployment has rejected. Override
+     * this if {@code put} drops versions to make a document fit.
      */
     protected CompletableFuture<Void> putRejected(GroupDocument document) {
         return put(document);
     }
 
-    /** Like {@link #putRejected}, for a document that only has another {@link ObservedHistory}. */
+    /** Like {@link #putRejected}, for a write that only changes the document's {@link ObservedHistory}. */
     protected CompletableFuture<Void> putObserved(GroupDocument document) {
         return put(document);
     }
 
-    /** Removes the group's document if it exists. Fails if it cannot be read. */
+    /** Removes the group's document if it exists. Fails if the document cannot be read. */
     protected abstract CompletableFuture<Void> delete(String groupId);
 
     /**
-     * Reads the group's document. Completes with empty if there is none. Fails if there is one that cannot be read,
-     * preferably with {@link DescriptionStoreException}. This class then does not replace it.
+     * Reads the group's document. Completes with empty if the group has no document. If the document exists but cannot
+     * be read, the future must fail, preferably with {@link DescriptionStoreException}. This class then does not
+     * replace the document.
      *
      * @param versions the number of versions needed, newest first
      */
@@ -174,14 +179,17 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Returns whether the store may have a document of a group for which {@link #register} found no memory. */
+    /**
+     * Returns whether the store may have a document of this group although the index has no entry for it, for example
+     * because {@link #register} found no memory.
+     */
     protected boolean mayContain(String groupId) {
         return false;
     }
 
     /**
-     * Returns whether {@link #register} and {@link #unregister} are also called for changes that this object makes,
-     * before these complete.
+     * Returns whether the subclass also calls {@link #register} and {@link #unregister} for this proxy's own writes and
+     * deletions, before their futures complete. If false, this class updates the index for them.
      */
     protected boolean reportsLocalChanges() {
         return false;
@@ -192,22 +200,25 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
         return limits.maxVersions();
     }
 
-    /** Returns the heap for the stores of all clusters. */
+    /** Returns the heap budget that the description stores of all clusters share. */
     protected final HeapShare share() {
         return share;
     }
 
-    /** Updates the time at which the group was last seen, after any proxy has stored it. */
+    /**
+     * Updates the index with the time at which the group was last seen. Called after this proxy or another proxy has
+     * stored that time.
+     */
     public final void updateLastSeen(String groupId, Instant seen) {
         index.update(groupId, summary -> summary.seen(seen));
     }
 
-    /** Registers a document that is in the store, whoever wrote it. Returns false if the heap share is full. */
+    /** Adds a stored document to the index, whichever proxy wrote it. Returns false if the heap budget is full. */
     public final boolean register(GroupSummary summary) {
         return index.put(summary);
     }
 
-    /** Unregisters a group that no longer has a document in the store. */
+    /** Removes a group from the index because the store no longer has its document. */
     public final void unregister(String groupId) {
         index.remove(groupId);
     }
@@ -222,7 +233,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
         seen(groupId);
         if (claim(groupId, baseId)) {
             sweeps.execute(() -> {
-                // If this fails, a later sweep stores the time.
+                // If this write fails, the periodic expiry sweep stores the time later.
                 CompletableFuture<Void> unused = storeLastSeen(groupId, clock.instant());
             });
         }
@@ -230,7 +241,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
 
     /**
      * Returns whether the time of this heartbeat must be stored at once, because the heartbeat proves that the stored
-     * document belongs to this cluster. That only matters if several clusters can share the description store.
+     * document belongs to this cluster. The proof only matters if several clusters can share the description store.
      */
     protected boolean claim(String groupId, Uuid baseId) {
         return false;
@@ -291,7 +302,8 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
             return put.apply(after);
         }
         boolean isNew = summary(after.groupId()).isEmpty();
-        // A new group gets its place in the index first, but only counts as stored after the write.
+        // Reserve the index entry of a new group before the write. The entry has no id yet, so the description only
+        // counts as stored after the write.
         if (isNew && !register(after.summary().withoutId())) {
             return CompletableFuture.failedFuture(StoreFullException.of(share));
         }
@@ -304,7 +316,10 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
         });
     }
 
-    /** Reads the newest description of a group. Completes with null unless it describes the topology with this id. */
+    /**
+     * Reads the newest description of a group. Completes with null unless the description is of the topology with this
+     * id.
+     */
     public final CompletableFuture<@Nullable StreamsGroupTopologyDescription> load(String groupId, Uuid baseId) {
         return inTurn(groupId, baseId, () -> {
             if (lacks(groupId, baseId)) {
@@ -318,7 +333,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
         });
     }
 
-    /** Unpacks the newest description. If it was altered in the store, it counts as missing from now on. */
+    /** Unpacks the newest description. A description that was altered in the store counts as missing from then on. */
     private Optional<StreamsGroupTopologyDescription> unpack(String groupId, DescriptionVersion version) {
         try {
             return Optional.of(version.unpack());
@@ -333,7 +348,10 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
         }
     }
 
-    /** Reads the document, even one that is not in the index. If it is gone, the group starts with an empty history. */
+    /**
+     * Reads the group's document, even if the index has no entry for the group. If the document is gone, removes the
+     * group from the index, so that the group starts with an empty history.
+     */
     final CompletableFuture<Optional<GroupDocument>> read(String groupId, int versions) {
         boolean wasKnown = summary(groupId).isPresent();
         return fetch(groupId, versions).thenApply(document -> {
@@ -344,12 +362,15 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
         });
     }
 
-    /** Unregisters a group if its document is gone. */
+    /** Removes a group from the index if its document is gone. */
     final CompletableFuture<Void> verify(String groupId) {
         return inTurn(groupId, groupId, () -> read(groupId, 1).thenAccept(document -> {}));
     }
 
-    /** Leaves a group that has ended without a current description. Its history stays until it expires. */
+    /**
+     * Stops serving the current description of a group that no longer exists. The group's history is kept until it
+     * expires.
+     */
     public final CompletableFuture<Void> retire(String groupId) {
         return inTurn(
                 groupId,
@@ -362,7 +383,8 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
     }
 
     private CompletableFuture<Void> putRetired(GroupDocument retired) {
-        // Even if the write fails, the new group is asked for its description.
+        // Update the index first, so that a new group with this id is asked for its description even if the write
+        // fails.
         index.update(retired.groupId(), summary -> retired.summary());
         return put(retired);
     }
@@ -384,7 +406,8 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
     /**
      * Runs an operation when the store has been read and the earlier operations of the group have ended.
      *
-     * @param argument what the operation holds while it waits
+     * @param argument the data that the waiting operation keeps in the heap. Its size counts towards the backlog's
+     *     limit.
      */
     final <T extends @Nullable Object> CompletableFuture<T> inTurn(
             String groupId, Object argument, Supplier<CompletableFuture<T>> operation) {
@@ -396,7 +419,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
                 () -> turns.submit(groupId, () -> ready().thenCompose(any -> operation.get())));
     }
 
-    /** Sweeps regularly, until the store is closed or configured again. */
+    /** Schedules the periodic removal of expired groups, until the store is closed or configured again. */
     private void sweepLater(int configuration) {
         CompletableFuture.delayedExecutor(settings.sweepIntervalMs(), TimeUnit.MILLISECONDS, sweeps)
                 .execute(() -> {
@@ -407,7 +430,10 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
                 });
     }
 
-    /** Expires groups, unless the store may not have read the times of their last heartbeats yet. */
+    /**
+     * Removes expired groups. Does nothing while the store is loading, because the times of the last heartbeats may not
+     * have been read yet.
+     */
     final void sweep() {
         if (isLoaded()) {
             new ExpirySweep(this, index, clock).run();

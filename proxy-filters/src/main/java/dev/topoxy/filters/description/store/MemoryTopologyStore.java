@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The {@code memory} description store: keeps topology descriptions in the heap. They are lost when the process ends,
- * and only the proxy that received them can return them.
+ * The {@code memory} description store: keeps topology descriptions in the heap. The descriptions are lost when the
+ * process ends, and other proxies cannot return them.
  */
 public final class MemoryTopologyStore extends HistoryStore {
 

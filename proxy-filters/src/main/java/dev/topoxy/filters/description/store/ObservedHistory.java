@@ -13,22 +13,25 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The topology versions of a group whose clients push no description: the versions that Topoxy has seen running, and
- * the descriptions that users have published through the API.
+ * The topology versions of a group whose members do not send ("push") a topology description. The history has the
+ * versions that Topoxy has seen running, and the descriptions that users have published through Topoxy's API.
  *
- * <p>They are kept apart from pushed versions, so they affect neither KIP-1331 nor the review of deployments, and
- * earlier releases write them back unchanged.
+ * <p>These versions are stored separately from pushed versions, so they affect neither KIP-1331 nor Topoxy's review of
+ * deployments. Earlier Topoxy releases do not know the separate fields, and write them back unchanged.
  *
  * @param changedAt the time of the last change, with millisecond precision
  * @param versions the versions that were seen running, newest first
- * @param published the published descriptions that have not been seen running since, newest first
+ * @param published the published descriptions that have not been seen running since they were published, newest first
  */
 public record ObservedHistory(
         Instant changedAt, List<DescriptionVersion> versions, List<DescriptionVersion> published) {
 
     public static final ObservedHistory NONE = new ObservedHistory(Instant.EPOCH, List.of(), List.of());
 
-    /** Merges consecutive versions with the same id, and removes the running description from the published ones. */
+    /**
+     * Merges consecutive versions with the same id, and removes the running description from the list of published
+     * descriptions.
+     */
     public ObservedHistory {
         List<DescriptionVersion> distinct = new ArrayList<>();
         for (DescriptionVersion version : versions) {
@@ -65,7 +68,10 @@ public record ObservedHistory(
         return new ObservedHistory(changedAt, prepend(version, versions), published);
     }
 
-    /** Returns the history after more was learned about the newest version. That keeps its time. */
+    /**
+     * Returns the history with the newest version replaced, after more was learned about that version. The version
+     * keeps its original time.
+     */
     public ObservedHistory withNewest(DescriptionVersion version) {
         List<DescriptionVersion> after = new ArrayList<>(versions);
         after.set(0, version.replacing(versions.get(0)));
@@ -76,12 +82,18 @@ public record ObservedHistory(
         return Stream.concat(Stream.of(first), rest.stream()).toList();
     }
 
-    /** Returns the history with a time of change that is later than its present one, whatever the clock says. */
+    /**
+     * Returns the history with a new {@code changedAt}. The new time is always later than the old time, even if the
+     * clock has gone back.
+     */
     ObservedHistory changed(Instant now) {
         return new ObservedHistory(now.isAfter(changedAt) ? now : changedAt.plusMillis(1), versions, published);
     }
 
-    /** Returns this history with the versions that only another one has, whose writer did not know this one. */
+    /**
+     * Merges this history with a history that another proxy has written concurrently. The result has the versions of
+     * both.
+     */
     ObservedHistory mergedWith(ObservedHistory other) {
         Map<Instant, DescriptionVersion> byTime = new TreeMap<>(Comparator.reverseOrder());
         Stream.concat(versions.stream(), other.versions.stream())
@@ -100,7 +112,7 @@ public record ObservedHistory(
         return merged.equals(this) ? this : merged.changed(other.changedAt.plusMillis(1));
     }
 
-    /** Returns the history with at most this number of versions, and as many waiting descriptions. */
+    /** Returns the history with at most {@code count} versions and at most {@code count} published descriptions. */
     ObservedHistory limited(int count) {
         return new ObservedHistory(
                 changedAt,
@@ -108,7 +120,7 @@ public record ObservedHistory(
                 published.stream().limit(count).toList());
     }
 
-    /** Returns the number of entries in the longer list. */
+    /** Returns the number of versions or the number of published descriptions, whichever is larger. */
     public int length() {
         return Math.max(versions.size(), published.size());
     }

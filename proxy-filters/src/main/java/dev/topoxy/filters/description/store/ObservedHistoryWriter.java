@@ -10,12 +10,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Replaces the {@link ObservedHistory} of a group, the topology versions that no client has pushed, in a description
- * store. The write is a compare-and-set, and leaves the pushed versions unchanged.
+ * Replaces the {@link ObservedHistory} of a group in a description store. That history has the topology versions for
+ * which no member has sent ("pushed") a description. The write is a compare-and-set, and leaves the pushed versions
+ * unchanged.
  */
 record ObservedHistoryWriter(HistoryStore store, HistoryLimits limits, InstantSource clock) {
 
-    /** Completes with false if the group's observed history is no longer the expected one. */
+    /** Completes with false if the group's observed history has changed since {@code expected} was read. */
     CompletableFuture<Boolean> replace(String groupId, ObservedHistory expected, ObservedHistory changed) {
         Optional<String> tooLarge = changed.published().stream()
                 .filter(version -> !expected.published().contains(version))
@@ -37,7 +38,8 @@ record ObservedHistoryWriter(HistoryStore store, HistoryLimits limits, InstantSo
 
     private CompletableFuture<Void> write(String groupId, Optional<GroupDocument> before, ObservedHistory changed) {
         HeapShare share = store.share();
-        // The other half of the memory is for pushes, which must not fail because of applications that never push.
+        // Reserve half of the heap budget for pushed descriptions. A push must not fail because applications that never
+        // push have filled the budget.
         if (share.used() >= share.capacity() / 2) {
             return CompletableFuture.failedFuture(StoreFullException.of(share));
         }

@@ -21,20 +21,23 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.jspecify.annotations.Nullable;
 
 /**
- * A JSON value that is kept compressed in memory, usually a topology description. It takes much less heap than the
- * description's objects. Immutable.
+ * A JSON value that is kept compressed in memory, usually a topology description. The compressed form takes much less
+ * heap than the parsed description. Immutable.
  */
 public final class PackedJson {
 
     static final JsonFactory FACTORY = new JsonFactory();
 
     /**
-     * The limit for an unpacked description, against decompression bombs. It must not fall below 8 % of the heap, which
-     * released versions have accepted.
+     * The heap limit for an unpacked description, which protects against decompression bombs. Do not lower the limit
+     * below 8 % of the heap, because earlier Topoxy releases have accepted descriptions of that size.
      */
     private static final long MAX_UNPACKED_BYTES = Runtime.getRuntime().maxMemory() / 10;
 
-    /** What each object and each string of the JSON counts towards that limit, in addition to its characters. */
+    /**
+     * The estimated heap bytes of each JSON object and of each string. The characters of a string are counted in
+     * addition.
+     */
     private static final int OBJECT_BYTES = 250;
 
     private static final int STRING_BYTES = 100;
@@ -64,7 +67,7 @@ public final class PackedJson {
 
     static PackedJson written(Writer writer) {
         return pack(out -> {
-            // Not closed, because that would end the deflater.
+            // The generator is not closed, because closing it would also close the compressing stream.
             JsonGenerator json = FACTORY.createGenerator(out);
             writer.write(json);
             json.flush();
@@ -72,9 +75,9 @@ public final class PackedJson {
     }
 
     private static PackedJson pack(Output output) {
-        // Unlike ByteArrayOutputStream, this does not copy its content when it grows.
+        // Unlike ByteArrayOutputStream, this builder does not copy its content when it grows.
         var bytes = new ByteArrayBuilder();
-        // Speed matters: a store packs thousands of documents when it starts.
+        // Speed matters: a description store compresses the JSON of thousands of groups when it starts.
         var deflater = new Deflater(Deflater.BEST_SPEED);
         try (var out = new DeflaterOutputStream(bytes, deflater)) {
             output.writeTo(out);
@@ -88,8 +91,8 @@ public final class PackedJson {
     }
 
     /**
-     * Unpacks a description, which takes many times more heap than its packed form. The process unpacks only one
-     * description at a time.
+     * Decompresses and parses a description. The result takes many times more heap than the compressed form. The
+     * process unpacks only one description at a time.
      *
      * @throws DamagedDocumentException if the JSON is not a description
      * @throws TopologyDescriptionTooLargeException if the description takes more heap than the proxy can spare
@@ -107,7 +110,7 @@ public final class PackedJson {
         }
     }
 
-    /** Unpacks a partial topology. Returns empty if the JSON is none, or is too large. */
+    /** Unpacks a partial topology. Returns empty if the JSON is not a partial topology, or is too large. */
     Optional<PartialTopology> partialTopology() {
         try (InputStream json = open()) {
             return sizeProblem().isPresent() ? Optional.empty() : Optional.of(DescriptionJson.readPartial(json));
@@ -148,7 +151,7 @@ public final class PackedJson {
         return new InflaterInputStream(new ByteArrayInputStream(deflated));
     }
 
-    /** Writes the JSON as the next value. */
+    /** Writes the JSON to the generator as the generator's next value. */
     void copyTo(JsonGenerator out) throws IOException {
         try (JsonParser json = FACTORY.createParser(open())) {
             json.nextToken();
@@ -156,12 +159,12 @@ public final class PackedJson {
         }
     }
 
-    /** Packs the value at which the parser is. */
+    /** Compresses the JSON value at the parser's current position. */
     static PackedJson read(JsonParser json) {
         return written(out -> copy(json, out));
     }
 
-    /** Unlike {@link JsonGenerator#copyCurrentStructure}, this does not round numbers. */
+    /** Copies one JSON value. Unlike {@link JsonGenerator#copyCurrentStructure}, this method does not round numbers. */
     private static void copy(JsonParser json, JsonGenerator out) throws IOException {
         int depth = 0;
         do {

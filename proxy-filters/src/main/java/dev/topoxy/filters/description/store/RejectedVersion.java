@@ -1,11 +1,13 @@
 package dev.topoxy.filters.description.store;
 
 /**
- * A changed topology that the review of a deployment did not allow to replace the running one, with the reason.
+ * A new version of a topology that Topoxy has rejected, with the reason. When an application is deployed with a changed
+ * topology, Topoxy reviews the change, and can refuse to let it replace the running topology.
  *
- * @param version its description. The id is {@link org.apache.kafka.common.Uuid#ZERO_UUID}, and
- *     {@link DescriptionVersion#storedAt} is the time of the push.
- * @param reason why it was rejected, with escaped names; cut to {@link #MAX_REASON_CHARS}
+ * @param version the description of the rejected topology. The id is {@link org.apache.kafka.common.Uuid#ZERO_UUID},
+ *     and {@link DescriptionVersion#storedAt} is the time at which the client sent the description.
+ * @param reason why the topology was rejected. Names in the text are escaped, and the text is cut to
+ *     {@link #MAX_REASON_CHARS} characters.
  */
 public record RejectedVersion(DescriptionVersion version, String reason) {
 

@@ -12,8 +12,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds the topologies that the review of a deployment has rejected to their group's history in the description store.
- * Writes in the background, and only logs failures. Thread-safe.
+ * Adds a rejected topology to its group's history in the description store. A topology is rejected when Topoxy's review
+ * of a deployment does not let it replace the running topology. Writes happen in the background, and failures are only
+ * logged. Thread-safe.
  */
 final class RejectionWriter {
 
@@ -35,7 +36,7 @@ final class RejectionWriter {
             return;
         }
         HeapShare share = store.share();
-        // The last quarter of the memory is for versions that run.
+        // Reserve the last quarter of the heap budget for the descriptions of running topologies.
         CompletableFuture<Void> adding = share.used() >= share.capacity() / 4 * 3
                 ? CompletableFuture.failedFuture(StoreFullException.of(share))
                 : store.inTurn(

@@ -6,16 +6,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the tasks of each group one at a time, in the order of their submission. Tasks of different groups do not wait
- * for each other.
+ * Runs the tasks for each group id one at a time, in the order of their submission. Tasks of different groups do not
+ * wait for each other.
  */
 final class SerialExecutor {
 
     private final ConcurrentHashMap<String, CompletableFuture<?>> last = new ConcurrentHashMap<>();
 
     /**
-     * Runs the task when all earlier tasks of the group have completed. Uses the calling thread if there are none,
-     * otherwise the thread that completed the last one.
+     * Runs the task when all earlier tasks of the group have completed. If the group has no pending task, the task runs
+     * on the calling thread. Otherwise it runs on the thread that completes the previous task.
      *
      * @param work the task; may block, but must complete, or all later tasks of the group wait forever
      */

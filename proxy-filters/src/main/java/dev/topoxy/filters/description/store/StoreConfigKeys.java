@@ -13,11 +13,12 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * The settings that a built-in description store accepts in {@code plugin.config}, to validate a configuration before
- * the description store is created.
+ * The settings that a built-in description store accepts in {@code plugin.config}. Used to validate a configuration
+ * before the description store is created.
  *
- * <p>The settings are defined with Kafka's {@link ConfigDef}, as those of plugins are, and some are passed on to Kafka
- * clients. The proxy's own configuration has a separate schema, because it needs sections and positions in files.
+ * <p>Like the settings of plugins, these settings are defined with Kafka's {@link ConfigDef}. Some of them are passed
+ * on to Kafka clients. The rest of the proxy's configuration does not use {@code ConfigDef}, because it needs nested
+ * sections and the position of each setting in its file.
  */
 public final class StoreConfigKeys {
 
@@ -37,14 +38,14 @@ public final class StoreConfigKeys {
         this.fileCheck = fileCheck;
     }
 
-    /** Returns the keys of a store that accepts only the given ones. */
+    /** Returns an instance that accepts only the given keys. */
     public static StoreConfigKeys of(ConfigDef storeKeys) {
         return new StoreConfigKeys(storeKeys, Map.of(), config -> {}, config -> Map.of());
     }
 
     /**
-     * Adds the settings of Kafka clients under a prefix. Unknown keys are accepted there, because client plugins may
-     * use them.
+     * Adds the settings of Kafka clients under a prefix. Unknown keys with the prefix are accepted, because the plugins
+     * of a Kafka client may use them.
      */
     public StoreConfigKeys with(String prefix, ConfigDef... clients) {
         Map<String, List<ConfigDef>> more = new TreeMap<>(clientKeys);
@@ -52,12 +53,15 @@ public final class StoreConfigKeys {
         return new StoreConfigKeys(storeKeys, more, crossCheck, fileCheck);
     }
 
-    /** Adds a check of the whole configuration, which throws {@link ConfigException} if it fails. */
+    /** Adds a check of the whole configuration, which throws {@link ConfigException} if settings conflict. */
     public StoreConfigKeys withCheck(Consumer<Map<String, String>> check) {
         return new StoreConfigKeys(storeKeys, clientKeys, check, fileCheck);
     }
 
-    /** Adds a check that may read files, such as keystores. It returns the problems by key. */
+    /**
+     * Adds a check that may read files, such as keystores. The check returns a map from each unusable key to its
+     * problem.
+     */
     public StoreConfigKeys withFileCheck(Function<Map<String, String>, Map<String, String>> check) {
         return new StoreConfigKeys(storeKeys, clientKeys, crossCheck, check);
     }
@@ -71,12 +75,15 @@ public final class StoreConfigKeys {
         return !definitions(key).isEmpty();
     }
 
-    /** Returns whether the key is passed on to a client, which may know it. */
+    /**
+     * Returns whether the key has the prefix of a Kafka client. Such a key is passed on to the client even if it is not
+     * known here.
+     */
     public boolean isClientKey(String key) {
         return clientKeys(key).isPresent();
     }
 
-    /** Returns the valid keys that a user may have meant by this one. */
+    /** Returns the valid keys that a user may have meant when writing the given key. */
     public List<String> similarKeys(String key) {
         return clientKeys(key)
                 .map(passed -> passed.getValue().stream()
@@ -111,7 +118,10 @@ public final class StoreConfigKeys {
         }
     }
 
-    /** Returns the problem with the configuration as a whole, if there is one. Each value must be valid. */
+    /**
+     * Returns the problem with the configuration as a whole, if there is one. Call this only after each single value
+     * has been validated.
+     */
     public Optional<String> findConflict(Map<String, String> config) {
         try {
             StoreSettings unused = StoreSettings.of(config);
@@ -123,8 +133,8 @@ public final class StoreConfigKeys {
     }
 
     /**
-     * Returns the settings that cannot be used, with the problem by key. The configuration must have no conflicts.
-     * Reads files, but does not connect to anything.
+     * Returns a map from each key that cannot be used to its problem. Call this only if {@code findConflict} has found
+     * nothing. Reads files, but does not connect to anything.
      */
     public Map<String, String> unusable(Map<String, String> config) {
         return fileCheck.apply(config);

@@ -3,8 +3,8 @@ package dev.topoxy.filters.description.store;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * Thrown at startup when the brokers refuse the login or the topic of the {@code kafka} description store. The
- * description store is configured nevertheless, and retries until it is closed.
+ * Thrown at startup when the brokers refuse the login or the topic of the {@code kafka} description store. Despite this
+ * exception, the description store is fully configured, and keeps retrying until it is closed.
  */
 public final class StoreRefusedException extends ConfigException {
     private static final long serialVersionUID = 1L;

@@ -8,13 +8,15 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * The in-memory index of a description store: for each group, a {@link GroupSummary} of its topology descriptions and
- * the time of its last heartbeat at this proxy. When memory is full, new groups are refused, and no group is evicted.
- * Thread-safe and non-blocking.
+ * The in-memory index of a description store. For each group, the index has the ids and times of the stored topology
+ * descriptions (a {@link GroupSummary}), and the time of the group's last heartbeat at this proxy. When memory is full,
+ * new groups are refused, and no group is evicted. Thread-safe and non-blocking.
  */
 final class SummaryIndex {
 
-    /** A group. Its size does not change, so it is measured once. */
+    /**
+     * The index entry of one group. The heap size of an entry is measured only once, because the size does not change.
+     */
     static final class Entry {
         private volatile GroupSummary summary;
         private volatile long heartbeatMs = Long.MIN_VALUE;
@@ -52,7 +54,7 @@ final class SummaryIndex {
         return update(summary.groupId(), known -> summary) || groups.tryPut(summary.groupId(), new Entry(summary));
     }
 
-    /** Changes the summary of a group. Returns whether there is one. */
+    /** Changes the summary of a group. Returns false if the index has no entry for the group. */
     synchronized boolean update(String groupId, UnaryOperator<GroupSummary> change) {
         Entry entry = groups.get(groupId);
         if (entry != null) {

@@ -7,20 +7,20 @@ import java.util.OptionalLong;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
- * Gives access to the versions of each group's topology that a description store keeps: those that have run, and those
- * that the review of a deployment has rejected. Thread-safe.
+ * Gives access to the versions of each group's topology that a description store keeps. These are the versions that
+ * have run, and the versions that Topoxy has rejected when it reviewed a deployment. Thread-safe.
  */
 public interface TopologyHistory {
 
     /** Returns the groups that have a stored description, in no particular order. Does not block. */
     Collection<String> groups();
 
-    /** Returns the summary of a group. Does not block. */
+    /** Returns the ids and times of a group's stored descriptions, from memory. Does not block. */
     Optional<GroupSummary> summary(String groupId);
 
     /**
-     * Returns whether the group has no summary in memory, although {@link #document} may find descriptions of it. Does
-     * not block.
+     * Returns whether {@code summary} has nothing for the group although {@link #document} may find descriptions of the
+     * group. This happens, for example, if the group did not fit into memory. Does not block.
      */
     boolean isOmitted(String groupId);
 
@@ -35,35 +35,47 @@ public interface TopologyHistory {
      */
     boolean isLoaded();
 
-    /** Returns why the store cannot be used, if that is known, as a sentence for the operator. Does not block. */
+    /**
+     * Returns a sentence for the operator that says why the description store is unavailable. Returns empty if no
+     * outage is known. Does not block.
+     */
     default Optional<String> outage() {
         return Optional.empty();
     }
 
-    /** Returns whether the proxy may call {@link #document} by itself, without a request of a user. */
+    /** Returns whether the proxy may call {@link #document} in the background, without a request from a user. */
     default boolean allowsBackgroundReads() {
         return true;
     }
 
     /**
-     * Returns how far the store lags behind its source. Empty for a store that no other process writes to. Does not
-     * block.
+     * Returns how far the store lags behind the writes of other proxies. Empty for a store that no other process writes
+     * to. Does not block.
      */
     default Optional<Lag> lag() {
         return Optional.empty();
     }
 
-    /** Returns where the store keeps the timelines of applications, if it outlives the process. */
+    /**
+     * Returns the storage for the event timelines of applications. Empty if the description store does not survive a
+     * restart.
+     */
     default Optional<GroupRecords> timelines() {
         return Optional.empty();
     }
 
-    /** Returns where the store keeps what a proxy needs to know about applications after a restart, if it outlives the process. */
+    /**
+     * Returns the storage for the state that Topoxy's application monitor restores after a restart. Empty if the
+     * description store does not survive a restart.
+     */
     default Optional<GroupRecords> checkpoints() {
         return Optional.empty();
     }
 
-    /** Passes on the id of the proxied cluster, for a store that other clusters may share. Does not block. */
+    /**
+     * Tells the description store the id of the proxied cluster. The id matters if several clusters share the store.
+     * Does not block.
+     */
     default void learnClusterId(String clusterId) {}
 
     /**
@@ -75,14 +87,17 @@ public interface TopologyHistory {
 
     /**
      * Adds a version to {@link GroupDocument#rejected} in the background. Does nothing if the group has no description,
-     * or if the same version was already rejected while the current one was running. Logs failures. Does not block.
+     * or if the same version was already rejected while the current version was running. Logs failures. Does not block.
      */
     void addRejected(String groupId, RejectedVersion version);
 
     /** Records that a group has members, which keeps its versions from expiring. Does not block. */
     default void seen(String groupId) {}
 
-    /** Returns whether {@link #replaceObserved} is supported, which plugins have no interface for. */
+    /**
+     * Returns whether {@link #replaceObserved} is supported. Plugins do not support it, because their interface has no
+     * such method.
+     */
     default boolean keepsObserved() {
         return false;
     }
@@ -93,10 +108,12 @@ public interface TopologyHistory {
     }
 
     /**
-     * Replaces the versions of a group that no client has pushed. Blocks until they are stored.
+     * Replaces a group's observed versions, for which no member has sent a description. Blocks until the new versions
+     * are stored.
      *
-     * @return false if they are no longer the expected ones, in which case nothing is changed
-     * @throws java.util.concurrent.CompletionException if they cannot be stored
+     * @return false if the stored versions have changed since {@code expected} was read. Nothing is written in that
+     *     case.
+     * @throws java.util.concurrent.CompletionException if the versions cannot be stored
      */
     default boolean replaceObserved(String groupId, ObservedHistory expected, ObservedHistory changed) {
         throw new UnsupportedOperationException();
@@ -106,7 +123,8 @@ public interface TopologyHistory {
      * The lag of a store that follows an external source, such as a topic.
      *
      * @param records the number of unread records at the last check; empty before the first check
-     * @param complete the time since the store was last known to be up to date, or since it started if it never was
+     * @param complete the time since the store was last known to be up to date. If the store has never been up to date,
+     *     the time since it started.
      */
     record Lag(OptionalLong records, Duration complete) {}
 }

@@ -20,7 +20,7 @@ public record UnknownFields(Map<String, PackedJson> values) {
         values = values.isEmpty() ? Map.of() : Collections.unmodifiableMap(new LinkedHashMap<>(values));
     }
 
-    /** Returns these fields, and those that only the other object has. */
+    /** Returns these fields together with the fields that only {@code other} has. */
     UnknownFields mergedWith(UnknownFields other) {
         Map<String, PackedJson> all = new LinkedHashMap<>(other.values);
         all.putAll(values);

@@ -10,9 +10,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides the JSON of each group's topology descriptions in the {@code kafka} description store. The JSON comes from a
- * cache while plenty of memory is free, and is otherwise read from the topic again. Also holds the documents that were
- * merged after concurrent writes, until they are written. Thread-safe.
+ * Provides each group's document, the JSON with the group's topology descriptions, for the {@code kafka} description
+ * store. Documents are cached while plenty of memory is free, and are otherwise read from the topic again. When two
+ * proxies have written a group's document concurrently, this class also keeps the merged document until that is written
+ * to the topic. Thread-safe.
  */
 final class DocumentContents implements AutoCloseable {
 
@@ -32,14 +33,20 @@ final class DocumentContents implements AutoCloseable {
         this.unwritten = new BoundedMap<>(share);
     }
 
-    /** Returns empty if the record is no longer in the topic. Blocks if it reads the topic. */
+    /**
+     * Opens the document at a position. Returns empty if the record is no longer in the topic. Blocks if the document
+     * must be read from the topic.
+     */
     Optional<InputStream> open(DocumentPosition found) {
         return Optional.ofNullable((found.complete() ? copies : unwritten).get(found))
                 .map(PackedJson::open)
                 .or(() -> records.read(found.partition(), found.offset()).map(ByteArrayInputStream::new));
     }
 
-    /** Keeps a copy while most of the share is free. Drops all copies when the index needs their memory. */
+    /**
+     * Caches a document if less than a quarter of the heap budget is in use. Empties the cache when three quarters are
+     * in use, to leave the memory to the index of groups.
+     */
     void copy(DocumentPosition document, byte[] json) {
         if (share.used() < share.capacity() / 4) {
             copies.tryPut(document, PackedJson.of(json));

@@ -6,22 +6,28 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Chooses the record keys under which the {@code kafka} description store writes or deletes a group's topology
- * descriptions. The choice depends on which cluster owns a key, and on whether the topic has a record for it that this
- * proxy could not read or had no memory for. Thread-safe if one thread at a time changes it.
+ * Chooses the record keys under which the {@code kafka} description store writes or deletes a group's document, the
+ * JSON with the group's topology descriptions. A group has two possible keys: a plain key, and a key that is qualified
+ * with the cluster id. The choice depends on which cluster owns the plain key. It also depends on whether a key has a
+ * record that this proxy has skipped, because the record was unreadable or did not fit into memory.
+ *
+ * <p>Any thread may read from this object, but only one thread at a time may change it.
  */
 final class DocumentKeys {
 
     private final KeyOwnership ownership;
     private final Function<String, Optional<DocumentPosition>> held;
 
-    /** Documents that did not fit into memory. */
+    /** The keys of the documents that did not fit into memory. */
     private volatile SkippedRecords omitted = new SkippedRecords();
 
-    /** While the topic is read again, the documents that did not fit before. */
+    /** The keys that were in {@code omitted} when the proxy began to read the topic again. Empty at other times. */
     private volatile SkippedRecords omittedBefore = new SkippedRecords();
 
-    /** Takes a function that returns the document of a group, if it is in memory. */
+    /**
+     * Creates an instance. The function {@code held} returns the position of a group's document, or empty if this proxy
+     * has not loaded the group.
+     */
     DocumentKeys(KeyOwnership ownership, Function<String, Optional<DocumentPosition>> held) {
         this.ownership = ownership;
         this.held = held;
@@ -44,7 +50,7 @@ final class DocumentKeys {
         return document.qualified() ? ownership.qualified(groupId) : RecordKey.plain(groupId);
     }
 
-    /** Returns whether the group's current document may have a format that this version cannot read. */
+    /** Returns whether the group's current document may have a format that this Topoxy release cannot read. */
     boolean isNewer(String groupId) {
         boolean isQualified =
                 held.apply(groupId).filter(DocumentPosition::qualified).isPresent();
@@ -52,7 +58,9 @@ final class DocumentKeys {
                 || (!isQualified && ownership.isNewer(RecordKey.plain(groupId)));
     }
 
-    /** Returns the key for the next document of a group. Empty if that would replace a record that cannot be read. */
+    /**
+     * Returns the key for the next document of a group. Empty if the write would replace a record that cannot be read.
+     */
     Optional<RecordKey> keyToWrite(String groupId) {
         return isNewer(groupId)
                 ? Optional.empty()
@@ -64,7 +72,8 @@ final class DocumentKeys {
         DocumentPosition found = held.apply(groupId).orElse(null);
         return keys(groupId)
                 .filter(key -> found == null ? isOmitted(key) : found.isAt(key))
-                // The proxies of all clusters keep an unclaimed document from expiring.
+                // An expired document may be deleted even if it is unknown which cluster owns it. The proxies of every
+                // cluster keep such a document from expiring while they use it.
                 .filter(key -> hasExpired ? !ownership.isUnreadable(key) : mayChange(key))
                 .toList();
     }
@@ -95,7 +104,7 @@ final class DocumentKeys {
         return !omitted.isEmpty();
     }
 
-    /** Keeps the omitted keys until the topic has been read again. */
+    /** Starts a new set of omitted keys. The old keys still count as omitted until the topic has been read again. */
     void startRereading() {
         omittedBefore = omitted;
         omitted = new SkippedRecords();

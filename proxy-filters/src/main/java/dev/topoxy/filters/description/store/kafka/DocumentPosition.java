@@ -3,13 +3,13 @@ package dev.topoxy.filters.description.store.kafka;
 import dev.topoxy.filters.description.store.GroupDocument;
 
 /**
- * The partition and offset of the record with a group's current topology descriptions, in the topic of the
- * {@code kafka} description store.
+ * The partition and offset of a group's current document in the topic of the {@code kafka} description store. A
+ * document is the JSON with the group's topology descriptions.
  *
  * @param digest the digest of the newest description
- * @param qualified whether the record has the qualified key
- * @param complete false if the merged document has more versions than the record. This happens when two proxies write at the same
- *     time, because the later record lacks the versions of the other one
+ * @param qualified whether the record's key includes the cluster id
+ * @param complete false if the document in memory has more versions than the record. When two proxies write at the same
+ *     time, the later record lacks the versions of the earlier record, and the proxy merges both in memory.
  */
 record DocumentPosition(
         String digest, boolean qualified, int partition, long offset, long timestampMs, boolean complete) {
@@ -22,31 +22,35 @@ record DocumentPosition(
                 digest, key.isQualified(), record.partition(), record.offset(), record.timestampMs(), complete);
     }
 
-    /** Returns whether the record of this document has the key, which must be of the same group. */
+    /** Returns whether this document is stored under the given key. The key must belong to the same group. */
     boolean isAt(RecordKey key) {
         return qualified == key.isQualified();
     }
 
     /**
-     * Returns whether this document takes precedence over the record. Within a partition, the higher offset wins.
-     * Across partitions, which happens after their number has changed, the later timestamp wins.
+     * Returns whether this document takes precedence over the record. Within a partition, the higher offset wins. If
+     * the two are in different partitions, because the partition count has changed, the later timestamp wins.
      */
     boolean supersedes(TopicRecord record) {
         return partition == record.partition() ? offset >= record.offset() : timestampMs > record.timestampMs();
     }
 
-    /** Returns whether the later record was written by a proxy that did not know this document. */
+    /** Returns whether the given, later record was written by a proxy that had not read this document yet. */
     boolean isUnknownTo(TopicRecord record) {
         return partition == record.partition()
                 && record.after().isPresent()
                 && record.after().getAsLong() < offset;
     }
 
-    /** Returns the offset that a record with the given document must name as its predecessor. */
+    /**
+     * Returns the value of the {@code after} header for writing the given document. The header tells readers which
+     * earlier record the new document is based on.
+     */
     long after(GroupDocument document) {
         boolean derived = document.versions().stream()
                 .anyMatch(version -> version.digest().equals(digest));
-        // Otherwise this document was read while the new one was being derived from an older one.
+        // If the new document lacks this document's newest description, it was built from an older record. AFTER_NONE
+        // then makes readers merge the two documents.
         return derived ? offset : AFTER_NONE;
     }
 }

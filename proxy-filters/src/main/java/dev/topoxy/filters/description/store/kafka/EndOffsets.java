@@ -15,15 +15,18 @@ import org.jspecify.annotations.Nullable;
  * Finds the end offsets of a consumer's assigned partitions, usually without a ListOffsets request.
  *
  * <p>The consumer learns the end offsets from Fetch responses, but keeps reporting them after a broker has stopped
- * responding. They are therefore only used if the consumer's metrics show a new response from each leader. Otherwise
- * the leaders are asked. Not thread-safe.
+ * responding. This class therefore only trusts those offsets if the consumer's metrics show a new response from each
+ * partition leader. Otherwise it sends ListOffsets to the leaders. Not thread-safe.
  */
 public final class EndOffsets {
 
     private final Consumer<?, ?> consumer;
     private final String topic;
 
-    /** The number of responses at the last call, by Kafka's name for the connection. */
+    /**
+     * The response count of each broker connection at the previous call of {@code current}. The key is Kafka's name for
+     * the connection, such as {@code node-1}.
+     */
     private Map<String, Object> responses = Map.of();
 
     public EndOffsets(Consumer<?, ?> consumer, String topic) {
@@ -32,7 +35,8 @@ public final class EndOffsets {
     }
 
     /**
-     * Returns the end of each assigned partition, as its leader has reported it since the last call.
+     * Returns the end offset of each assigned partition. Each offset was reported by the partition's leader after the
+     * previous call of this method.
      *
      * @throws org.apache.kafka.common.errors.TimeoutException if a leader has to be asked, and does not respond
      */

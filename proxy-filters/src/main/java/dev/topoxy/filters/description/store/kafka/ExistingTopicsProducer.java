@@ -21,17 +21,22 @@ import org.apache.kafka.common.utils.internals.LogContext;
 /**
  * Creates a Kafka producer that never makes a broker create a topic.
  *
- * <p>By default, a broker creates a missing topic with its default settings when a client asks for its metadata. For
- * the description store, that is a topic without compaction, which all proxies then refuse. A consumer can opt out with
- * {@code allow.auto.create.topics}, but a producer has no such setting. Checking for the topic before each write would
- * not help, because a producer also asks in the background, such as after a reconnect. So this class passes other
- * metadata requests to a constructor that Kafka does not publish.
+ * <p>By default, a broker creates a missing topic with default settings when a client asks for the topic's metadata.
+ * The topic of the {@code kafka} description store would then not be compacted, and all proxies would refuse to use it.
+ * A consumer can opt out with {@code allow.auto.create.topics}, but a producer has no such setting. Checking for the
+ * topic before each write would not help, because a producer also requests metadata in the background, for example
+ * after a reconnect.
+ *
+ * <p>This class therefore gives the producer a {@code ProducerMetadata} whose requests forbid topic creation. That
+ * requires calling a non-public constructor of {@code KafkaProducer} by reflection.
  */
 final class ExistingTopicsProducer {
 
     private ExistingTopicsProducer() {}
 
-    /** Does what {@code new KafkaProducer<>(settings)} does otherwise. */
+    /**
+     * Creates a producer that behaves like {@code new KafkaProducer<>(settings)}, except that it never creates topics.
+     */
     @SuppressWarnings("unchecked")
     static <K, V> Producer<K, V> create(Map<String, Object> settings) {
         var config = new ProducerConfig(settings);
@@ -49,7 +54,7 @@ final class ExistingTopicsProducer {
                     ApiVersions.class,
                     Time.class);
             constructor.setAccessible(true);
-            // For each null, the producer creates what the settings say.
+            // For each null argument, the producer creates the object from its settings.
             return constructor.newInstance(config, null, null, metadata, null, null, new ApiVersions(), Time.SYSTEM);
         } catch (InvocationTargetException e) {
             throw e.getCause() instanceof KafkaException failure ? failure : new KafkaException(e.getCause());

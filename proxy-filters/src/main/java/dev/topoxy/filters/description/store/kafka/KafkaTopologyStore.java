@@ -45,11 +45,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The {@code kafka} description store: keeps the topology descriptions of each group as one record in a compacted
- * topic, so that several proxies can share them.
+ * topic, so that several proxies can share them. The value of that record is JSON, and is called the group's document.
  *
  * <p>Every proxy reads the whole topic and remembers the offset of each group's record. The order of the records
- * decides which one is current, so all proxies return the same description. Records are cached while plenty of memory
- * is free, and otherwise fetched on demand. Calls wait until the topic has been read.
+ * decides which record is current, so all proxies return the same description. Records are cached while plenty of
+ * memory is free, and otherwise fetched on demand. Calls wait until the topic has been read.
  *
  * <p>{@link TopicDocuments} merges concurrent writes, and {@link KeyOwnership} separates clusters that share the topic.
  */
@@ -58,7 +58,10 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
     private static final long MIN_WRITE_DELAY_MS = 200;
     private static final long MAX_WRITE_DELAY_MS = 2_000;
 
-    /** Longer than the time between two measurements of the lag. */
+    /**
+     * The store counts as up to date if it had read the whole topic within this time. The time must be longer than the
+     * interval at which the lag is measured.
+     */
     private static final Duration UP_TO_DATE = Duration.ofSeconds(10);
 
     private static final Logger log = LoggerFactory.getLogger(KafkaTopologyStore.class);
@@ -74,14 +77,15 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
     private volatile @Nullable TopicGroupRecords checkpoints;
     private volatile boolean closed;
 
-    /** Groups whose merged document has not been written yet. */
+    /** The groups whose documents were merged in memory after concurrent writes, and still have to be written. */
     private final Set<String> unwritten = ConcurrentHashMap.newKeySet();
 
     /**
      * Creates a store. {@code configure} starts it.
      *
-     * @param share the heap share, which the stores of all clusters have in common
-     * @param cluster the proxied cluster, which has the topic unless the settings name another cluster
+     * @param share the heap budget that the description stores of all clusters share
+     * @param cluster how to reach the proxied cluster. The topic is in that cluster, unless the settings name other
+     *     brokers.
      */
     public KafkaTopologyStore(KafkaAccess cluster, HeapShare share) {
         super(share, InstantSource.system());
@@ -94,7 +98,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
         return TopicSettings.keys(cluster);
     }
 
-    /** The topics of a store, and the brokers that have them. */
+    /** The names of the topics that a description store uses, and the bootstrap servers of their cluster. */
     public record Topics(String bootstrapServers, List<String> names) {}
 
     /** Returns the topics that a store with these settings uses. */
@@ -107,7 +111,10 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
                         .toList());
     }
 
-    /** Returns whether a store with these settings connects without the TLS and the credentials of the cluster. */
+    /**
+     * Returns whether a store with these settings has its own connection settings, and so does not use the TLS settings
+     * and credentials of the proxied cluster.
+     */
     public static boolean hasOwnConnection(Map<String, ?> configs, KafkaAccess cluster) {
         return TopicSettings.hasOwnConnection(configs, cluster);
     }
@@ -137,7 +144,10 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
         }
     }
 
-    /** Returns the proxied cluster. If the topic is elsewhere, the store waits until it learns the id. */
+    /**
+     * Returns the proxied cluster. If the topic is in a different cluster, the store does not read the topic until it
+     * knows the id of the proxied cluster.
+     */
     public ProxiedCluster cluster() {
         return cluster;
     }
@@ -147,7 +157,10 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
         cluster.learnId(clusterId);
     }
 
-    /** Asks the proxied cluster for its id if the topic is elsewhere, and if Topoxy can connect to it. */
+    /**
+     * Asks the proxied cluster for its id, if the topic is in a different cluster and Topoxy's own clients can connect
+     * to the proxied cluster.
+     */
     public void askForClusterId(UpstreamSettings upstream) {
         boolean canConnect = !upstream.sendsProxyHeader()
                 && (upstream.tls().isEmpty() || cluster.access().hasCredentials());
@@ -184,8 +197,9 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
     }
 
     /**
-     * Claims a document that names no cluster if it describes the member's topology. A topology's id is derived from
-     * the cluster id, so equal ids prove that the document belongs to the proxied cluster.
+     * Claims a document for the proxied cluster, if the document's record has no cluster header and the document
+     * describes the member's topology. A topology's id is derived from the cluster id, so equal ids prove that the
+     * document belongs to the proxied cluster.
      */
     @Override
     protected boolean claim(String groupId, Uuid baseId) {
@@ -197,8 +211,8 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
     }
 
     /**
-     * Writes the merged document after a random delay. All proxies have merged the same document, and usually the first
-     * one writes it before the others try.
+     * Writes the merged document after a random delay. All proxies have merged the same document, and the random delay
+     * usually lets one proxy write it before the others try.
      */
     @Override
     public void writeLater(String groupId) {
@@ -210,7 +224,8 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
 
     private void writeMerged(String groupId) {
         unwritten.remove(groupId);
-        // The earlier release that wrote an unclaimed document also writes the merged one.
+        // A record without a cluster header comes from an earlier Topoxy release. Leave the merged document to that
+        // proxy, which writes it too.
         if (closed
                 || ownership().isUnclaimed(groupId)
                 || documents().find(groupId).map(DocumentPosition::complete).orElse(true)) {
@@ -282,7 +297,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
                 .thenAccept(cleared -> {});
     }
 
-    /** Writes the document. If it is too large for the topic, writes only its newest versions. */
+    /** Writes the document. If the document is too large for the topic, retries with fewer versions. */
     private CompletableFuture<TopicRecord> writeFitting(
             RecordKey key, GroupDocument document, long after, Predicate<GroupDocument> mayShorten) {
         return writes.run(document.jsonBytes() + document.observed().jsonBytes(), () -> write(key, document, after))
@@ -323,7 +338,10 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
                                 + limit + ") of topic " + topic().name() + " allows.")));
     }
 
-    /** All changes are reported in the order of the topic, because other proxies write to it as well. */
+    /**
+     * Returns true. Other proxies write to the topic too, so the index must get all changes in the order of the topic,
+     * including this proxy's own changes.
+     */
     @Override
     protected boolean reportsLocalChanges() {
         return true;
@@ -364,7 +382,10 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
         }
     }
 
-    /** Writes a separate record, which can never replace a document that another proxy has just written. */
+    /**
+     * Writes the time at which the group was last seen as a separate record. Rewriting the document instead could
+     * overwrite a document that another proxy has just written.
+     */
     @Override
     protected CompletableFuture<Void> touch(String groupId, Instant seen) {
         Optional<DocumentPosition> found = documents().find(groupId);

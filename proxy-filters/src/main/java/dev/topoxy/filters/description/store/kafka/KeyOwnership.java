@@ -8,27 +8,31 @@ import java.util.concurrent.ConcurrentHashMap;
  * Decides which records of the {@code kafka} description store a proxy may replace or delete, when proxies of several
  * Kafka clusters share the topic. Thread-safe.
  *
- * <p>The plain key of a group belongs to the first cluster that uses it, because earlier releases read only that key.
- * Other clusters with the same group id use a key that is qualified with their cluster id. If the clusters A and B both
- * have a group {@code orders} and A writes first, A uses {@code topology:orders} and B uses {@code topology@B:orders}.
+ * <p>Each group has a plain key, without a cluster id. The first cluster that uses the plain key owns it, because
+ * earlier Topoxy releases read only that key. Other clusters with the same group id use a key that is qualified with
+ * their cluster id. For example, if the clusters A and B both have a group {@code orders} and A writes first, A uses
+ * {@code topology:orders} and B uses {@code topology@B:orders}.
  *
- * <p>A record from an earlier release has no header that names its cluster. The proxies of all clusters serve such a
- * record until one cluster claims it, after a heartbeat has shown that the record describes the topology of that
- * cluster's group. An unclaimed record may only be replaced by the cluster that hosts the topic, and only while no
- * record of another cluster has been seen.
+ * <p>A record from an earlier release has no header that names its cluster, and is called unclaimed. The proxies of all
+ * clusters serve an unclaimed record. A cluster claims the record when a heartbeat shows that the record describes the
+ * topology of that cluster's group. An unclaimed record may only be replaced by a proxy of the cluster that hosts the
+ * topic, and only while that proxy has seen no record of another cluster.
  */
 final class KeyOwnership {
 
     private final ProxiedCluster cluster;
     private final boolean hasTopic;
 
-    /** Plain keys with a document that this cluster does not use. */
+    /** The plain keys whose record this cluster does not use, for example because another cluster wrote the record. */
     private final SkippedRecords taken = new SkippedRecords();
 
     private final SkippedRecords newer = new SkippedRecords();
     private final SkippedRecords damaged = new SkippedRecords();
 
-    /** Groups whose document names no cluster. They are in the index of the store, which bounds this set. */
+    /**
+     * The groups whose record has no cluster header. This set is bounded, because each of its groups is also in the
+     * description store's bounded index.
+     */
     private final Set<String> unclaimed = ConcurrentHashMap.newKeySet();
 
     private volatile boolean isShared;
@@ -47,7 +51,7 @@ final class KeyOwnership {
         return RecordKey.qualified(cluster.id(), groupId);
     }
 
-    /** Returns whether the record names another cluster, and remembers if any did. */
+    /** Returns whether the record names another cluster, and if so, remembers that the topic is shared. */
     boolean noteIfForeign(TopicRecord record) {
         boolean isForeign = cluster.isForeign(record);
         if (isForeign) {
@@ -68,7 +72,9 @@ final class KeyOwnership {
         damaged.add(key, partition);
     }
 
-    /** Removes the marks of a record that a later one has replaced. */
+    /**
+     * Clears the "taken", "newer" and "damaged" marks of a key, because a later record has replaced the marked record.
+     */
     void unmark(RecordKey key, int partition) {
         taken.remove(key, partition);
         newer.remove(key, partition);
@@ -79,7 +85,7 @@ final class KeyOwnership {
         unclaimed.add(groupId);
     }
 
-    /** Returns whether the group was unclaimed. Does not block. */
+    /** Removes a group from the unclaimed groups, and returns whether the group was unclaimed. Does not block. */
     boolean removeUnclaimed(String groupId) {
         return unclaimed.remove(groupId);
     }
@@ -88,7 +94,10 @@ final class KeyOwnership {
         return unclaimed.contains(groupId);
     }
 
-    /** Returns whether a document that names no cluster may be that of another one. */
+    /**
+     * Returns whether a record without a cluster header may belong to another cluster, and so must be claimed before it
+     * is replaced.
+     */
     boolean requiresClaim() {
         return isShared || !hasTopic;
     }

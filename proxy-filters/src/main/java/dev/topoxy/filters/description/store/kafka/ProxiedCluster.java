@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Kafka cluster whose groups a {@code kafka} description store keeps, and its cluster id once that is known.
- * Several clusters may share the topics, so each record names its cluster in a header. Earlier releases neither write
- * nor read that header. Thread-safe.
+ * The Kafka cluster for which a {@code kafka} description store keeps topology descriptions, with the cluster id once
+ * the id is known. The proxies of several clusters may share the description store's topics, so each record names its
+ * cluster in a header. Earlier Topoxy releases neither write nor read that header. Thread-safe.
  */
 public final class ProxiedCluster {
 
@@ -42,20 +42,26 @@ public final class ProxiedCluster {
         return id;
     }
 
-    /** Sets the id that the user has configured, which never changes. */
+    /** Sets the id that the user has configured. Ids that brokers report are ignored from then on. */
     synchronized void fixId(String configured) {
         id = configured;
         isIdFixed = true;
     }
 
-    /** Sets the id that a broker has reported, unless it is fixed. It changes if the cluster is replaced. Does not block. */
+    /**
+     * Sets the id that a broker has reported, unless the user has configured an id. The reported id changes if the
+     * cluster is replaced. Does not block.
+     */
     public synchronized void learnId(String reported) {
         if (!isIdFixed) {
             id = reported;
         }
     }
 
-    /** Repeats {@link #askForId}, if it was called. A viewer has no clients that would reveal the id. */
+    /**
+     * Repeats {@link #askForId}, if that method was called before. A Topoxy process in viewer mode depends on this,
+     * because it relays no client traffic from which it could learn the id.
+     */
     void askAgain() {
         if (hasAsked) {
             askForId();

@@ -12,7 +12,7 @@ final class ReadPositions {
     private final ConcurrentHashMap<Integer, Long> last = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Position, CompletableFuture<Boolean>> waiting = new ConcurrentHashMap<>();
 
-    /** Marks all records up to and including the given one as read. Called only by the reader thread. */
+    /** Marks all records up to and including the given offset as read. Called only by the reader thread. */
     void read(int partition, long offset) {
         // The offset can be lower than before if the topic is read again from its beginning.
         last.merge(partition, offset, Math::max);
@@ -26,7 +26,10 @@ final class ReadPositions {
         return last.getOrDefault(partition, -1L) >= offset;
     }
 
-    /** Resets the positions for a new topic. Pending waits continue. */
+    /**
+     * Resets the positions, for example because the topic was created again. Callers that wait for a record keep
+     * waiting.
+     */
     void startOver() {
         last.clear();
     }
@@ -39,7 +42,7 @@ final class ReadPositions {
         var position = new Position(partition, offset);
         var future = new CompletableFuture<Boolean>();
         waiting.put(position, future);
-        // Checked after the wait has been registered. Otherwise a read in between would be missed.
+        // Check only after registering the wait. Otherwise a record that is read between the two steps would be missed.
         if (isRead(partition, offset)) {
             future.complete(true);
         }

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 
 /**
  * Measures how far the {@code kafka} description store lags behind the end of its topic, in records and in time. The
- * thread that reads the topic updates the lag every five seconds. Any thread can query it.
+ * thread that reads the topic updates the lag every five seconds. Any thread can query the lag.
  */
 final class ReadingLag {
 
@@ -29,7 +29,7 @@ final class ReadingLag {
     /**
      * Updates the lag if the interval has passed.
      *
-     * @param unread the number of unread records; empty if it is currently unavailable
+     * @param unread supplies the number of unread records, or empty if that number is currently unavailable
      */
     void update(Supplier<OptionalLong> unread) {
         long now = nanoTime.getAsLong();

@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /**
  * The key of a record in the topic of the {@code kafka} description store. A plain key, such as
- * {@code topology:orders}, is the same for all clusters and is read by all releases. A qualified key, such as
+ * {@code topology:orders}, is the same for all clusters and is read by all Topoxy releases. A qualified key, such as
  * {@code topology@MkU3OEVBNTcwNTJENDM2Qk:orders}, is only read by the proxies of the cluster with that id.
  *
  * @param clusterId the cluster of a qualified key; empty for a plain key
@@ -13,7 +13,10 @@ record RecordKey(Kind kind, Optional<String> clusterId, String groupId) {
 
     /** The content of a record. */
     enum Kind {
-        /** The value is the group's document. A record without a value deletes the group. */
+        /**
+         * The value is the group's document, the JSON with its topology descriptions. A tombstone deletes the
+         * descriptions.
+         */
         TOPOLOGY("topology"),
         /** The value is the time at which a member of the group was last seen. */
         SEEN("seen");
@@ -39,7 +42,7 @@ record RecordKey(Kind kind, Optional<String> clusterId, String groupId) {
         return clusterId.isPresent();
     }
 
-    /** Returns the key of the time at which the group of this document was last seen. */
+    /** Returns the key of the record that says when this key's group was last seen. */
     RecordKey seen() {
         return new RecordKey(Kind.SEEN, clusterId, groupId);
     }
@@ -52,7 +55,9 @@ record RecordKey(Kind kind, Optional<String> clusterId, String groupId) {
         return kind.word + clusterId.map(id -> "@" + id).orElse("") + ":";
     }
 
-    /** Parses a key. Returns empty if this version does not know its kind, or if it names another cluster. */
+    /**
+     * Parses a key. Returns empty if this release does not know the kind of key, or if the key names another cluster.
+     */
     static Optional<RecordKey> of(String text, String clusterId) {
         for (Kind kind : Kind.values()) {
             Optional<String> qualifier = text.startsWith(kind.word + "@") ? Optional.of(clusterId) : Optional.empty();

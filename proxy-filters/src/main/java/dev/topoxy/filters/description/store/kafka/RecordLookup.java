@@ -44,7 +44,10 @@ public final class RecordLookup implements TopicDocuments.Records {
         return lookUp(partition, offset, true).flatMap(TopicRecord::value);
     }
 
-    /** Reads a record, and stays at its partition. That keeps its batch in memory, and saves a request for metadata. */
+    /**
+     * Reads a record, and keeps the consumer assigned to the partition. This saves a metadata request at the next
+     * lookup, but keeps the fetched batch in memory.
+     */
     public Optional<TopicRecord> follow(int partition, long offset) {
         return lookUp(partition, offset, false);
     }
@@ -61,7 +64,10 @@ public final class RecordLookup implements TopicDocuments.Records {
         });
     }
 
-    /** Returns the ends of partitions. Unlike in a {@link SharedTopicReader}, the request never waits behind a long fetch. */
+    /**
+     * Returns the end offsets of partitions. A {@link SharedTopicReader} could ask for them too, but its request may
+     * have to wait behind a long-polling fetch on the same connection.
+     */
     public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
         return withConsumer(from -> from.endOffsets(partitions));
     }
@@ -77,7 +83,7 @@ public final class RecordLookup implements TopicDocuments.Records {
         try {
             return action.apply(consumer());
         } catch (AuthenticationException e) {
-            // Only a new consumer reads changed key files.
+            // Replace the consumer, because only a new consumer reads renewed key files.
             closeConsumer();
             throw e;
         } finally {
@@ -114,7 +120,8 @@ public final class RecordLookup implements TopicDocuments.Records {
         if (consumer == null) {
             Map<String, Object> lookup = new HashMap<>(settings.consumer());
             lookup.computeIfPresent(ConsumerConfig.CLIENT_ID_CONFIG, (name, id) -> id + "-lookup");
-            // A broker always returns at least one batch, however low the limit is. This limit prevents more than one.
+            // A broker always returns at least one batch, however low the limit is. So a limit of one byte fetches
+            // exactly one batch.
             lookup.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, 1);
             lookup.put(ConsumerConfig.METADATA_MAX_AGE_CONFIG, TopicSettings.QUIET_METADATA_AGE_MS);
             consumer = settings.access().create(lookup, KafkaConsumer::new);
@@ -129,7 +136,7 @@ public final class RecordLookup implements TopicDocuments.Records {
         }
     }
 
-    /** Waits for a lookup in progress, which takes a few seconds at most. */
+    /** Closes the consumer. First waits for a lookup in progress, which takes a few seconds at most. */
     @Override
     public void close() {
         lock.lock();

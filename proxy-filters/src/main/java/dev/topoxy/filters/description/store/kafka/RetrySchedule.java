@@ -7,12 +7,12 @@ import java.util.function.LongSupplier;
 
 /**
  * Schedules the retries of an operation that is repeated for as long as the proxy runs, such as polling a topic. The
- * backoff is reset after a minute without failures. A success does not reset it, because one poll or write can succeed
- * while the cause remains. Not thread-safe.
+ * backoff is reset after a minute without failures. A single success does not reset the backoff, because one poll or
+ * write can succeed while the cause of the failures remains. Not thread-safe.
  */
 final class RetrySchedule {
 
-    /** Longer than an attempt that times out. */
+    /** The time without failures after which the backoff is reset. It must be longer than an attempt that times out. */
     private static final Duration RECOVERY = Duration.ofMinutes(1);
 
     private final Backoff backoff;

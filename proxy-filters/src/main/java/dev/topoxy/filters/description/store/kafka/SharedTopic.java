@@ -27,11 +27,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A Kafka topic through which proxies share data: the topic for topology descriptions, or the one for members and
- * metrics. A dedicated thread creates the topic if necessary, reads it, and passes each record to a {@link Sink}. The
- * thread retries after every failure until {@link #close}. Thread-safe.
+ * A Kafka topic through which proxies share data: either the topic for topology descriptions, or the topic for group
+ * members and metrics. A dedicated thread creates the topic if necessary, reads it, and passes each record to a
+ * {@link Sink}. The thread retries after every failure until {@link #close}. Thread-safe.
  *
- * <p>Only that thread creates the topic, so that a write cannot make a broker create it with default settings.
+ * <p>Only that thread creates the topic. A write never makes a broker create the topic with default settings.
  *
  * <p>The records that were read become invalid if the topic loses records, if it gets a new topic id, or if the proxied
  * cluster gets a new cluster id. For example, the reader is at offset 100, and an unclean leader election truncates the
@@ -40,19 +40,19 @@ import org.slf4j.LoggerFactory;
  */
 public final class SharedTopic implements AutoCloseable {
 
-    /** For setting up the topic and for checking it. After a failure, both need a new admin client. */
+    /** The backoff after a failure to set up or check the topic. Each retry needs a new admin client. */
     private static final Backoff SETUP_BACKOFF = Backoff.of(250, 30_000, 0.2);
 
-    /** For a failed poll. The consumer has a backoff of its own for connections. */
+    /** The backoff after a failed poll. The consumer has a backoff of its own for connections. */
     private static final Backoff POLL_BACKOFF = Backoff.of(250, 5_000, 0.2);
 
-    /** For problems that only an operator can solve, such as a rejected login. */
+    /** The backoff after a problem that only an operator can solve, such as a rejected login. */
     private static final Backoff UNUSABLE_BACKOFF = Backoff.of(15_000, 120_000, 0.2);
 
     private static final long CLUSTER_ID_PAUSE_MS = 100;
     private static final long READ_BACK_MS = 1_000;
     private static final int COMPLETION_THREADS = 2;
-    /** How often to check whether a compacted topic was replaced by another one with the same name. */
+    /** How often to check whether a compacted topic was replaced by a new topic with the same name. */
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final Logger log = LoggerFactory.getLogger(SharedTopic.class);
@@ -80,15 +80,18 @@ public final class SharedTopic implements AutoCloseable {
     private volatile boolean failed;
     private volatile Optional<String> refusal = Optional.empty();
 
-    /** The topic that is read, and the proxied cluster for which it is read. Either can be replaced under its old name. */
+    /**
+     * The ids of the topic that is being read and of the proxied cluster. A changed id shows that the topic or the
+     * cluster was replaced under its old name.
+     */
     private record Origin(Uuid topicId, String clusterId) {}
 
     /** Receives the records of the topic. */
     public interface Sink {
 
         /**
-         * Handles a record. Records of a partition arrive in order. Runs on one thread, except for a written record
-         * that could not be read back in time.
+         * Handles a record. Records of a partition arrive in order. Normally called on the reader thread. A record that
+         * this proxy wrote, but could not read back in time, is passed on another thread.
          *
          * @throws KafkaException if the record must be read again later
          */
@@ -105,7 +108,9 @@ public final class SharedTopic implements AutoCloseable {
             return false;
         }
 
-        /** Called when the records that were read are void. Those that still exist are read again. */
+        /**
+         * Called when the records read so far have become invalid. The records that still exist are then read again.
+         */
         default void startOver() {}
     }
 
@@ -117,7 +122,7 @@ public final class SharedTopic implements AutoCloseable {
     /**
      * Starts reading as soon as the id of the cluster is known.
      *
-     * @param readers creates a reader that passes its records to the argument
+     * @param readers creates the reader, given the callback to which the reader must pass each record
      */
     public SharedTopic(
             TopicSettings settings,
@@ -139,7 +144,7 @@ public final class SharedTopic implements AutoCloseable {
     /**
      * Waits until the topic has been found or created. Gives up after the timeout if the cluster cannot be reached.
      *
-     * @throws TopicUnusableException if waiting longer cannot help
+     * @throws TopicUnusableException if the topic cannot be used until an operator changes the topic or the permissions
      */
     void awaitUsable(long timeoutMs) throws TopicUnusableException {
         try {
@@ -161,8 +166,8 @@ public final class SharedTopic implements AutoCloseable {
     }
 
     /**
-     * Completes when all records that were in the topic at the last start have been passed to the sink. Fails if this
-     * object is closed first.
+     * Returns a future that completes when the sink has received all records that were in the topic when reading last
+     * started. The future fails if this object is closed first.
      */
     public CompletableFuture<Void> ready() {
         return ready;
@@ -174,11 +179,12 @@ public final class SharedTopic implements AutoCloseable {
      * that case it is passed to the sink directly.
      *
      * @return the written record. Completes on a thread of this class, which may block for a short time. Fails like
-     *     {@link TopicWriter#write}, and while there is a {@link #refusal}
+     *     {@link TopicWriter#write}. Also fails while {@link #refusal} reports a problem
      */
     CompletableFuture<TopicRecord> write(ProducerRecord<String, byte[]> record) {
         if (refusal.isPresent()) {
-            // For example, somebody has created the topic again without compaction. No proxy would read the record.
+            // Do not write to an unusable topic, such as one that was recreated without compaction. No proxy would read
+            // the record.
             return CompletableFuture.failedFuture(DescriptionStoreException.unavailable());
         }
         return writer.write(record)
@@ -209,7 +215,7 @@ public final class SharedTopic implements AutoCloseable {
         return writer.write(record);
     }
 
-    /** Returns why the brokers have refused the topic or the login, and the fix, until they accept them. */
+    /** Returns why the topic or the login cannot be used, and how to fix that. Empty if no such problem is known. */
     Optional<String> refusal() {
         return refusal;
     }
@@ -260,7 +266,8 @@ public final class SharedTopic implements AutoCloseable {
                 pause(refusals.failed());
                 continue;
             } catch (OffsetOutOfRangeException e) {
-                // For example after an unclean leader election. New records can have the offsets of lost ones.
+                // The topic has lost records, for example in an unclean leader election. New records can reuse the
+                // offsets of the lost records.
                 truncated = true;
                 warn(e);
             } catch (ExecutionException | RuntimeException e) {
@@ -311,11 +318,12 @@ public final class SharedTopic implements AutoCloseable {
     }
 
     /**
-     * Reads until this object is closed, or the topic or the proxied cluster is no longer that of the origin.
+     * Reads records until this object is closed, or until the topic id or the id of the proxied cluster differs from
+     * {@code origin}.
      *
      * @throws OffsetOutOfRangeException if the topic has lost records
-     * @throws AuthenticationException if a broker or its certificate was rejected; only a new client reads changed key
-     *     files
+     * @throws AuthenticationException if the login or the TLS handshake failed. The caller must create a new client,
+     *     because only a new client reads renewed key files.
      */
     private void follow(Origin origin) throws InterruptedException {
         long start = System.nanoTime();
@@ -359,7 +367,8 @@ public final class SharedTopic implements AutoCloseable {
                 } catch (OffsetOutOfRangeException | AuthenticationException e) {
                     throw e;
                 } catch (KafkaException e) {
-                    // Brokers that do not respond would not answer a check either.
+                    // Check the topic after any failure except a timeout: brokers that do not respond would not answer
+                    // the check either.
                     if (!(e instanceof org.apache.kafka.common.errors.TimeoutException)) {
                         failed = true;
                     }
@@ -371,8 +380,9 @@ public final class SharedTopic implements AutoCloseable {
     }
 
     /**
-     * Returns whether the topic is checked regularly. A consumer notices that its topic is missing, but not always that
-     * it was replaced. That only matters if old records are still needed.
+     * Returns whether the topic is checked regularly. A consumer notices a missing topic, but does not always notice
+     * that the topic was deleted and created again. Only the compacted topic is checked, because only its old records
+     * are still needed.
      */
     private boolean isWatching() {
         return settings.purpose().retention().isEmpty();

@@ -9,18 +9,19 @@ import java.util.OptionalLong;
 public interface SharedTopicReader extends AutoCloseable {
 
     /**
-     * Passes the next record to the sink. Waits up to one second if there is none. Can be called again after a failure.
+     * Passes the next record to the sink. Waits up to one second if no record is available. Can be called again after a
+     * failure.
      *
-     * @return whether the reader has caught up with the records that it wanted when it started
+     * @return whether the reader has caught up with the records that it had to read when it started
      * @throws org.apache.kafka.clients.consumer.OffsetOutOfRangeException if the topic has lost records; this reader
      *     can then no longer be used
      */
     boolean poll();
 
-    /** Reads the records that a new reader would read, too. */
+    /** Goes back to where a new reader would start, so that later polls return those records again. */
     default void startOver() {}
 
-    /** Returns the number of unread records. Empty if it is unknown. */
+    /** Returns the number of unread records. Empty if the number is unknown. */
     default OptionalLong unread() {
         return OptionalLong.empty();
     }

@@ -5,14 +5,17 @@ import java.util.Map;
 
 /**
  * A set of record keys whose latest record the {@code kafka} description store has skipped, for example because the
- * record is damaged. The proxy must not overwrite such records blindly. The keys are kept as hashes, and with more than
- * 10,000 of them every key counts as skipped. Thread-safe.
+ * record is damaged. The proxy must not overwrite such records blindly. To bound the memory, the set keeps only hashes
+ * of the keys, and at most 10,000 hashes. If more keys are added, every key counts as skipped. Thread-safe.
  */
 final class SkippedRecords {
 
     private static final int MAX_KEYS = 10_000;
 
-    /** One bit for each partition with a record. A key moves to another partition when their number changes. */
+    /**
+     * Maps the hash of a key to a bit set of the partitions that have a skipped record with that key. A key can have
+     * records in several partitions after the partition count has changed.
+     */
     private final Map<Long, Long> partitions = new HashMap<>();
 
     private boolean tooMany;
@@ -26,7 +29,7 @@ final class SkippedRecords {
         }
     }
 
-    /** Forgets a record that a later one in the same partition has replaced. */
+    /** Forgets a skipped record, because a later record in the same partition has replaced it. */
     synchronized void remove(RecordKey key, int partition) {
         if (!partitions.isEmpty()) {
             long bit = bit(partition);

@@ -9,17 +9,19 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * The result of checking whether the {@code kafka} description store can use or create one of its topics, for
- * {@code topoxy doctor}.
+ * The result of checking whether the {@code kafka} description store can use or create one of its topics. The command
+ * {@code topoxy doctor} shows these results. There are two topics: one for topology descriptions, and the "fleet"
+ * topic, through which proxies share group members and metrics.
  *
- * @param text what was found; for an unusable topic, a colon and the fix follow
+ * @param text the finding as text. For an unusable topic, the text has the form "problem: fix".
  */
 public record TopicCheck(boolean isFleetTopic, boolean isUsable, String text) {
 
     /**
      * Checks the topics of a store with these settings. Blocks, and changes nothing in the cluster.
      *
-     * @param forSidecars whether a new fleet topic would get an index for sidecars
+     * @param forSidecars whether sidecar proxies read the fleet topic. If so, a new fleet topic gets more partitions by
+     *     default.
      */
     public static List<TopicCheck> of(Map<String, String> storeConfig, KafkaAccess cluster, boolean forSidecars)
             throws InterruptedException {
@@ -39,7 +41,8 @@ public record TopicCheck(boolean isFleetTopic, boolean isUsable, String text) {
         } catch (TopicUnusableException e) {
             return new TopicCheck(isFleetTopic, false, String.valueOf(e.getMessage()));
         } catch (ExecutionException | KafkaException e) {
-            // Only the kind of failure, because Kafka's messages may quote a malformed login.
+            // Report only the exception's class, because Kafka's messages may quote a malformed login with its
+            // password.
             String kind = Objects.requireNonNullElse(e.getCause(), e).getClass().getSimpleName();
             return new TopicCheck(
                     isFleetTopic,

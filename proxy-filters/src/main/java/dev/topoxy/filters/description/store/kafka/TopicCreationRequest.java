@@ -12,10 +12,11 @@ import org.apache.kafka.common.config.TopicConfig;
 /**
  * The configs, replication factor and partition count with which Topoxy tries to create one of its own topics.
  *
- * <p>Managed clusters refuse some of these settings, and no API tells which. So after a refusal, the request is
- * repeated without a config, with fewer partitions, or with three replicas, depending on the error message.
+ * <p>Managed Kafka services refuse some of these settings, and no API tells which settings they refuse. So after a
+ * refusal, Topoxy changes the request and tries again. Depending on the error message, it removes one config, halves
+ * the partition count, or asks for three replicas.
  *
- * @param replicas empty for the default of the brokers
+ * @param replicas the replication factor; empty for the default of the brokers
  */
 record TopicCreationRequest(Map<String, String> configs, Optional<Short> replicas, int partitions) {
 
@@ -24,7 +25,10 @@ record TopicCreationRequest(Map<String, String> configs, Optional<Short> replica
     /** The only replication factor that Confluent Cloud accepts. */
     private static final short USUAL_REPLICAS = 3;
 
-    /** The settings without which the topic still works. Those that are refused most often come first. */
+    /**
+     * The topic configs that may be left out, because the topic still works without them. The configs that are refused
+     * most often come first.
+     */
     private static final List<String> DISPENSABLE = List.of(
             TopicConfig.COMPRESSION_TYPE_CONFIG,
             TopicConfig.SEGMENT_MS_CONFIG,
@@ -39,10 +43,11 @@ record TopicCreationRequest(Map<String, String> configs, Optional<Short> replica
                 settings.purpose().cleanupPolicy(),
                 TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
                 Integer.toString(settings.maxMessageBytes()),
-                // Compressed records could need far more heap than max.message.bytes in every proxy.
+                // A compressed record could expand to far more than max.message.bytes in the heap of every proxy.
                 TopicConfig.COMPRESSION_TYPE_CONFIG,
                 UNCOMPRESSED,
-                // Expiry depends on the age of records, and the clocks of proxies differ.
+                // Use the broker's clock, because expiry depends on the age of records, and the clocks of proxies
+                // differ.
                 TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG,
                 "LogAppendTime"));
         settings.purpose().retention().ifPresent(retention -> {
@@ -57,11 +62,14 @@ record TopicCreationRequest(Map<String, String> configs, Optional<Short> replica
                 settings.partitions());
     }
 
-    /** Returns what to try after a refusal with this message, or empty if nothing is left to give up. */
+    /**
+     * Returns the request to try after the brokers refused this request with the given message. Returns empty if
+     * nothing is left to change.
+     */
     Optional<TopicCreationRequest> after(String refusal) {
         String text = refusal.toLowerCase(Locale.ROOT);
         List<String> left = DISPENSABLE.stream().filter(configs::containsKey).toList();
-        // A message may go on to list the settings that are allowed.
+        // Take the config that the message names first, because the message may go on to list the allowed configs.
         Optional<String> named = left.stream().filter(text::contains).min(Comparator.comparingInt(text::indexOf));
         if (partitions > 1
                 && named.isEmpty()
@@ -87,7 +95,7 @@ record TopicCreationRequest(Map<String, String> configs, Optional<Short> replica
         return new TopicCreationRequest(fewer, replicas, partitions);
     }
 
-    /** Returns the settings of an earlier request that this one has given up. */
+    /** Returns the names of the configs that an earlier request had and this request leaves out. */
     List<String> givenUp(TopicCreationRequest earlier) {
         return DISPENSABLE.stream()
                 .filter(setting -> earlier.configs.containsKey(setting) && !configs.containsKey(setting))

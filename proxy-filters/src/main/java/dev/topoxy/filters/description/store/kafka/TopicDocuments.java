@@ -22,21 +22,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Works out from the records of the {@code kafka} description store which document, the JSON with a group's topology
- * descriptions, is current for each group. Keeps the partition and offset of that document in memory. Thread-safe.
+ * Determines each group's current document from the records of the {@code kafka} description store. A document is the
+ * JSON with a group's topology descriptions. This class keeps the partition and offset of each current document in
+ * memory. Thread-safe.
  *
- * <p>The rule is that the last record of a key wins, so every proxy gets the same result. A record whose key is
- * qualified with the cluster id wins over a record with the plain key. If added partitions have moved a key, the later
- * timestamp wins.
+ * <p>The last record of a key wins, so every proxy gets the same result. If a group has records under both its plain
+ * key and the key that includes the cluster id, the key with the cluster id wins. If a key has records in two
+ * partitions, because partitions were added, the later timestamp wins.
  *
  * <p>Kafka has no conditional write, so two proxies can overwrite each other's versions. To detect that, each record
- * has the header {@code after} with the offset of the document that its writer knew. If that offset is older than the
- * current document, the two documents are merged.
+ * has the header {@code after} with the offset of the document that its writer knew. If that offset is lower than the
+ * offset of the current document, the two documents are merged.
  *
  * <p>For example, the record at offset 10 has the version v1. Proxy A writes [v2, v1] at offset 11, and proxy B writes
- * [v3, v1] at offset 12, both after 10. At offset 12, every reader sees that B did not know offset 11, and merges both
- * into [v3, v2, v1]. The result exists only in memory until one of the proxies writes it, which each tries after 0.2 to
- * 2 seconds.
+ * [v3, v1] at offset 12. Both records have the header {@code after=10}. At offset 12, every reader sees that B had not
+ * read offset 11, and merges both documents into [v3, v2, v1]. The merged document exists only in memory until a proxy
+ * writes it. Each proxy tries that write after a random delay of 0.2 to 2 seconds.
  *
  * <p>A record that is damaged, has a newer format or does not fit into memory stays in the topic. Its key is marked, so
  * that this proxy does not overwrite it.
@@ -55,7 +56,10 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
     private final KeyOwnership ownership;
     private final Store store;
 
-    /** One position for each group in the index of the store, which bounds this map. */
+    /**
+     * The position of each group's current document. This map is bounded, because each of its groups is also in the
+     * description store's bounded index.
+     */
     private final ConcurrentHashMap<String, DocumentPosition> held = new ConcurrentHashMap<>();
 
     private final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofMinutes(1));
@@ -76,7 +80,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
         default void close() {}
     }
 
-    /** The store that the documents belong to, which follows their changes. */
+    /** The description store that owns the documents, and is told about their changes. */
     interface Store {
 
         /** Registers the first or a new document of a group. Returns false if there is no memory for another group. */
@@ -88,7 +92,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
         /** Updates the time at which a group is known to have been alive. */
         void updateLastSeen(String groupId, Instant seen);
 
-        /** Writes a merged document, which only exists in memory, to the topic. Does not block. */
+        /** Schedules the write of a merged document that so far exists only in memory. Does not block. */
         void writeLater(String groupId);
 
         /** Returns whether the store has recently read all records of the topic. */
@@ -100,7 +104,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
      *
      * @param topic the name of the topic, for messages
      * @param history the maximum number of versions in a merged document
-     * @param records closed with this object
+     * @param records reads documents from the topic; is closed together with this object
      */
     TopicDocuments(String topic, int history, HeapShare share, Records records, KeyOwnership ownership, Store store) {
         this.topic = topic;
@@ -119,7 +123,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
         return keys;
     }
 
-    /** Stops using the group's document, which stays in the topic. */
+    /** Stops using the group's document, but leaves its record in the topic. */
     synchronized void abandon(String groupId) {
         find(groupId).ifPresent(document -> {
             if (!document.qualified()) {
@@ -157,7 +161,8 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
     /**
      * Drops a document whose record is no longer in the topic.
      *
-     * @throws TimeoutException if a later record may have replaced it, because compaction then removes the earlier one
+     * @throws TimeoutException if this proxy lags behind the topic. Compaction may then have removed the record in
+     *     favor of a later record that has not been read yet.
      */
     private void dropDeleted(String groupId, DocumentPosition document) {
         if (!store.isUpToDate()) {
@@ -198,8 +203,8 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
     }
 
     /**
-     * Handles a record again, to load the groups for which there was no memory before. Ignores a group that is neither
-     * in memory nor omitted, because a later record in the topic has deleted it.
+     * Handles a record again, to load the groups that did not fit into memory before. Ignores the record if its group
+     * is neither loaded nor marked as left out, because a later record in the topic has then deleted the group.
      */
     @Override
     public synchronized void readAgain(TopicRecord record) {
@@ -260,13 +265,14 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
         String groupId = key.groupId();
         Optional<DocumentPosition> before = find(groupId).filter(document -> document.isAt(key));
         keys.unmarkOmitted(key, record.partition());
-        // A record can arrive twice, or after a later one: a writer passes on its own record if reading it back takes
-        // too long, and the topic may be read again.
+        // A record can arrive twice, or after a later record. This happens when the topic is read again, and when this
+        // proxy applies its own write directly because reading it back takes too long.
         if (before.isPresent() && before.get().supersedes(record)) {
             return;
         }
         ownership.unmark(key, record.partition());
-        // The group has a document in memory under its other key. A qualified key wins over the plain one.
+        // True if the group's current document is under the group's other key. The key with the cluster id wins over
+        // the plain key.
         boolean isShadowed = before.isEmpty() && held.containsKey(groupId);
         if (record.value().isEmpty()) {
             // A tombstone in another partition only deletes a record from before the number of partitions changed.
@@ -317,7 +323,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
         } else {
             ownership.markUnclaimed(groupId);
         }
-        // The writer of this record did not know the current document, so the record may lack its versions.
+        // If the writer of this record had not read the current document, the record may lack that document's versions.
         if (before.isPresent() && before.get().isUnknownTo(record)) {
             Optional<GroupDocument> merged = merged(before.get(), json);
             if (merged.isPresent() && holdMerged(merged.get(), key, record)) {
@@ -326,8 +332,8 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
         }
         DocumentPosition document = DocumentPosition.of(summary.digest(), key, record, true);
         contents.copy(document, json);
-        // Add the position before the group enters the index. A concurrent read removes a group from the index if it
-        // finds no document.
+        // Add the position before adding the group to the index. Otherwise a concurrent read could find no document,
+        // and remove the group from the index.
         DocumentPosition previous = held.put(groupId, document);
         if (store.register(summary)) {
             contents.release(previous);
@@ -355,7 +361,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
         return true;
     }
 
-    /** Merges two documents. Returns empty if the earlier one is gone or adds nothing to the later one. */
+    /** Merges two documents. Returns empty if the earlier document is gone, or adds nothing to the later document. */
     private Optional<GroupDocument> merged(DocumentPosition earlier, byte[] later) throws DamagedDocumentException {
         Optional<InputStream> json = contents.open(earlier);
         if (json.isEmpty()) {
@@ -381,7 +387,10 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
         }
     }
 
-    /** Reads the time of a heartbeat. If the record names a cluster, it also claims the document before it. */
+    /**
+     * Reads a record with the time of a group's last heartbeat. If the group's document has no cluster header and this
+     * later record has such a header, the document belongs to the named cluster from then on.
+     */
     private void readSeen(RecordKey key, byte[] value, TopicRecord record, boolean isForeign) {
         String groupId = key.groupId();
         DocumentPosition document = held.get(groupId);

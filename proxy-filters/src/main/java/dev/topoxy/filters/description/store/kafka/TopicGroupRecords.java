@@ -14,9 +14,12 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * Keeps the monitor's timelines or checkpoints (its saved state) in the topic of the {@code kafka} description store:
- * one record for each group, with a key that earlier releases skip. A proxy remembers only the offset of each record,
- * and fetches the record when it is needed.
+ * Stores one record for each group in the topic of the {@code kafka} description store, next to the topology
+ * descriptions. Topoxy's application monitor uses one instance for the event timelines of applications, and another
+ * instance for the state that the monitor restores after a restart.
+ *
+ * <p>Earlier Topoxy releases skip the keys of these records. A proxy remembers only the position of each record, and
+ * fetches the record when it is needed.
  */
 final class TopicGroupRecords implements GroupRecords {
 
@@ -31,7 +34,7 @@ final class TopicGroupRecords implements GroupRecords {
     /**
      * Creates an empty index.
      *
-     * @param kind the first word of the keys
+     * @param kind the first word of the record keys, such as {@code timeline}
      */
     TopicGroupRecords(
             String kind,
@@ -50,7 +53,10 @@ final class TopicGroupRecords implements GroupRecords {
         return kind + "@" + cluster.id() + ":";
     }
 
-    /** Returns a sink that notes the places of these records, and passes everything on. */
+    /**
+     * Returns a sink that remembers the partition and offset of each record of this kind, and passes all records on to
+     * {@code next}.
+     */
     SharedTopic.Sink before(SharedTopic.Sink next) {
         return new SharedTopic.Sink() {
             @Override
@@ -87,7 +93,8 @@ final class TopicGroupRecords implements GroupRecords {
             return;
         }
         places.compute(record.key().substring(prefix().length()), known -> {
-            // The key moves to another partition when partitions are added.
+            // Offsets can only be compared within a partition. A key can move to another partition when partitions are
+            // added, and the timestamp then decides.
             boolean isNewer = known == null
                     || (known.partition == record.partition()
                             ? record.offset() > known.offset

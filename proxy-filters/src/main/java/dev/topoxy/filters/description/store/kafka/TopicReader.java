@@ -17,17 +17,26 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** Reads all partitions of a topic from their first record, including those that are added later, and follows them. */
+/**
+ * Reads all partitions of a topic from the beginning, and then keeps reading new records. Partitions that are added
+ * later are read too.
+ */
 final class TopicReader implements SharedTopicReader {
 
     private static final Duration POLL = Duration.ofSeconds(1);
-    /** Short, because a poll of an empty topic returns nothing and its end is already known. */
+    /**
+     * The poll timeout while existing records are being read. It is short, because the poll of an empty topic returns
+     * nothing and would only delay the start.
+     */
     private static final Duration FIRST_POLLS = Duration.ofMillis(50);
 
-    /** Same duration as a poll without new records. */
+    /** The timeout for measuring the lag. The measurement then blocks no longer than a poll without new records. */
     private static final Duration LAG_TIMEOUT = POLL;
 
-    /** A broker ends the wait as soon as it has a record. No longer than the interval of {@link ReadingLag}. */
+    /**
+     * How long a broker may hold a fetch. A long wait delays no records, because the broker responds as soon as it has
+     * a record. The wait must not be longer than the interval of {@link ReadingLag}.
+     */
     private static final Duration FETCH_WAIT = Duration.ofSeconds(5);
 
     private final String topic;
@@ -50,12 +59,13 @@ final class TopicReader implements SharedTopicReader {
         this.sink = sink;
     }
 
-    /** Loses no records if it is called again after a failure. */
+    /** Passes the next record to the sink. No record is lost if this method is called again after a failure. */
     @Override
     public boolean poll() {
         assignNewPartitions();
         Duration timeout = unread.isEmpty() ? POLL : FIRST_POLLS;
-        // A fetch of only an empty partition would hold up the backlog of the next one.
+        // Drop the finished partitions first. A fetch of only an empty partition would wait for new records, and delay
+        // the backlog of the next partition.
         forgetReadBacklogs();
         readOneByOne();
         for (ConsumerRecord<String, byte[]> record : consumer.poll(timeout)) {
@@ -116,7 +126,7 @@ final class TopicReader implements SharedTopicReader {
             }
         }
         if (!added.isEmpty()) {
-            // Requested before any change. A failure here leaves the state as it was.
+            // Request the end offsets before changing the assignment, so that a failure leaves the state unchanged.
             Map<TopicPartition, Long> ends = consumer.endOffsets(added);
             List<TopicPartition> all = new ArrayList<>(consumer.assignment());
             all.addAll(added);
@@ -147,7 +157,7 @@ final class TopicReader implements SharedTopicReader {
         consumer.wakeup();
     }
 
-    /** Does not wait for the fetch in progress. */
+    /** Closes the consumer without waiting for the fetch in progress. */
     @Override
     public void close() {
         consumer.close(CloseOptions.timeout(Duration.ZERO));

@@ -11,13 +11,14 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 
 /**
- * A Kafka record that was read from or written to a topic that proxies share, with Topoxy's two headers decoded.
+ * A Kafka record in a topic that Topoxy proxies share. Topoxy's two record headers, {@code after} and {@code cluster},
+ * are decoded.
  *
- * @param value the value; empty if the record deletes the key
+ * @param value the value; empty if the record is a tombstone
  * @param timestampMs the time of the write, in milliseconds since the epoch
- * @param after the offset of the last record with this key that the writer knew, or -1 if it knew none; empty if the
- *     writer did not specify it
- * @param clusterId the cluster that the record belongs to; empty if the writer did not specify it
+ * @param after the offset of the last record with this key that the writing proxy had read, or -1 if it had read no
+ *     such record; empty if the header is missing
+ * @param clusterId the id of the cluster that the record belongs to; empty if the header is missing
  */
 public record TopicRecord(
         String key,

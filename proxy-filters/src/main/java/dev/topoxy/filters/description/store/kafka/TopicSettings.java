@@ -30,7 +30,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
  * The settings of one topic of the {@code kafka} description store, and of the admin client, producer and consumer that
- * use the topic. They are parsed from {@code plugin.config}.
+ * use the topic. The settings are parsed from {@code plugin.config}.
  *
  * @param purpose what the topic contains
  * @param partitions the number of partitions if the topic is created
@@ -73,18 +73,25 @@ public record TopicSettings(
     static final String DEFAULT_TOPIC = "__topoxy_topologies";
     static final String DEFAULT_FLEET_TOPIC = "__topoxy_fleet";
 
-    /** With 200 applications, a sidecar then reads the pointers of four others. */
+    /**
+     * The default partition count of the fleet topic, through which proxies share members and metrics, if sidecar
+     * proxies read that topic. A sidecar follows only the partitions with the index records of its own groups. With 200
+     * applications, a sidecar then also reads the index records of about four other applications.
+     */
     public static final int PARTITIONS_FOR_SIDECARS = 50;
 
     private static final int FLEET_LINGER_MS = 25;
 
-    /** The age of metadata for clients that need not notice new partitions soon. */
+    /** The {@code metadata.max.age.ms} of clients that need not notice new partitions soon. */
     static final int QUIET_METADATA_AGE_MS = 180_000;
 
-    /** What a topic contains. Decides how it is created and read. */
+    /** What a topic contains. The purpose decides how the topic is created and read. */
     enum Purpose {
         DESCRIPTIONS(TOPIC, "topology descriptions", TopicConfig.CLEANUP_POLICY_COMPACT, Duration.ofMinutes(1)),
-        /** The proxy works without this topic, so problems with it are logged less often. */
+        /**
+         * The topic through which proxies share group members and metrics. The proxy works without this topic, so
+         * problems with it are logged less often.
+         */
         FLEET(
                 FLEET_TOPIC,
                 "live metrics and members of other proxies",
@@ -213,10 +220,12 @@ public record TopicSettings(
     }
 
     /**
-     * Parses the settings of the plugin. Settings with the prefix {@code client.} apply to all Kafka clients. Settings
-     * with the prefix {@code producer.}, {@code consumer.} or {@code admin.} apply to one of them.
+     * Parses {@code plugin.config} for the topic with the topology descriptions. Settings with the prefix
+     * {@code client.} apply to all Kafka clients. Settings with the prefix {@code producer.}, {@code consumer.} or
+     * {@code admin.} apply only to that client.
      *
-     * @param cluster how the clients connect, unless the settings say that. Its bootstrap servers may be empty
+     * @param cluster how to reach the proxied cluster. The clients connect in this way, unless {@code configs} has its
+     *     own connection settings. The bootstrap servers may be empty.
      */
     static TopicSettings of(Map<String, ?> configs, KafkaAccess cluster) {
         String clusterServers = cluster.bootstrapServers();
@@ -232,12 +241,13 @@ public record TopicSettings(
         }
         Map<String, Object> common = new HashMap<>();
         common.put(BOOTSTRAP_SERVERS, servers);
-        // Must be unique, because Kafka registers each client id in the JVM and several clusters may have this store.
+        // The client id must be unique, because Kafka registers each client id in the JVM and several clusters may have
+        // this store.
         common.put(CommonClientConfigs.CLIENT_ID_CONFIG, "topoxy-store-" + UUID.randomUUID());
         // Limits how often the clients reconnect to a broker that is down, and how often they log it.
         common.put(CommonClientConfigs.RECONNECT_BACKOFF_MS_CONFIG, 250);
         common.put(CommonClientConfigs.RECONNECT_BACKOFF_MAX_MS_CONFIG, 10_000);
-        // Limits how often they ask for metadata while a partition has no leader.
+        // Limits how often the clients ask for metadata while a partition has no leader.
         common.put(CommonClientConfigs.RETRY_BACKOFF_MAX_MS_CONFIG, 3_000);
         // Azure silently drops connections that are idle for four minutes. Asking for metadata keeps them open.
         common.put(CommonClientConfigs.METADATA_MAX_AGE_CONFIG, QUIET_METADATA_AGE_MS);
@@ -276,7 +286,8 @@ public record TopicSettings(
             return Optional.empty();
         }
         TopicSettings store = of(configs, cluster);
-        // A round has one message per group, so their order does not matter.
+        // The order of these records does not matter, because a proxy sends only one record per group in each round of
+        // updates.
         Map<String, Object> producer = new HashMap<>(store.producer);
         producer.remove(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION);
         if (!forSidecars) {
@@ -298,8 +309,8 @@ public record TopicSettings(
     }
 
     /**
-     * Returns the settings of a consumer whose fetches wait long for new records. A broker handles the requests of a
-     * connection one by one, so all timeouts grow by that time.
+     * Returns the settings of a consumer whose fetches wait up to {@code fetchWait} for new records. The request and
+     * API timeouts are raised by the fetch wait, because a broker handles the requests of a connection one at a time.
      */
     public Map<String, Object> waitingConsumer(Duration fetchWait) {
         Map<String, Object> settings = new HashMap<>(consumer);
@@ -319,7 +330,10 @@ public record TopicSettings(
         return (int) Math.min(Integer.MAX_VALUE, millis);
     }
 
-    /** Returns whether the settings name other brokers, or any TLS or login. The cluster's credentials then stay out. */
+    /**
+     * Returns whether the settings name different brokers, or have any TLS or SASL setting. In that case, the clients
+     * do not use the credentials of the proxied cluster.
+     */
     static boolean hasOwnConnection(Map<String, ?> configs, KafkaAccess cluster) {
         return configs.entrySet().stream()
                 .anyMatch(entry -> entry.getKey().endsWith(BOOTSTRAP_SERVERS)
@@ -328,15 +342,19 @@ public record TopicSettings(
                         : SECURITY_SETTING.matcher(entry.getKey()).matches());
     }
 
-    /** Saves a gateway, its brokers and the other gateways a request for each group in each round. */
+    /**
+     * Makes the producer linger, so that the records of many groups share one request. Otherwise a proxy with many
+     * applications would cause a request for each group in each round of updates, both to the brokers and from the
+     * other proxies that read the topic.
+     */
     private static void sendInBatches(Map<String, Object> producer) {
-        // The delivery timeout must cover the wait.
+        // The delivery timeout must grow too, because it includes the linger time.
         for (String setting : List.of(ProducerConfig.LINGER_MS_CONFIG, ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG)) {
             producer.put(setting, toInt(millis(producer, setting) + FLEET_LINGER_MS));
         }
     }
 
-    /** Rejects values that are invalid for a Kafka client before anything connects. */
+    /** Checks the settings of the Kafka clients, so that an invalid value is rejected before any client connects. */
     private void checkClientSettings() {
         access.withPlugins(admin, () -> new AdminClientConfig(admin));
         access.withPlugins(producer, () -> new ProducerConfig(producer));
@@ -369,20 +387,21 @@ public record TopicSettings(
 
     private static Map<String, Object> producerSettings(AbstractConfig config, Map<String, Object> common) {
         Map<String, Object> settings = new HashMap<>(common);
-        // The total is below the default plugin.timeout.ms. Clients therefore receive the broker's error, not a
-        // timeout.
+        // The producer's timeouts add up to less than the default plugin.timeout.ms. Kafka clients therefore receive
+        // the broker's error, not a plugin timeout.
         settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 3_000);
         settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 2_500);
         settings.put(ProducerConfig.LINGER_MS_CONFIG, 0);
-        // The topic limits the size of descriptions, not the producer.
+        // Set high limits, so that only the topic's max.message.bytes limits the size of descriptions.
         settings.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, 64 * 1024 * 1024);
         settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 64L * 1024 * 1024);
-        // Idempotence needs a further permission on some services. A duplicate is merged like a concurrent write.
+        // Idempotence needs an additional permission on some managed services. A duplicate record is harmless, because
+        // readers merge it like a concurrent write.
         settings.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, false);
         addUserSettings(settings, config, PRODUCER);
         allowTwoRequests(settings, ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, 5_000);
         settings.put(ProducerConfig.ACKS_CONFIG, "all");
-        // Otherwise a retry could put an older record after a newer one.
+        // Otherwise a retry could put an older record after a newer record.
         settings.put(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, 1);
         settings.put(ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG, StringSerializer.class);
         settings.put(ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
@@ -397,7 +416,7 @@ public record TopicSettings(
         // fetch.
         settings.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, 512 * 1024);
         settings.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, 512 * 1024);
-        // Has no effect without a group, but Kafka warns if it is above connections.max.idle.ms.
+        // This setting has no effect without a consumer group, but Kafka warns if it exceeds connections.max.idle.ms.
         settings.put(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, 60_000);
         addUserSettings(settings, config, CONSUMER);
         allowTwoRequests(settings, ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, 6_000);
@@ -413,7 +432,10 @@ public record TopicSettings(
         return settings;
     }
 
-    /** Sets the default for the timeout of a whole call. Kafka rejects one that is below the timeout of a request. */
+    /**
+     * Sets the default timeout of a whole call to two request timeouts, but at least {@code minMs}. Kafka rejects a
+     * call timeout that is shorter than the request timeout.
+     */
     private static void allowTwoRequests(Map<String, Object> settings, String timeout, int minMs) {
         settings.putIfAbsent(timeout, toInt(Math.max(minMs, 2 * millis(settings, REQUEST_TIMEOUT))));
     }

@@ -39,14 +39,17 @@ import org.slf4j.LoggerFactory;
  * Ensures that a topic of the {@code kafka} description store exists, has the required cleanup policy and can be
  * accessed, before it is read or written. Not thread-safe.
  *
- * <p>The admin client is created when it is needed, and kept until {@link #close}. Call that after a failure: the old
- * client would keep reconnecting, and only a new client reads changed key files.
+ * <p>The admin client is created when it is needed, and kept until {@link #close}. Call {@code close} after a failure.
+ * Otherwise the old client would keep reconnecting, and would not read renewed key files.
  */
 public final class TopicSetup implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(TopicSetup.class);
 
-    /** Errors of CreateTopics that the same request would get again, but another one might not. */
+    /**
+     * The errors of CreateTopics that a plain retry would get again, but that a request with different settings might
+     * avoid.
+     */
     private static final Set<Class<?>> REFUSALS = Set.of(
             PolicyViolationException.class,
             InvalidConfigurationException.class,
@@ -92,14 +95,20 @@ public final class TopicSetup implements AutoCloseable {
         return existing.isPresent() ? existing.get() : create();
     }
 
-    /** Returns the id of the proxied cluster if that has the topic, and the settings name none. Blocks like {@link #ensure}. */
+    /**
+     * Asks the brokers for the id of the proxied cluster. Returns empty if the topic is in a different cluster, or if
+     * the id is configured. Blocks like {@link #ensure}.
+     */
     Optional<String> proxiedClusterId() throws ExecutionException, InterruptedException {
         return settings.isInProxiedCluster() && settings.clusterId().isEmpty()
                 ? Optional.ofNullable(admin().describeCluster().clusterId().get())
                 : Optional.empty();
     }
 
-    /** Does what {@link #ensure} does, but only validates a creation. Returns what it found, for the user. */
+    /**
+     * Runs the checks of {@link #ensure} without creating the topic. If the topic is missing, the brokers only validate
+     * the request to create it. Returns the finding as text for the user.
+     */
     String dryRun() throws TopicUnusableException, ExecutionException, InterruptedException {
         if (findUsable().isPresent()) {
             return name() + " can be read and written";
@@ -112,7 +121,8 @@ public final class TopicSetup implements AutoCloseable {
             return name() + " can be created" + fewer + created.compromise()
                     + "; Read and Write cannot be checked until it exists";
         } catch (ExecutionException e) {
-            // A proxy retries this error, because more brokers may be about to start.
+            // Report this error as a refusal. A running proxy retries it instead, because more brokers may be about to
+            // start.
             if (e.getCause() instanceof InvalidReplicationFactorException tooFewBrokers) {
                 throw refused(tooFewBrokers);
             }
@@ -274,7 +284,10 @@ public final class TopicSetup implements AutoCloseable {
         }
     }
 
-    /** Asks for the topic until the cluster accepts its settings. */
+    /**
+     * Sends CreateTopics, and after each refusal retries with changed settings until the cluster accepts the request or
+     * nothing is left to change.
+     */
     private Created negotiate(CreateTopicsOptions options)
             throws TopicUnusableException, ExecutionException, InterruptedException {
         TopicCreationRequest preferred = TopicCreationRequest.preferred(settings);
@@ -299,7 +312,7 @@ public final class TopicSetup implements AutoCloseable {
                     throw invalidName(invalid);
                 }
                 if (cause instanceof InvalidReplicationFactorException && refusal != null) {
-                    // More replicas were only a guess.
+                    // Topoxy only guessed that three replicas would help, so report the earlier refusal.
                     throw refused(refusal);
                 }
                 if (!isRefusal(cause)) {
@@ -314,7 +327,10 @@ public final class TopicSetup implements AutoCloseable {
         }
     }
 
-    /** Compares classes, because errors such as a failed login extend {@link InvalidConfigurationException}. */
+    /**
+     * Returns whether the failure is in {@code REFUSALS}. Subclasses do not count, because errors such as a failed
+     * login extend {@link InvalidConfigurationException}.
+     */
     private static boolean isRefusal(Throwable failure) {
         return REFUSALS.contains(failure.getClass());
     }
@@ -340,7 +356,7 @@ public final class TopicSetup implements AutoCloseable {
         return "topic " + settings.topic();
     }
 
-    /** Closes the admin client, and abandons the call that an interrupted thread has left behind. */
+    /** Closes the admin client, without waiting for a call that is still pending because its thread was interrupted. */
     @Override
     public void close() {
         if (admin != null) {

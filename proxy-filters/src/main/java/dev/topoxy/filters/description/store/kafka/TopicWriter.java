@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes records to a topic that proxies share, with {@code acks=all}. Thread-safe.
  *
- * <p>After an error that is neither retriable nor caused by the record size, the producer is replaced, because it
- * cannot recover from some of them, such as a failed authentication. After a rejected login or a missing permission,
- * writes fail at once until a backoff has passed.
+ * <p>The producer is replaced after an error that is neither retriable nor caused by the record size. A producer cannot
+ * recover from some of these errors, such as a failed authentication. After a rejected login or a missing permission,
+ * writes fail immediately until a backoff has passed.
  */
 final class TopicWriter implements AutoCloseable {
 
@@ -63,7 +63,7 @@ final class TopicWriter implements AutoCloseable {
         if (!(failure instanceof RetriableException)
                 && !(failure instanceof RecordTooLargeException)
                 && forget(producer, failure)) {
-            // Runs on another thread, because a producer must not be closed on its callback thread.
+            // Close the producer on another thread, because a producer must not be closed on its callback thread.
             CompletableFuture<Void> unused = CompletableFuture.runAsync(() -> producer.close(CLOSE_TIMEOUT));
         }
     }

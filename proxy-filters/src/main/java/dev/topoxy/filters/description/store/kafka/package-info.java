@@ -1,20 +1,22 @@
 /**
- * Store for several proxies. It keeps descriptions in a compacted topic that every proxy reads completely. Any proxy
- * can therefore return the description of any group.
+ * The {@code kafka} description store, which several proxies can share. It keeps topology descriptions in a compacted
+ * topic that every proxy reads completely. Any proxy can therefore return the description of any group.
  *
- * <p>The topic has these keys. The header {@code cluster} says whose a record is.
+ * <p>The record header {@code cluster} names the Kafka cluster that a record belongs to. The topic has these keys:
  *
  * <ul>
- *   <li>{@code topology:GROUP}: JSON with the group's descriptions, newest first; empty if the group was deleted.
- *   <li>{@code seen:GROUP}: the approximate time of its last heartbeat.
- *   <li>{@code timeline@CLUSTER_ID:GROUP}: its timeline, compressed; deleted a day after the last write.
- *   <li>{@code topology@CLUSTER_ID:GROUP} and {@code seen@CLUSTER_ID:GROUP}: as above, if another cluster or a damaged
- *       record has the plain key.
+ *   <li>{@code topology:GROUP}: JSON with the group's descriptions, newest first; a tombstone if the group was deleted.
+ *   <li>{@code seen:GROUP}: the approximate time of the group's last heartbeat.
+ *   <li>{@code timeline@CLUSTER_ID:GROUP}: the compressed timeline of the group's events; deleted a day after the last
+ *       write.
+ *   <li>{@code checkpoint@CLUSTER_ID:GROUP}: the state that Topoxy's application monitor restores after a restart.
+ *   <li>{@code topology@CLUSTER_ID:GROUP} and {@code seen@CLUSTER_ID:GROUP}: used instead of the first two keys if
+ *       {@code topology:GROUP} belongs to another cluster or has a damaged record.
  * </ul>
  *
- * <p>A client gets its response once all in-sync replicas have the description. A proxy never replaces or deletes a
- * record that it cannot read. A starting proxy relays traffic while it reads the topic, and requests for descriptions
- * wait up to {@code plugin.timeout.ms}.
+ * <p>A client that sends a description gets its response once all in-sync replicas have the description. A proxy never
+ * replaces or deletes a record that it cannot read. A starting proxy already relays traffic while it reads the topic.
+ * During that time, requests for descriptions wait up to {@code plugin.timeout.ms}.
  *
  * <p>After failures, the delay between attempts doubles, with jitter: up to 10 seconds for a connection, and up to 2
  * minutes after a rejected login or a missing permission.
