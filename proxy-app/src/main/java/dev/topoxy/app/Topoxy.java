@@ -33,10 +33,12 @@ import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@code topoxy} program. Runs the proxy, checks its configuration, or runs a {@link Command}. The exit code is 0
- * for success, 1 if the program could not run, 2 for invalid options or configuration, 4 if a topology was rejected
- * or an audit has found that data may be lost,
- * and 128 plus the signal number after a second signal. User errors are printed without a stack trace.
+ * The {@code topoxy} program. Runs the proxy, checks its configuration, or runs a {@link Command}. User errors are
+ * printed without a stack trace.
+ *
+ * <p>The exit code is 0 for success, 1 if the program could not run, and 2 for invalid options or an invalid
+ * configuration. It is 4 if a topology was rejected, or if an audit has found that data may be lost. If a second
+ * SIGTERM or SIGINT cuts the shutdown short, the exit code is 128 plus the signal's number.
  */
 public final class Topoxy {
     /** Starts a proxy with a valid configuration. */
@@ -84,10 +86,10 @@ public final class Topoxy {
     private static void tuneNetty() {
         // Flight recorder events of the allocator would delay the start.
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
-        // Chunks of 1 MiB instead of 4 MiB. Java zeroes each new chunk, so even a single connection uses the memory of
-        // a whole chunk.
+        // Use chunks of 1 MiB instead of 4 MiB. Java zeroes each new chunk, so even a single connection uses the memory
+        // of a whole chunk.
         System.getProperties().putIfAbsent("io.netty.allocator.maxOrder", "7");
-        // Buffers start at a cache line. Otherwise, AMD processors need much longer to copy into them.
+        // Align buffers to cache lines. Otherwise, AMD processors need much longer to copy into them.
         System.getProperties().putIfAbsent("io.netty.allocator.directMemoryCacheAlignment", "64");
         // Sampling buffers for leaks costs CPU time in the relay. The tests check every buffer instead.
         System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
@@ -173,7 +175,7 @@ public final class Topoxy {
         }
         boolean checkOnly = check || options.isCheck();
         try {
-            // A pipe can only be read once.
+            // Only a regular file is watched for changes, because a pipe can only be read once.
             Optional<ConfigFile> file = options.configFile()
                     .map(Path::of)
                     .filter(Files::isRegularFile)
@@ -188,7 +190,9 @@ public final class Topoxy {
         }
     }
 
-    /** Adds the checks that a start or reload leaves out, and prints the result. */
+    /**
+     * Runs the checks of plugins that a start or reload skips, and prints the errors or a summary of the configuration.
+     */
     private int check(ProxyConfig config) {
         List<String> errors = new ArrayList<>();
         List<String> warnings = new ArrayList<>(ConfigSummary.warnings(config));
@@ -219,7 +223,7 @@ public final class Topoxy {
     }
 
     private int serve(ProxyConfig config, Optional<ConfigFile> file) {
-        // Registered first, because a signal may arrive during startup.
+        // The signal handlers are registered first, because a signal may arrive during startup.
         try (ProcessSignals signals = ProcessSignals.listen(file.isPresent());
                 RunningProxy proxy = starter.start(config)) {
             proxy.serve(file, signals);

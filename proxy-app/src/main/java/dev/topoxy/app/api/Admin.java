@@ -55,7 +55,7 @@ public final class Admin implements AutoCloseable {
     private final Metrics metrics;
     private final ScheduledExecutorService background = newThread("admin-background");
 
-    /** Each check has its own thread, because it may wait for timeouts. */
+    /** The thread of each cluster's broker check. Checks do not share a thread, because they may wait for timeouts. */
     private final Map<BrokerCheck, ExecutorService> brokerChecks = new HashMap<>();
 
     private final Heap heap;
@@ -98,8 +98,8 @@ public final class Admin implements AutoCloseable {
     }
 
     /**
-     * Serves the web page, the API and metrics, and checks periodically whether brokers are reachable. Another call
-     * replaces the clusters.
+     * Serves the web page, the API and metrics, and checks periodically whether brokers are reachable. Call this again
+     * to replace the clusters.
      */
     public void serve(List<ClusterConfig> clusters, List<Applications> applications) {
         Set<String> exported = clusters.stream()
@@ -119,17 +119,20 @@ public final class Admin implements AutoCloseable {
         metrics.add(new EventLoopMetrics(eventLoops));
     }
 
-    /** Sets what returns the brokers that the relay knows, by the name of their cluster. They count for readiness. */
+    /**
+     * Sets the function that returns the brokers that the relay knows, given the name of a cluster. The readiness check
+     * tries these brokers if no bootstrap server is reachable.
+     */
     public void alsoCheck(Function<String, List<HostPort>> brokers) {
         knownBrokers = brokers;
     }
 
-    /** Sets the links that the metrics of problems carry. */
+    /** Sets the address of the web page, so that the exported metrics of problems can link to their application. */
     public void linkTo(Optional<PageLinks> next) {
         page = next;
     }
 
-    /** Applies changed tokens and roles. Reads the files of tokens again, so it may block. */
+    /** Applies changed tokens and roles. Reads the token files again, so it may block. */
     public void configure(AdminConfig config) {
         server.configure(config);
     }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * API endpoints for the current state of applications.
  *
- * @param shortages returns the bounds on memory that have been reached
+ * @param shortages returns a message for each part of the proxy that has reached its memory limit
  */
 record ApplicationApi(ClusterLookup clusters, Supplier<List<String>> shortages) {
 
@@ -44,7 +44,10 @@ record ApplicationApi(ClusterLookup clusters, Supplier<List<String>> shortages) 
     private static final int DEFAULT_PER_PAGE = 500;
     private static final int HISTORY_MINUTES = 60;
 
-    /** Values at regular intervals until {@code end}. Unknown values are null. */
+    /**
+     * The API response with an application's recent rates, lag and latency, at regular intervals until {@code end}.
+     * Unknown values are null.
+     */
     record History(
             Instant end,
             long intervalMs,
@@ -64,7 +67,7 @@ record ApplicationApi(ClusterLookup clusters, Supplier<List<String>> shortages) 
                 Route.get(ClusterLookup.CLUSTER + "/events", this::event));
     }
 
-    /** Returns the event that a stream sends now. */
+    /** Returns the current server-sent event: the details of one application, or the list of all applications. */
     private AdminResponse event(AdminRequest request) {
         return request.parameter("application")
                 .map(name -> AdminResponse.event("application", details(request, name)))
@@ -88,7 +91,7 @@ record ApplicationApi(ClusterLookup clusters, Supplier<List<String>> shortages) 
                 .map(Verdict::name)
                 .filter(name -> groups.group(name).filter(Group::failed).isPresent())
                 .collect(Collectors.toSet());
-        // Within a status, those with a failed description come before those that have nothing to report.
+        // Within a status, applications with a problem or a failed topology description come first.
         Comparator<Verdict> order = Comparator.comparing(Verdict::status)
                 .thenComparing(verdict -> verdict.problems().isEmpty() && !failed.contains(verdict.name()));
         UsedNamesReader summaries = new UsedNamesReader(groups);
@@ -131,7 +134,7 @@ record ApplicationApi(ClusterLookup clusters, Supplier<List<String>> shortages) 
         return cluster.find(name).orElseThrow(() -> unknown(cluster.whyIncomplete(name)));
     }
 
-    /** Returns the applications for an endpoint that has nothing to show without the monitor. */
+    /** Returns the applications of the requested cluster. Responds with status 404 if monitoring is off. */
     private Applications monitored(AdminRequest request) {
         Applications cluster = clusters.applications(request);
         if (!cluster.isMonitored()) {
@@ -145,7 +148,10 @@ record ApplicationApi(ClusterLookup clusters, Supplier<List<String>> shortages) 
                 + missing.map(reason -> " so far. " + reason).orElse("."));
     }
 
-    /** Returns the current time with a precision of 10 s, so that it alone does not make two responses differ. */
+    /**
+     * Returns the current time, rounded down to 10 s. An exact time would make every response differ from the previous
+     * one, even if the data is unchanged.
+     */
     private static Instant time() {
         Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
         return now.minusSeconds(now.getEpochSecond() % 10);

@@ -31,11 +31,11 @@ import org.jspecify.annotations.Nullable;
  * The API response with everything that Topoxy knows about one Streams application: its status, topics, tasks, members,
  * rebalances and waiting deployment.
  *
- * @param notChecked the kinds of risks that may be missing from the summary
- * @param learned sentences about what Topoxy has learned to be normal for it
- * @param storeNames all known state stores, also those whose size is not reported
- * @param whyNoResults why windows may emit nothing, although nothing is wrong
- * @param shortages reasons why the numbers may be incomplete, such as a bound on memory
+ * @param notChecked the kinds of risks that Topoxy could not check, so that {@code summary} may lack them
+ * @param learned sentences about what Topoxy has learned to be normal for the application
+ * @param storeNames all known state stores, including those whose size is not reported
+ * @param whyNoResults why windowed operations may emit no results, although nothing is wrong
+ * @param shortages reasons why the numbers may be incomplete, such as a memory limit that was reached
  */
 public record ApplicationDetails(
         Instant time,
@@ -97,8 +97,8 @@ public record ApplicationDetails(
     /**
      * The stream time of a task at its last commit.
      *
-     * @param task its id, or the name of its partition if it is unknown which subtopology reads the topic
-     * @param since when that time was first committed
+     * @param task the task id, or the name of the task's partition if it is unknown which subtopology reads the topic
+     * @param since when this stream time was first committed
      */
     public record TaskStreamTime(String task, Instant streamTime, Instant since, String state) {
 
@@ -185,7 +185,7 @@ public record ApplicationDetails(
     /**
      * A rebalance, with a sentence that says what happened.
      *
-     * @param standstills the interruptions again, under the name that the API has documented first
+     * @param standstills deprecated name of {@code interruptions}, with the same content
      */
     public record RebalanceEntry(
             int number,

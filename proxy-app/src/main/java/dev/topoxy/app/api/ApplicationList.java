@@ -22,13 +22,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * One page of the applications of a cluster, most urgent first.
  *
- * @param complete whether the description store has been read, and there are no shortages
- * @param monitoringOff whether only topologies and deployments are known
+ * @param complete true if the description store has been read and {@code shortages} is empty
+ * @param monitoringOff true if monitoring is off, so that only topologies and deployments are known
  * @param counts number of applications with each status
- * @param failedDescriptions number of applications whose topology description has failed, on any page
- * @param sharedProblems problems of the brokers or of Topoxy that lead in several applications, on any page
- * @param rejectedClients clients that the brokers keep out, and that are not known to be members
- * @param shortages reasons why the numbers may be incomplete, such as a bound on memory
+ * @param failedDescriptions number of applications on all pages whose topology description was rejected, or cannot be
+ *     requested because the description store or plugin has failed
+ * @param sharedProblems problems of the brokers or of Topoxy that are the most important problem of several
+ *     applications, on all pages
+ * @param rejectedClients clients that a broker has rejected, and that are not known to be members of a group
+ * @param shortages reasons why the numbers may be incomplete, such as a memory limit that was reached
  */
 public record ApplicationList(
         Instant time,
@@ -66,7 +68,7 @@ public record ApplicationList(
         }
     }
 
-    /** A rejected client. Only its address is verified. */
+    /** A client that a broker has rejected. Only its address is verified: a client can claim any client id and user. */
     record Rejected(
             String clientId,
             String address,

@@ -24,15 +24,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The properties of an application that both lists and details show.
+ * The fields of a Streams application that the API returns both in the list of applications and in the details of one
+ * application.
  *
- * @param diagnosedAt time of the diagnosis that the status, the problems and the figures come from
- * @param whyUnknown present if the status is unknown
- * @param monitoringOff whether only its topology and deployments are known
- * @param caughtUpInMs present while it is behind and catches up
- * @param ignoredProblems those that the configuration declares normal
- * @param partitionStates number of partitions in each state that occurs
- * @param topologyDescription null unless the coordinator knows it as a Streams group
+ * @param diagnosedAt when Topoxy ran the periodic diagnosis that produced the status, the problems and the numbers
+ * @param whyUnknown why the status is unknown; null for any other status
+ * @param monitoringOff true if monitoring is off, so that only the topology and deployments are known
+ * @param caughtUpInMs estimated time until the application has caught up; null unless it is behind and catching up
+ * @param ignoredProblems the problems that the configuration declares normal
+ * @param partitionStates number of partitions in each state; states without partitions are left out
+ * @param topologyDescription the state of the topology description; null unless Topoxy knows the application as a
+ *     Streams group
  */
 public record ApplicationSummary(
         String application,
@@ -68,12 +70,15 @@ public record ApplicationSummary(
         @Nullable DescriptionStatus topologyDescription,
         @Nullable List<@Nullable Long> lagHistory) {
 
-    /** Returns the status for people. That of a stopped application without a problem is "unknown" for programs. */
+    /**
+     * Returns the status to display. A stopped application without a problem is displayed as "stopped", although its
+     * {@code status} field is "unknown".
+     */
     public String statusText() {
         return stopped && status.equals("unknown") ? "stopped" : status;
     }
 
-    /** Returns a sentence for people if the tasks and threads of some instances are missing, or else an empty text. */
+    /** Returns a sentence to display if Topoxy sees only some of the application's instances, or else an empty text. */
     public String partialText() {
         if (!partial) {
             return "";
@@ -86,7 +91,10 @@ public record ApplicationSummary(
     /** The number of active tasks. */
     public record TaskCount(long running, int total) {}
 
-    /** Since when the lag has been unknown, if it was ever known, and how to get it. */
+    /**
+     * Explains why the lag is unknown. {@code since} is the last time at which the lag was known, or null if it was
+     * never known.
+     */
     public record UnknownLag(@Nullable Instant since, String reason) {
 
         static @Nullable UnknownLag of(GroupOffsets offsets) {
@@ -101,7 +109,7 @@ public record ApplicationSummary(
 
     record Instances(int seen, @Nullable Integer total) {
 
-        /** Counts silent instances in the total only. */
+        /** Counts the instances. An instance without a live member counts towards the total, but not as seen. */
         static Instances of(Application application) {
             int seen = application.instances().countAlive();
             int listed = application.instances().count();
@@ -118,8 +126,9 @@ public record ApplicationSummary(
     /**
      * A problem of the application.
      *
-     * @param effect whether it follows from the leading problem, which is the first
-     * @param ifIntended lines of the configuration that declare it normal
+     * @param effect whether this problem is a consequence of the application's most important problem, which is listed
+     *     first
+     * @param ifIntended lines that the user can add to the configuration to declare this problem normal
      */
     public record Finding(
             String kind,
@@ -228,7 +237,10 @@ public record ApplicationSummary(
                         .orElse(null));
     }
 
-    /** Returns empty if an application has neither members nor offsets nor any trace of Kafka Streams. */
+    /**
+     * Returns whether the group is a Streams application or a plain consumer group. Returns empty if the group has no
+     * members, no offsets and no sign of Kafka Streams.
+     */
     private static Optional<GroupKind> kind(Applications cluster, Application application) {
         return application.membership().kind().or(() -> {
             if (application.hasTracesOfStreams()

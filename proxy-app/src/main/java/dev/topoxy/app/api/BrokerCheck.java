@@ -14,9 +14,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * A periodic readiness check of whether at least one bootstrap server or known broker of a cluster accepts TCP
- * connections. Known brokers count because running clients need no bootstrap server: the proxy must stay ready for them
- * when only the bootstrap servers are down.
+ * A periodic readiness check that passes if at least one bootstrap server or known broker of a cluster accepts TCP
+ * connections. Known brokers count because running clients need no bootstrap server. The proxy must stay ready for
+ * these clients when only the bootstrap servers are down.
  */
 final class BrokerCheck implements Runnable {
 
@@ -39,7 +39,7 @@ final class BrokerCheck implements Runnable {
         return cluster.equals(config.name()) && servers.equals(config.upstream().bootstrapServers());
     }
 
-    /** Returns the name of the condition in health checks. */
+    /** Returns the name under which {@code /readyz} lists this check. */
     String condition() {
         return "brokers of " + cluster;
     }

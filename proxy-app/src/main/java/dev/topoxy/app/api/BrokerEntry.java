@@ -7,8 +7,9 @@ import org.jspecify.annotations.Nullable;
  * Part of the API response about an application: how long one broker has taken to respond to the application's clients
  * in the last minute.
  *
- * @param responseMs the usual time; null if the broker has only answered long polls, or nothing
- * @param overdueMs how long the oldest open request is overdue
+ * @param responseMs the median response time; null if no response was measured, for example because the broker has only
+ *     answered long polls
+ * @param overdueMs for how long the response to the oldest unanswered request has been overdue; 0 if none is overdue
  */
 public record BrokerEntry(
         int broker, String address, @Nullable Long responseMs, long overdueMs) {

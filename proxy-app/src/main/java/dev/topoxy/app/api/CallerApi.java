@@ -13,9 +13,10 @@ public final class CallerApi {
     private CallerApi() {}
 
     /**
-     * A caller, with the patterns of the applications for which it has each role.
+     * The API response about a caller. For each role, it lists name patterns of the applications for which the caller
+     * has that role.
      *
-     * @param role highest role for any application
+     * @param role the highest role that the caller has for any application
      */
     public record Identity(
             String name, String login, String role, List<String> view, List<String> publish, List<String> administer) {

@@ -12,7 +12,7 @@ import java.util.Map;
 /**
  * The API response that lists the Kafka clusters behind this proxy.
  *
- * @param shortages effect and fix for each bound on memory that has been reached
+ * @param shortages a message with the effect and the fix for each memory limit that has been reached
  */
 public record ClusterList(
         List<Item> clusters, @JsonInclude(Include.NON_EMPTY) List<String> shortages) {
@@ -20,8 +20,8 @@ public record ClusterList(
     /**
      * A cluster.
      *
-     * @param loaded whether its description store has been read
-     * @param groups number of groups in each state
+     * @param loaded whether the cluster's stored topology descriptions have been read
+     * @param groups number of groups by the state of their topology description
      */
     public record Item(String cluster, boolean loaded, boolean showsDescriptions, Map<String, Integer> groups) {
 

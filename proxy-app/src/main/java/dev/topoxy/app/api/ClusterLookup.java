@@ -21,8 +21,8 @@ import java.util.stream.Stream;
  * Looks up the cluster, group and topology version that an API request names, and responds with status 404 if there is
  * no match.
  *
- * <p>Endpoints get all their data here, restricted to the applications that the caller may view. To the caller, other
- * applications seem not to exist.
+ * <p>Endpoints get all their data through this class, which restricts the data to the applications that the caller may
+ * view. To the caller, other applications seem not to exist.
  */
 final class ClusterLookup {
 
@@ -60,7 +60,7 @@ final class ClusterLookup {
         return applications(request).groups();
     }
 
-    /** Returns the stored descriptions of the group in the path. */
+    /** Returns the stored topology descriptions and their history for the group that the request's path names. */
     GroupDocument document(AdminRequest request) {
         return document(request, request.argument("group"));
     }
@@ -71,8 +71,9 @@ final class ClusterLookup {
     }
 
     /**
-     * Returns the version that a parameter names, or else the current one, if it has a description. None is current if the
-     * history only has those of an earlier group with the same id.
+     * Returns the topology version that a query parameter names, or the current version if the parameter is absent.
+     * Responds with status 404 if that version has no description. A group has no current version if all stored
+     * versions belong to an earlier group with the same id.
      */
     DescriptionVersion described(AdminRequest request, String parameter, GroupDocument document) {
         Predicate<DescriptionVersion> hasDescription = version -> version.origin() != Origin.OBSERVED;
@@ -98,9 +99,9 @@ final class ClusterLookup {
     }
 
     /**
-     * Returns the version that a parameter names, or empty if the parameter is absent. Its value is the id of a version,
-     * its {@link #number}, or the digest of a rejected or published version. The number after the newest version stands for the one
-     * that waits to be deployed.
+     * Returns the topology version that a query parameter names, or empty if the parameter is absent. The parameter's
+     * value is the id of a version, its {@link #number}, or the digest of a rejected or published version. The newest
+     * version's number plus 1 stands for the version that waits to be deployed.
      */
     Optional<DescriptionVersion> version(AdminRequest request, String parameter, GroupDocument document) {
         return request.parameter(parameter)
@@ -123,13 +124,13 @@ final class ClusterLookup {
                                 () -> HttpException.notFound("The group has no description with this id or number.")));
     }
 
-    /** Returns the number of a version that has run. The oldest one in the history has the number 1. */
+    /** Returns the number of a version that has run. The oldest version in the history has the number 1. */
     static int number(GroupDocument document, DescriptionVersion version) {
         List<DescriptionVersion> all = document.allVersions();
         return all.size() - all.indexOf(version);
     }
 
-    /** Returns a string that identifies a version. */
+    /** Returns a string that identifies a version in the ETag of a response. */
     static String tag(DescriptionVersion version) {
         return version.id() + "-" + version.digest() + "-" + version.storedAt().toEpochMilli()
                 + version.topics()

@@ -7,10 +7,11 @@ import dev.topoxy.filters.coordinator.version.DescriptionState;
 import dev.topoxy.filters.coordinator.version.Group;
 
 /**
- * The state of an application's topology description. It comes from the coordinator, so it is known without monitoring.
- * A failure does not change the status of the application, which keeps processing.
+ * Part of the API response about an application: the state of its topology description. This state is known even if
+ * monitoring is off. A failed description does not change the application's status, because the application keeps
+ * processing.
  *
- * @param reason empty if it would only repeat the state
+ * @param reason why the description is in this state; empty if the reason would only repeat the state
  * @param failed see {@link Group#failed()}
  */
 public record DescriptionStatus(
@@ -22,7 +23,9 @@ public record DescriptionStatus(
         return new DescriptionStatus(JsonRecords.word(group.state()), unlessObvious(group.reason()), group.failed());
     }
 
-    /** Returns the reason for a group's state, or an empty text if it only says that the description is stored. */
+    /**
+     * Returns the reason for a group's state, or an empty text if the reason only says that the description is stored.
+     */
     public static String unlessObvious(String reason) {
         return reason.equals(DescriptionState.STORED.text()) ? "" : reason;
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The API response with the differences between two topology descriptions, and the consequences of deploying the
  * change, such as lost state.
  *
- * @param partial true if only topics were compared, because a version has no description
+ * @param partial true if only topics were compared, because one of the two versions has no description
  */
 record Diff(
         GroupHistory.Version from,

@@ -27,7 +27,7 @@ record DiffApi(ClusterLookup clusters, Drawings drawings) {
     private static final String PARTIAL = "\nOnly topics were compared, because a version has no description.\n";
 
     /**
-     * Two versions to compare. Their descriptions are only read for clients that do not have the response.
+     * Two versions to compare. Their descriptions are only read if the HTTP client has not cached the response.
      *
      * @param applicationId group of the later version
      * @param sameGroup whether both versions belong to one group; differences between groups have no consequences,
@@ -135,13 +135,13 @@ record DiffApi(ClusterLookup clusters, Drawings drawings) {
         return new Pair(clusters.groups(request), document.groupId(), true, from, to);
     }
 
-    /** Returns the version that another one has replaced, or was meant to replace. */
+    /** Returns the version that the given version has replaced, or was meant to replace. */
     private static DescriptionVersion before(GroupDocument document, DescriptionVersion version) {
         List<DescriptionVersion> versions = document.allVersions();
         if (versions.isEmpty()) {
             return version;
         }
-        // A version that has not run is not in the list, which gives the newest one.
+        // A version that has not run is not in the list. Its index is -1, so it is compared with the newest version.
         DescriptionVersion previous = versions.get(Math.min(versions.indexOf(version) + 1, versions.size() - 1));
         return document.rejected().stream()
                 .filter(rejection -> rejection.version().equals(version))

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Part of the API response about an application that does not connect through Topoxy, and that was found by querying
- * the brokers. Tells the user how to connect the application, and why.
+ * Part of the API response about an application that does not connect through Topoxy. Topoxy has found the application
+ * by querying the brokers. This record tells the user how to connect the application through Topoxy, and why.
  *
- * @param time when they last described it
- * @param gains what Topoxy would add if the application connected through it
+ * @param time when the brokers last described the application's group
+ * @param gains the features that the user would get if the application connected through Topoxy
  */
 record Discovered(Instant time, List<String> gains, String howToConnect) {
 

@@ -18,10 +18,13 @@ import java.util.function.Supplier;
  */
 final class Drawings {
 
-    /** Measured heap for each of ELK's nodes, with its ports and edges. */
+    /** The measured heap that ELK, the layout library, needs for each node with its ports and edges. */
     private static final int BYTES_PER_NODE = 3_500;
 
-    /** An image contains its style sheet, which the policy of the web page forbids. */
+    /**
+     * The Content-Security-Policy for SVG images. An image has an inline style sheet, which the web page's policy would
+     * forbid.
+     */
     private static final Map<String, String> IMAGE_POLICY = Map.of(
             "Content-Security-Policy",
             "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'; sandbox");
@@ -29,13 +32,18 @@ final class Drawings {
     private final BoundedMap<String, Drawing> cache;
     private final int maxNodes;
 
-    /** Lets the cache use an eighth of the share. A layout, of which one runs at a time, may use twice its size. */
+    /**
+     * Sizes the cache and the layouts by the admin port's heap budget. The cache may use about an eighth of
+     * {@code share}. A layout may use twice the size of {@code share}, and only one layout runs at a time.
+     */
     Drawings(HeapShare share) {
         cache = new BoundedMap<>(share.part(Heap.DRAWINGS));
         maxNodes = (int) (2 * share.capacity() / BYTES_PER_NODE);
     }
 
-    /** Returns the drawing of a diagram. For {@code applicationId}, see {@link Drawing#of}. */
+    /**
+     * Returns a diagram with its layout, from the cache if possible. For {@code applicationId}, see {@link Drawing#of}.
+     */
     Drawing of(Diagram diagram, String applicationId) {
         String key = diagram.digest() + applicationId;
         Drawing drawing = cache.use(key);
@@ -46,7 +54,10 @@ final class Drawings {
         return drawing;
     }
 
-    /** Returns the drawing of a diagram as an image. Only for heavy routes, because it may compute a layout. */
+    /**
+     * Returns a diagram as an SVG image. This may compute a layout, so use it only in a {@code Route.heavy} route,
+     * whose requests run one at a time.
+     */
     AdminResponse svg(Supplier<Diagram> diagram, String applicationId, String title) {
         return AdminResponse.text("image/svg+xml", out -> Svg.write(of(diagram.get(), applicationId), title, out))
                 .headers(IMAGE_POLICY);

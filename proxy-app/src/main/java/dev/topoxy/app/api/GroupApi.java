@@ -31,8 +31,8 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
  * API endpoints that list the clusters and their streams groups, and return the topology descriptions of a group in
  * several formats.
  *
- * @param shortages returns the bounds on memory that have been reached
- * @param maxListBytes limit for the heap size of the names of topics and stores in a list of groups
+ * @param shortages returns a message for each part of the proxy that has reached its memory limit
+ * @param maxListBytes the most heap that the names of topics and state stores may take in one list of groups
  */
 record GroupApi(ClusterLookup clusters, Drawings drawings, Supplier<List<String>> shortages, long maxListBytes) {
 
@@ -103,7 +103,10 @@ record GroupApi(ClusterLookup clusters, Drawings drawings, Supplier<List<String>
                 .orElseThrow(() -> HttpException.badRequest("There is no such state. See /api/v1/openapi.json."));
     }
 
-    /** Omits the names of a group if they do not fit, so that a large topology cannot make a list fail. */
+    /**
+     * Omits a group's topic and state store names if they exceed the remaining bytes in {@code room}, so that one large
+     * topology cannot make the whole list fail.
+     */
     private static GroupState fit(GroupState group, AtomicLong room) {
         long bytes =
                 HeapSize.of(group.description()) + HeapSize.of(group.partialTopology()) + HeapSize.of(group.outline());
@@ -120,7 +123,10 @@ record GroupApi(ClusterLookup clusters, Drawings drawings, Supplier<List<String>
                 .orElseThrow(() -> HttpException.notFound("There is no such group."));
     }
 
-    /** The version that a request refers to. Its description is only read for clients that do not have the response. */
+    /**
+     * The topology version that a request refers to. Its description is only read if the HTTP client has not cached the
+     * response.
+     */
     private record Requested(GroupCatalog cluster, String group, DescriptionVersion version) {
 
         StreamsGroupTopologyDescription description() {
@@ -156,10 +162,13 @@ record GroupApi(ClusterLookup clusters, Drawings drawings, Supplier<List<String>
         return drawings.svg(() -> partial(request), id, "Partial topology of " + id);
     }
 
-    /** A drawing of only topics and subtopologies, and the reason why nothing more is known. */
+    /** The API response with a diagram that shows no processors, and the reason why the processors are unknown. */
     record PartialDrawing(@JsonUnwrapped Drawing drawing, boolean partial, String reason) {}
 
-    /** Returns the drawing of a description, or of the partial topology if none is known to be that of the running version. */
+    /**
+     * Returns the topology diagram for the web page. If the request names no version and the running version has no
+     * stored description, the diagram shows the partial topology: topics and subtopologies without processors.
+     */
     private AdminResponse drawing(AdminRequest request) {
         GroupCatalog cluster = clusters.groups(request);
         String id = request.argument("group");

@@ -9,8 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The API response with the versions of a group's topology: those that have run, newest first, those that the review of
- * a deployment has rejected, and those that were published but have not run yet.
+ * The API response with the versions of a group's topology, in three lists. {@code versions} has the versions that have
+ * run, newest first. {@code rejected} has the versions that Topoxy has refused to deploy. {@code published} has the
+ * versions that a user has uploaded, but that have not run yet.
  */
 public record GroupHistory(
         String group,
@@ -18,7 +19,7 @@ public record GroupHistory(
         List<Rejected> rejected,
         @Nullable List<Version> published) {
 
-    /** A version, and the member that pushed it or the caller who published it. */
+    /** A topology version and its sender: the group member that pushed it (KIP-1331), or the user who uploaded it. */
     public record Version(
             String topologyDescriptionId,
             int topologyEpoch,
@@ -42,7 +43,7 @@ public record GroupHistory(
         }
     }
 
-    /** Returns an origin as the API shows it. Pushed versions have none. */
+    /** Returns the API's word for the origin of a version, or null for a version that a member has pushed. */
     static @Nullable String word(Origin origin) {
         return origin == Origin.PUSHED ? null : JsonRecords.word(origin);
     }

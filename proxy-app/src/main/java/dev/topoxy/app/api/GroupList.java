@@ -7,8 +7,8 @@ import java.util.List;
 /**
  * The API response with one page of the streams groups of a cluster.
  *
- * @param skipped number of descriptions that a search could not read
- * @param shortages effect and fix for each bound on memory that has been reached
+ * @param skipped number of topology descriptions that the search could not read
+ * @param shortages a message with the effect and the fix for each memory limit that has been reached
  */
 public record GroupList(
         int total,

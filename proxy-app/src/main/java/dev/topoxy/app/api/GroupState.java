@@ -11,11 +11,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The API response about one streams group: whether its topology description is stored, why, and an overview of that
- * description.
+ * The API response about one streams group: the state of its topology description, the reason for that state, and an
+ * overview of the description.
  *
- * @param problem reason why a stored description cannot be read, or why names are omitted
- * @param topologyChanges null for a classic application, whose deployments are not reviewed
+ * @param problem why a stored description cannot be read, or why the names of topics and state stores are omitted
+ * @param topologyChanges the group's value of {@code topology.changes}; null for an application with the classic
+ *     protocol, whose deployments Topoxy does not review
  * @param outline deprecated name of {@code partialTopology}
  */
 public record GroupState(
@@ -88,7 +89,10 @@ public record GroupState(
                 group.partialTopology().orElse(null));
     }
 
-    /** Returns this group without the names of its topics and stores, for a list that has no room for them. */
+    /**
+     * Returns this group without the names of its topics and state stores, for a list that would otherwise be too
+     * large.
+     */
     GroupState withoutNames() {
         if (description == null && partialTopology == null) {
             return this;

@@ -29,15 +29,17 @@ public final class Health implements MetricSource {
             new RateLimitedLog(LoggerFactory.getLogger(Health.class), Duration.ofMinutes(1));
 
     /**
-     * How long an event loop may be stuck before the liveness probe fails. Clients have given up their requests by
-     * then, and mere load does not delay a timer for so long.
+     * How long an event loop may be stuck before the liveness probe fails. By then, the requests of its clients have
+     * timed out. High load alone does not delay an event loop for so long.
      */
     private static final Duration MAX_STUCK = Duration.ofMinutes(1);
 
     /** The effect of a failed condition. */
     private enum Effect {
         NOT_READY,
-        /** The proxy still serves clients of other clusters. */
+        /**
+         * For the brokers of one cluster. The proxy stays ready as long as it can serve the clients of another cluster.
+         */
         NOT_READY_IF_ALL_FAIL,
         DEGRADED
     }
@@ -67,7 +69,8 @@ public final class Health implements MetricSource {
     }
 
     /**
-     * Adds the brokers of a cluster. The proxy is ready while the brokers of at least one cluster are reachable.
+     * Adds the condition that the brokers of a cluster are reachable. The proxy is ready while this holds for at least
+     * one cluster.
      *
      * @param failure returns the problem as a sentence, or empty if there is none; must not block
      */
@@ -84,12 +87,15 @@ public final class Health implements MetricSource {
         add(name, Effect.DEGRADED, failure);
     }
 
-    /** Adds the condition that no share of the heap is full. Clients are still served while one is. */
+    /**
+     * Adds the condition that no part of the proxy has used up its heap budget. If this condition fails, the proxy is
+     * degraded, but stays ready.
+     */
     public void addHeap(Heap heap) {
         addOptional("heap", () -> heap.shortages().stream().reduce((one, other) -> one + " " + other));
     }
 
-    /** Sets what tells for how long an event loop has been stuck. Liveness depends on nothing else. */
+    /** Sets the function that returns for how long an event loop has been stuck. Liveness depends on nothing else. */
     void watchEventLoops(Supplier<Duration> stuckFor) {
         this.stuckFor = stuckFor;
     }
@@ -135,7 +141,10 @@ public final class Health implements MetricSource {
         return status(503, "stuck");
     }
 
-    /** Failures contain addresses of brokers, so only callers with a role get their text. */
+    /**
+     * Answers {@code /readyz}. The messages of failed conditions contain broker addresses, so only callers with a role
+     * get them.
+     */
     private AdminResponse readiness(Caller caller) {
         List<Finding> findings = findings();
         boolean ready = isReady(findings);
@@ -167,7 +176,10 @@ public final class Health implements MetricSource {
         return status(status, text, List.of(), false);
     }
 
-    /** Writes the response without records, so that a proxy that only gets health checks never loads Jackson databind. */
+    /**
+     * Writes the JSON field by field instead of from a Java record, so that a proxy that only gets health checks never
+     * loads Jackson databind.
+     */
     private static AdminResponse status(int status, String text, List<Finding> findings, boolean withFailures) {
         String body = Json.object(json -> {
             json.writeStringField("status", text);

@@ -17,10 +17,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * API endpoints for the connections between groups: readers and writers of a topic, users of a store, and the lineage of
- * all groups. Each response counts the descriptions that cannot be read in {@code skipped}.
+ * API endpoints that show how groups are connected: which groups read or write a topic, which groups use a state store,
+ * and the lineage (the input and output topics of all groups). The field {@code skipped} of a response counts the
+ * topology descriptions that could not be read.
  *
- * @param maxBytes limit for the heap size of a lineage
+ * @param maxBytes the most heap that the lineage may take
  */
 record LineageApi(ClusterLookup clusters, Drawings drawings, long maxBytes) {
 
@@ -35,8 +36,10 @@ record LineageApi(ClusterLookup clusters, Drawings drawings, long maxBytes) {
     /**
      * The external topics of an application.
      *
-     * @param writes null if there is no description, and nothing was seen to be written
-     * @param writesPartial true if there is no description, so that only what has been written so far is known
+     * @param writes the output topics; null if the application has no topology description and Topoxy has seen no
+     *     writes
+     * @param writesPartial true if the application has no topology description, so that {@code writes} only has the
+     *     topics that Topoxy has seen it write so far
      */
     record Topics(
             String group,

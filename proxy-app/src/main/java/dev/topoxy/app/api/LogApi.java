@@ -59,8 +59,8 @@ final class LogApi {
     }
 
     /**
-     * Returns a logger that exists or that a class of this program may create. Rejects other names, because Logback
-     * never removes a logger.
+     * Returns an existing logger, or creates the logger of one of Topoxy's classes. Rejects all other names, because
+     * Logback never removes a logger, so arbitrary names would fill the heap.
      */
     private static Logger logger(String classOrLogger) {
         String name = FeatureLoggers.nameOf(classOrLogger);

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Part of the API response about an application: one member of its group, as the member's heartbeats and client metrics
  * show it.
  *
- * @param waitingSince time since which a member of a new version waits
+ * @param waitingSince since when the member has been waiting to join with a changed topology; null for other members
  */
 public record MemberDetails(
         String member,
@@ -42,7 +42,7 @@ public record MemberDetails(
         @JsonUnwrapped Reported reported,
         @Nullable Instant waitingSince) {
 
-    /** What the group knows about a member. */
+    /** The fields of a member that come from the group protocol, such as its state and its assignment. */
     public record Heartbeats(
             @Nullable String memberState,
             @Nullable String address,
@@ -70,8 +70,9 @@ public record MemberDetails(
         }
 
         /**
-         * Returns the state of a member that has reported metrics, but is not listed in the group. Metrics outlive
-         * their member, so the member counts as gone, but only if all members of the group are known.
+         * Returns the state of a member that has reported metrics, but is not listed in the group. Metrics are kept for
+         * a while after a member has left, so such a member is reported as gone. If Topoxy may not know all members of
+         * the group, the state stays unknown.
          */
         static Heartbeats ofUnlisted(Application application) {
             return application.membership().equals(Membership.NONE)
@@ -83,7 +84,7 @@ public record MemberDetails(
     }
 
     /**
-     * What a member reports in its metrics.
+     * The fields of a member that come from its client metrics (KIP-714).
      *
      * @param state the state of its stream thread
      */
@@ -104,7 +105,10 @@ public record MemberDetails(
         }
     }
 
-    /** Returns the state of this member, or an empty text if it runs or has no state. Older proxies send none. */
+    /**
+     * Returns the state of this member, or an empty text if the member is running or has no state. Responses of older
+     * proxies have no state.
+     */
     public String unusualState() {
         String state = Objects.toString(heartbeats.memberState(), "");
         return state.equals("running") ? "" : state;

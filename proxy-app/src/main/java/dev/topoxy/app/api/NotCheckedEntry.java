@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Part of the API response about an application: kinds of risks that Topoxy could not check, and why. The application
  * may have these risks, although they are not listed.
  *
- * @param right what Topoxy's user lacks
+ * @param right the permission that Topoxy's Kafka user lacks, such as {@code DESCRIBE_CONFIGS on the topic}
  */
 @NullMarked
 public record NotCheckedEntry(

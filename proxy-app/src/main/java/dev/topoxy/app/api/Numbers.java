@@ -17,8 +17,8 @@ final class Numbers {
     private Numbers() {}
 
     /**
-     * Returns a rate or duration with one decimal, which is enough and does not change all the time. Very low rates keep
-     * more decimals, because they are not 0.
+     * Rounds a rate or duration to one decimal, so that small fluctuations do not change the response. Values below
+     * 0.05 keep three decimals, so that they are not shown as 0.
      */
     static @Nullable Double rounded(OptionalDouble value) {
         double exact = value.orElse(Double.NaN);
@@ -38,7 +38,10 @@ final class Numbers {
         return value.isPresent() ? value.getAsLong() : null;
     }
 
-    /** Returns the milliseconds of whole seconds, because offsets are not more precise. */
+    /**
+     * Returns a duration in milliseconds, rounded down to whole seconds. Times derived from offsets are not more
+     * precise than that.
+     */
     static @Nullable Long millis(Optional<Duration> time) {
         return time.map(known -> known.truncatedTo(ChronoUnit.SECONDS).toMillis())
                 .orElse(null);

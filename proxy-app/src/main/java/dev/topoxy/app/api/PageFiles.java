@@ -15,15 +15,15 @@ import java.util.regex.Pattern;
 /**
  * Serves the files of the web page from the JAR file.
  *
- * <p>Maven unpacks the libraries from their artifacts. The page itself has these folders:
+ * <p>Maven unpacks the third-party JavaScript libraries into {@code vendor}. The page's own code is in these folders:
  *
  * <ul>
- *   <li>{@code views}: one file for each view: overview, application with its tabs, lineage.
- *   <li>{@code components}: parts of the views. {@code components/drawing} draws the JSON of the {@code /drawing}
- *       endpoints.
- *   <li>{@code lib}: code without markup: the API, live data, addresses, formats. {@code numbers.js} decides which
- *       numbers a drawing shows, and {@code readable()} makes control characters visible and shortens long names.
- *   <li>{@code styles}: {@code tokens.css} defines all colors, for light and dark.
+ *   <li>{@code views}: one file for each view, such as the overview, an application with its tabs, and the lineage.
+ *   <li>{@code components}: parts of the views. {@code components/drawing} renders the topology diagrams that the
+ *       {@code /drawing} endpoints return as JSON.
+ *   <li>{@code lib}: code without markup, for API calls, live data, URLs and formatting. {@code numbers.js} decides
+ *       which numbers a diagram shows. {@code readable()} makes control characters visible and shortens long names.
+ *   <li>{@code styles}: {@code tokens.css} defines all colors, for the light and the dark theme.
  * </ul>
  */
 final class PageFiles {
@@ -63,7 +63,7 @@ final class PageFiles {
     /**
      * Returns the routes.
      *
-     * @param drawingExpected called whenever a browser loads the view that shows drawings
+     * @param drawingExpected called whenever a browser loads the view that shows topology diagrams
      */
     static List<Route> routes(Runnable drawingExpected) {
         return List.of(

@@ -15,12 +15,12 @@ import java.util.Set;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
- * API endpoint to which users upload the output of {@code Topology#describe()}, for an application whose clients cannot
- * push their topology description.
+ * API endpoint to which users upload the output of {@code Topology#describe()}. It is for applications whose clients
+ * cannot send their topology description themselves (KIP-1331).
  */
 record PublishApi(ClusterLookup clusters) {
 
-    /** The id of an application is a prefix of the names of its topics. */
+    /** Kafka's limit for topic names. It also limits an application id, which is the prefix of internal topic names. */
     private static final int MAX_GROUP_CHARS = 249;
 
     Route route() {
@@ -64,7 +64,11 @@ record PublishApi(ClusterLookup clusters) {
         };
     }
 
-    /** A name like "a-repartition" gets the application id, unless the application reads it as it is. */
+    /**
+     * Parses the uploaded topology. {@code Topology#describe()} omits the application id from internal topic names such
+     * as "a-repartition", so the id is added as a prefix. A name stays unchanged if the running application reads a
+     * topic with exactly that name, and none with the prefixed name.
+     */
     private static StreamsGroupTopologyDescription description(
             AdminRequest request, GroupCatalog cluster, String group) {
         Set<String> read = new HashSet<>();

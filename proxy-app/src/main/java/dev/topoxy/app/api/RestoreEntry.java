@@ -8,11 +8,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Part of the API response about an application: the progress of one thread in restoring state stores from their
- * topics, for one role, such as active or standby tasks.
+ * Part of the API response about an application: how far one thread has restored its state stores from their topics. A
+ * thread has a separate entry for each role, such as its active tasks and its standby tasks.
  *
- * @param thread null for global tables
- * @param remaining offsets, of which a compacted topic has more than records
+ * @param thread the number of the stream thread; null for global tables
+ * @param remaining the number of offsets left to restore. In a compacted topic, fewer records than that are left.
  */
 public record RestoreEntry(
         String role,

@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One risk of an application, in API responses and in {@code topoxy audit}. A risk is a condition that has done no harm
- * yet, but can, such as a topic setting that may lose data.
+ * yet, but may do so later. An example is a topic setting that can lead to data loss.
  *
- * @param deadline when it can begin, if time alone brings it about
- * @param command for the first of the topics
- * @param ifIntended lines of the configuration that declare it normal
+ * @param deadline when the harm can begin; null unless the passing of time alone causes it
+ * @param command a shell command that removes the risk or shows more about it, for the first topic in {@code topics}
+ * @param ifIntended lines that the user can add to the configuration to declare this risk normal
  */
 @NullMarked
 public record RiskEntry(

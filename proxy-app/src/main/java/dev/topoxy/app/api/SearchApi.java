@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** API endpoint that finds applications, topics and stores by a part of their names. */
+/** API endpoint that finds applications, topics and state stores by a part of their names. */
 record SearchApi(ClusterLookup clusters) {
 
     private static final int MAX_RESULTS_PER_KIND = 10;
@@ -53,7 +53,10 @@ record SearchApi(ClusterLookup clusters) {
         return name.toLowerCase(Locale.ROOT);
     }
 
-    /** The first names of a kind that contain the query. Names that start with it come first. */
+    /**
+     * The best matches among the names of one kind, such as topics. Names that start with the query come first, and
+     * then names that only contain it.
+     */
     private static final class Matches {
         private final String kind;
         private final String query;

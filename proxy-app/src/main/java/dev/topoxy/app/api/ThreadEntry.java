@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
  * Part of the API response about an application: what one stream thread or consumer has done or waited for in the last
  * minutes.
  *
- * @param spans oldest first, so that the last one is its present activity
+ * @param spans the thread's activities, oldest first; the last span is the current activity
  */
 public record ThreadEntry(
         String instance, String thread, @Nullable String member, List<ActivitySpan> spans) {
 
     /**
-     * A time with one main activity.
+     * A period in which the thread had one main activity.
      *
      * @param broker the node id of the broker that the thread waits for, or that throttles it
      */

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * between two times.
  *
  * @param durable whether the events survive a restart of the proxy
- * @param incomplete why events are missing
- * @param events oldest first
+ * @param incomplete why events may be missing; null if the timeline is complete
+ * @param events the events, oldest first
  */
 public record TimelineReport(
         String application,
@@ -37,7 +37,10 @@ public record TimelineReport(
     /** The lag at regular intervals until the end of the report. Unknown values are null. */
     public record Lag(long intervalMs, List<@Nullable Long> records) {
 
-        /** Takes the detailed history, unless only the day's values go back far enough. */
+        /**
+         * Returns the lag from the fine-grained recent history. Falls back to the coarser values of the last day if
+         * they reach noticeably further back within the requested length.
+         */
         private static Lag of(ApplicationTimeline timeline, Optional<MetricsHistory> history, Duration length) {
             Lag day = of(timeline.lag().until(timeline.time()), DayOfLag.STEP, length);
             return history.map(known -> of(
@@ -65,10 +68,10 @@ public record TimelineReport(
     }
 
     /**
-     * An event, or a series of them.
+     * An event, or a series of repetitions of the same event.
      *
      * @param last time of the last repetition, or the last time at which a problem is known to have lasted
-     * @param state whether a problem is {@code open} or has {@code ended}, or whether that is {@code unknown}
+     * @param state for a problem, {@code open}, {@code ended}, or {@code unknown} if no proxy saw whether it ended
      */
     public record Event(
             String type,

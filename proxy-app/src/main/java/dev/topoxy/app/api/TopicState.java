@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * Part of the API response about an application: one topic that it reads or writes, with the rates and the lag in each
  * partition.
  *
- * @param estimates names of the numbers that are not exact
- * @param partitions those whose lag is known
+ * @param estimates names of the fields whose values are estimates, such as {@code lag}
+ * @param partitions the partitions whose lag is known
  */
 public record TopicState(
         String topic,
@@ -43,7 +43,7 @@ public record TopicState(
         List<PartitionLag> partitions,
         @JsonInclude(Include.NON_EMPTY) List<UnknownPartition> unknownPartitions) {
 
-    /** The progress in one partition. The member is empty if none has it. */
+    /** The lag and progress of one partition. {@code member} is empty if the partition is not assigned to a member. */
     public record PartitionLag(
             int partition,
             long lag,
@@ -74,7 +74,7 @@ public record TopicState(
     }
 
     /**
-     * The state of a partition. One that is only known from the metrics of clients has none.
+     * The state of a partition, such as "current". The state is null if only client metrics report the partition.
      *
      * @param whyUnknown why the state or the lag is unknown
      */
@@ -88,13 +88,13 @@ public record TopicState(
                     JsonRecords.word(offsets.state()), offsets.whyUnknown().orElse(null));
         }
 
-        /** Returns whether there is a state other than "current". Older proxies send none. */
+        /** Returns whether there is a state other than "current". Responses of older proxies have no state. */
         public boolean needsMention() {
             return state != null && !state.isEmpty() && !state.equals("current");
         }
     }
 
-    /** What the offsets of a partition show besides its lag. */
+    /** The offsets of a partition, and the delays and rates that are derived from them. */
     public record Progress(
             @Nullable Long lagMs,
             @Nullable Long eventDelayMs,
@@ -123,7 +123,7 @@ public record TopicState(
         }
     }
 
-    /** A partition whose lag is unknown, with the offsets that were known last. */
+    /** A partition whose lag is unknown, with its last known offsets. */
     public record UnknownPartition(
             int partition,
             String member,
@@ -196,7 +196,10 @@ public record TopicState(
                         .toList());
     }
 
-    /** Returns the names of those among the lag and two rates that are estimates. */
+    /**
+     * Returns the names of the fields whose values are estimates. The candidates are {@code lag} and the two rates,
+     * whose field names are passed as {@code in} and {@code out}.
+     */
     static List<String> estimates(LagAndRates ofLag, LagAndRates ofRates, String in, String out) {
         List<String> names = new ArrayList<>();
         if (ofLag.isLagEstimated()) {

@@ -36,7 +36,7 @@ final class UsedNamesReader {
     }
 
     /**
-     * Returns whether the id of a group, or the name of a topic or store that it uses, contains a text.
+     * Returns whether the id of a group, or the name of a topic or state store that the group uses, contains a text.
      *
      * @param part text in lower case
      */

@@ -1,9 +1,10 @@
 /**
- * The endpoints of the admin port: health checks, metrics, the API and the web page. Start at {@link Admin}, which lists
- * them.
+ * The endpoints of the admin port: health checks, metrics, the API and the web page. Start at {@link Admin}, which
+ * lists them.
  *
- * <p>Responses are records, which the command line reads too. Their components are the fields that {@code openapi.json}
- * documents. A value that is unknown is null in a record, and left out of the response.
+ * <p>Responses are Java records, into which the command-line tools also parse them. The components of these records are
+ * the JSON fields that {@code openapi.json} documents. An unknown value is null in the record, and left out of the
+ * JSON.
  */
 @NullMarked
 package dev.topoxy.app.api;

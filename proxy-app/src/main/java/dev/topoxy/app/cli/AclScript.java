@@ -4,18 +4,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A shell script that grants rights with {@code kafka-acls.sh}, and takes none away.
+ * Builds a shell script that grants ACLs to Topoxy's user with {@code kafka-acls.sh}, without taking access away from
+ * any other user.
  *
- * <p>With {@code allow.everyone.if.no.acl.found=true}, a resource is open to all users until it gets its first ACL. An ACL
- * for the topic {@code *} would thus lock every application out. On such a cluster, the script only adds to resources that
- * already have an ACL. The others are open to Topoxy too.
+ * <p>With {@code allow.everyone.if.no.acl.found=true}, a resource is open to all users until it gets its first ACL. An
+ * ACL for the topic {@code *} would thus lock every application out. On such a cluster, the script only adds ACLs to
+ * resources that already have an ACL. Topoxy can use the other resources anyway.
  *
- * <p>Brokers list that setting if it is in their configuration, but hide its value, as they do for all settings of plugins.
- * The script assumes {@code true} unless the brokers do not list it, or the operator says otherwise.
+ * <p>The script cannot read the value of that setting: brokers list its name if it is configured, but hide its value,
+ * as they do for all settings of plugins. The script therefore assumes {@code true} if the brokers list the name. The
+ * operator can override this with the variable {@code ALLOW_EVERYONE}.
  */
 final class AclScript {
 
-    /** A user of a cluster. */
+    /** The Kafka user that gets the ACLs, and the bootstrap servers of its cluster. */
     record Grantee(String servers, String principal) {}
 
     /** A resource, as options of {@code kafka-acls.sh}. */
@@ -29,7 +31,11 @@ final class AclScript {
             return new Resource("--topic " + quoted(name));
         }
 
-        /** Returns the options that list all ACLs that apply. The tool ignores {@code --cluster} if it matches patterns. */
+        /**
+         * Returns the options for listing all ACLs that apply to this resource, including wildcard and prefixed ACLs.
+         * The cluster resource is listed without {@code --resource-pattern-type match}, because the tool would then
+         * ignore {@code --cluster}.
+         */
         String filter() {
             return equals(CLUSTER) ? options : options + " --resource-pattern-type match";
         }
@@ -75,7 +81,10 @@ final class AclScript {
 
     private final List<String> lines = new ArrayList<>();
 
-    /** The cluster that the variable {@code closed} of the script is about. A store may be on a cluster of its own. */
+    /**
+     * The bootstrap servers of the cluster that the script has last checked for whether it denies access by default.
+     * The check is repeated when the servers change, because the description store may use a different cluster.
+     */
     private String checkedServers = "";
 
     void heading(String text) {
@@ -87,7 +96,10 @@ final class AclScript {
         lines.add("# " + text);
     }
 
-    /** Adds a command for each resource, since some may have an ACL already and others not. */
+    /**
+     * Adds a separate command for each resource, because the script may have to skip the resources that have no ACL
+     * yet.
+     */
     void grant(Grantee user, List<Resource> resources, String... operations) {
         if (!user.servers().equals(checkedServers)) {
             checkedServers = user.servers();
@@ -96,7 +108,7 @@ final class AclScript {
         resources.forEach(resource -> lines.addAll(command(user, resource, operations)));
     }
 
-    /** Adds a command as a comment. It must follow a {@link #grant} on the same cluster. */
+    /** Adds a command that is commented out. Call this only after a {@link #grant} on the same cluster. */
     void suggest(Grantee user, Resource resource, String operation) {
         command(user, resource, operation).forEach(this::comment);
     }

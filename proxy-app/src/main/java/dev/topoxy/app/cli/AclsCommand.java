@@ -14,7 +14,10 @@ import java.util.Map;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Options;
 
-/** Prints the ACLs that Topoxy's own clients need for a configuration, as a shell script. It connects to nothing. */
+/**
+ * The command {@code topoxy acls}: prints a shell script that grants the ACLs that Topoxy's own Kafka clients need with
+ * a given configuration. The command opens no connection.
+ */
 final class AclsCommand extends Command {
 
     private static final String PRINCIPAL = "principal";

@@ -17,12 +17,15 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Writes the part of {@code topoxy explain} that says where the time of an application's threads goes. */
+/**
+ * Writes the part of {@code topoxy explain} that shows how an application's threads spend their time: restores, current
+ * activities, and the response times of the brokers.
+ */
 final class ActivityText {
 
     private static final int MAX_LISTED = 8;
 
-    /** The threads with these activities come last. */
+    /** Threads with these activities are listed last. */
     private static final List<String> UNREMARKABLE = List.of("unknown", "idle");
 
     private ActivityText() {}

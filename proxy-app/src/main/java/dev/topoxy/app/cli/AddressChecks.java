@@ -14,19 +14,25 @@ import java.util.Optional;
 import org.apache.kafka.common.Node;
 
 /**
- * The checks of {@code topoxy doctor} for whether this machine can reach the addresses that the brokers and the proxy
+ * Checks for {@code topoxy doctor} whether this machine can reach the addresses that the brokers and the proxy
  * advertise.
  */
 record AddressChecks(ClusterConfig cluster) {
 
     private static final String BROKERS = "broker addresses";
 
-    /** Connects to each broker as Topoxy's own clients do. */
+    /**
+     * Connects to each broker with the TLS settings of Topoxy's own Kafka clients. This is the check for a viewer,
+     * which is a proxy that relays no clients.
+     */
     DoctorFinding brokersOfViewer(Collection<Node> nodes) {
         return connect(nodes, cluster.access().tls());
     }
 
-    /** Connects to each broker as a relayed connection would. */
+    /**
+     * Connects to each broker with the TLS settings of relayed connections, and checks that each broker has its own
+     * port at the proxy.
+     */
     DoctorFinding brokers(Collection<Node> nodes) {
         DoctorFinding relayed = connect(nodes, cluster.upstream().tls());
         if (relayed.isFailure()) {
@@ -75,7 +81,10 @@ record AddressChecks(ClusterConfig cluster) {
                         nodes.size() == 1 ? "the broker responds" : "all " + nodes.size() + " brokers respond"));
     }
 
-    /** Stands in for the proxy for a moment, unless it is running, and connects to its advertised address. */
+    /**
+     * Checks that the proxy's advertised address leads to its listen address. Binds the listen address for a moment,
+     * unless it is in use, and connects to the advertised address.
+     */
     DoctorFinding proxy() {
         String subject = "proxy address";
         HostPort listen = cluster.listen().address();

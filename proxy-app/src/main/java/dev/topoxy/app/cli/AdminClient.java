@@ -35,7 +35,7 @@ import org.apache.commons.cli.Options;
  */
 final class AdminClient {
 
-    /** For the help of commands that use the admin server. */
+    /** A note for the help text of commands that use the admin server. */
     static final String TOKEN_NOTE =
             "If the admin server requires a token, set it in the environment variable TOPOXY_ADMIN_TOKEN.\n";
 
@@ -76,7 +76,7 @@ final class AdminClient {
         http = builder.build();
     }
 
-    /** Returns the default URL of a proxy that was started with the same environment. */
+    /** Returns the admin URL that a proxy has by default if it was started with the same environment variables. */
     private static String defaultServer(Map<String, String> environment) throws CommandException {
         String listen = environment.getOrDefault(LISTEN_VARIABLE, "").strip();
         if (listen.isEmpty() || listen.equals("none")) {
@@ -118,7 +118,10 @@ final class AdminClient {
         return read(json(get(path)), type);
     }
 
-    /** Converts a response to a record. An older or newer proxy may lack or add fields. */
+    /**
+     * Converts a response to a record. Tolerates missing and unknown fields, because the proxy may be older or newer
+     * than this command.
+     */
     <T extends Record> T read(JsonNode response, Class<T> type) throws CommandException {
         try {
             return JsonRecords.read(response.isObject() ? response : JsonNodeFactory.instance.objectNode(), type);
@@ -157,7 +160,10 @@ final class AdminClient {
                         : detail);
     }
 
-    /** Returns the response for a path. Its status may be an error other than 401 and 403. */
+    /**
+     * Sends a GET request and returns the response, which may have an error status. Throws for status 401 and 403, for
+     * a redirect, and for an HTML page.
+     */
     HttpResponse<String> send(String path) throws CommandException {
         return send(path, Optional.empty());
     }
@@ -190,7 +196,10 @@ final class AdminClient {
         return response;
     }
 
-    /** Explains status 403 or a redirect. Without a detail, the response is that of a reverse proxy. */
+    /**
+     * Explains status 403 or a redirect. A response without the JSON field {@code detail} is assumed to come from a
+     * reverse proxy.
+     */
     private static String denial(HttpResponse<String> response) {
         String detail = json(response.body()).path("detail").asText();
         return detail.isEmpty()
@@ -268,7 +277,7 @@ final class AdminClient {
         }
     }
 
-    /** Returns a name as a segment of a path. */
+    /** URL-encodes a name for use as a path segment. */
     static String encode(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }

@@ -32,7 +32,10 @@ import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Options;
 import org.apache.kafka.common.KafkaException;
 
-/** Prints the risks and the lag of a cluster's Streams applications. It needs no proxy, and only asks the brokers. */
+/**
+ * The command {@code topoxy audit}: prints the lag of a cluster's Streams applications and their risks, such as topic
+ * settings that can lead to data loss. The command only queries the brokers, and needs no running proxy.
+ */
 final class AuditCommand extends Command {
 
     /** The exit code if an application may lose data. */
@@ -43,10 +46,10 @@ final class AuditCommand extends Command {
     private static final String IGNORE = "ignore";
     private static final String WINDOWED = "windowed";
 
-    /** A response may take the heap divided by this number. It is several times larger when it is decoded. */
+    /** Limits a broker's response to 1/16 of the heap, because a decoded response is several times larger. */
     private static final int RESPONSE_DIVISOR = 16;
 
-    /** The default of Kafka's clients. Some managed services need more than 20 seconds. */
+    /** The default request timeout of Kafka's clients. Some managed services need more than 20 seconds. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     AuditCommand() {
@@ -138,7 +141,10 @@ final class AuditCommand extends Command {
         return kinds;
     }
 
-    /** Reads the options as those of a viewer with discovery, which also has no clients and needs a login. */
+    /**
+     * Builds the cluster's configuration from the options. It uses the mode {@code viewer} with discovery enabled,
+     * because that mode also relays no clients and queries the brokers with Topoxy's own login.
+     */
     private static ClusterConfig cluster(CommandLine options, Map<String, String> environment) throws CommandException {
         Map<CommandLineSetting, String> settings = new RunOptions(options).settings();
         if (settings.isEmpty()) {
@@ -147,7 +153,8 @@ final class AuditCommand extends Command {
         }
         settings.put(CommandLineSetting.MODE, JsonRecords.word(Mode.VIEWER));
         settings.put(CommandLineSetting.DISCOVER, "true");
-        // It is never opened. Without it, the environment of a proxy could make the configuration invalid.
+        // This port is never opened. It is set so that the environment variable for the admin address, which may be
+        // meant for a proxy, cannot make the configuration invalid.
         settings.put(CommandLineSetting.ADMIN_LISTEN, "127.0.0.1:9190");
         try {
             return new ConfigLoader(RunOptions.home(), environment, true)
@@ -173,7 +180,10 @@ final class AuditCommand extends Command {
         }
     }
 
-    /** Kafka's clients do not tell which step of a connection fails. The messages of a login may contain secrets. */
+    /**
+     * Explains a failure by running the checks of {@code topoxy doctor}, because Kafka's clients do not tell which step
+     * of a connection has failed. The exception's message is not shown, because login errors may contain secrets.
+     */
     private static String explain(ClusterConfig cluster, Exception failure) {
         try {
             return new Doctor(cluster, Mode.VIEWER)

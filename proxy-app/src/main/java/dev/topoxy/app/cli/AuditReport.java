@@ -24,14 +24,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of {@code topoxy audit}, and its JSON.
+ * The result of {@code topoxy audit}. With {@code --format json}, this record is printed as it is.
  *
  * @param losesData whether any application has a risk of losing data
- * @param complete false if a right or an answer of the brokers was missing, or if a doubt about data remains
- * @param gaps why applications or their topics may be missing, each with its fix
- * @param ignored the kinds of risks that the user has accepted
- * @param windowed the changelogs that the user knows to be those of window stores
- * @param applications worst first
+ * @param complete false if Topoxy lacked a permission, the brokers did not answer a query, or a risk of losing data
+ *     could not be ruled out
+ * @param gaps why applications or their topics may be missing from the report, each reason with its fix
+ * @param ignored the kinds of risks that the user has accepted with {@code --ignore}
+ * @param windowed the changelog topics that the user has declared with {@code --windowed} to belong to window or
+ *     session stores
+ * @param applications the applications, those with the worst risk first
  */
 record AuditReport(
         Instant time,
@@ -55,11 +57,12 @@ record AuditReport(
     /**
      * One application.
      *
-     * @param instances 0 if it has stopped
-     * @param lag the records that wait; absent if that is unknown in any partition
-     * @param whyLagUnknown present if the lag is absent
-     * @param complete false if a right or an answer of the brokers was missing, or if a doubt about data remains
-     * @param inDoubt the kinds of risks that make it incomplete
+     * @param instances the number of instances; 0 if the application has stopped
+     * @param lag the number of unprocessed records; null if the lag of any partition is unknown
+     * @param whyLagUnknown why {@code lag} is null
+     * @param complete false if Topoxy lacked a permission, the brokers did not answer a query, or a risk of losing data
+     *     could not be ruled out
+     * @param inDoubt the kinds of risks that the audit could not rule out, and that make {@code complete} false
      */
     record Entry(
             String application,
@@ -118,7 +121,7 @@ record AuditReport(
     /**
      * Returns the report.
      *
-     * @param connecting gives a shell command the address and the login of the audit
+     * @param connecting adds the audit's bootstrap servers and client properties file to a suggested shell command
      */
     static AuditReport of(
             ClusterAudit audit,
@@ -142,7 +145,11 @@ record AuditReport(
                 entries);
     }
 
-    /** Removes the doubt whether some changelogs may delete records. The risks that were found in them stay. */
+    /**
+     * Applies {@code --windowed}. The audit cannot always tell whether a changelog belongs to a window store, whose
+     * records are meant to expire. This method removes the declared changelogs from the list of unchecked risks. Risks
+     * that the audit did find in them stay in the report.
+     */
     private static RiskReport confirming(Set<String> windowed, RiskReport report) {
         List<UncheckedRisks> open = new ArrayList<>();
         for (UncheckedRisks each : report.notChecked()) {
@@ -164,7 +171,10 @@ record AuditReport(
                 && CHANGELOG_KINDS.containsAll(doubt.kinds());
     }
 
-    /** Returns the value of {@code --windowed} that confirms all changelogs that are in doubt, if there are any. */
+    /**
+     * Returns a value for {@code --windowed} that also lists all changelogs whose kind of state store is unknown.
+     * Returns empty if there are no such changelogs.
+     */
     Optional<String> toConfirm() {
         List<String> inDoubt = applications.stream()
                 .flatMap(each -> each.notChecked.stream())
@@ -195,7 +205,10 @@ record AuditReport(
                 .sum();
     }
 
-    /** Returns the value of {@code --ignore} that accepts all other kinds of risks that are in doubt, if there are any. */
+    /**
+     * Returns a value for {@code --ignore} that also lists the kinds of risks that the audit could not rule out, except
+     * for the cases that {@code --windowed} resolves. Returns empty if there are no such kinds.
+     */
     Optional<String> toIgnore() {
         List<String> inDoubt = applications.stream()
                 .flatMap(each -> each.notChecked.stream()
@@ -206,7 +219,10 @@ record AuditReport(
         return extended(ignored, inDoubt);
     }
 
-    /** Returns the verdict as one clause, which also says how much the audit has seen. */
+    /**
+     * Returns the overall result as one clause, such as "2 of 5 applications may lose data". If the audit is
+     * incomplete, the clause also says how many applications were fully checked.
+     */
     String verdict() {
         long atRisk = applications.stream().filter(Entry::mayLoseData).count();
         String all = HumanReadable.plural(applications.size(), "application");

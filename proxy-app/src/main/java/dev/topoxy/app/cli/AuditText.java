@@ -78,7 +78,7 @@ final class AuditText {
         }
     }
 
-    /** Gives each reason once, because most of them hold for all applications. */
+    /** Lists what was not checked, grouped by reason, because most reasons apply to all applications. */
     private void notChecked() {
         Map<String, Omission> byReason = new LinkedHashMap<>();
         for (Entry each : report.applications()) {

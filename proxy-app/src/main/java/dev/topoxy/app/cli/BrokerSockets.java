@@ -26,14 +26,14 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Sends the requests that a broker answers before a login, ApiVersions and SaslHandshake, over blocking sockets. For
- * {@code topoxy ping} and {@code topoxy doctor}.
+ * Sends the requests that a broker answers before a login, ApiVersions and SaslHandshake, over blocking sockets. Used
+ * by {@code topoxy ping} and {@code topoxy doctor}.
  */
 final class BrokerSockets {
     private static final short API_VERSIONS_VERSION = 3;
     private static final short HANDSHAKE_VERSION = 1;
 
-    /** A broker's response has about 1 KiB. */
+    /** A generous limit: a broker's response has about 1 KiB. */
     private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
     private BrokerSockets() {}
@@ -59,7 +59,7 @@ final class BrokerSockets {
         }
     }
 
-    /** Sends a request, and returns the response without its size. */
+    /** Sends a request, and returns the response without its size prefix. */
     static byte[] exchange(Socket socket, byte[] request) throws IOException {
         socket.getOutputStream().write(request);
         DataInputStream in = new DataInputStream(socket.getInputStream());
@@ -88,7 +88,10 @@ final class BrokerSockets {
         return versions;
     }
 
-    /** Proposes a mechanism that does not exist. A broker that requires a login responds with those that it has. */
+    /**
+     * Returns the broker's SASL mechanisms. Sends a handshake for a mechanism that does not exist, to which a broker
+     * that requires a login responds with its enabled mechanisms.
+     */
     static List<String> askForMechanisms(Socket socket, String client) throws IOException {
         byte[] response =
                 exchange(socket, frame(new SaslHandshakeRequestData().setMechanism("NONE"), HANDSHAKE_VERSION, client));

@@ -46,7 +46,7 @@ final class CheckReport {
     /**
      * Returns the result as JSON.
      *
-     * @param check empty if there is no running version
+     * @param check the comparison with the running version; empty if there is no running version
      */
     static String json(String group, boolean passed, Optional<TopologyCheck> check) {
         ObjectNode json = MAPPER.createObjectNode().put("group", group).put("passed", passed);

@@ -13,10 +13,13 @@ import java.util.Optional;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Options;
 
-/** Compares the topology of a new version with the running one, so that a build fails before a deployment does. */
+/**
+ * The command {@code topoxy check-topology}: compares the topology of a new application version with the running
+ * topology. A build can thus detect a change that would lose state before the version is deployed.
+ */
 final class CheckTopologyCommand extends Command {
 
-    /** Not 3, because Java uses that when it runs out of heap memory. */
+    /** The exit code if the topology fails the check. The JVM already exits with 3 when it runs out of heap memory. */
     private static final int REJECTED = 4;
 
     private static final String TOPOLOGY = "topology";

@@ -8,7 +8,10 @@ import java.util.Optional;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Options;
 
-/** A command such as {@code topoxy health}: it queries a running proxy or broker, prints the result and exits. */
+/**
+ * A subcommand of {@code topoxy}, such as {@code topoxy health}, that prints a result and exits. Most commands query a
+ * running proxy or the brokers.
+ */
 public abstract class Command {
     private final String name;
     private final String summary;
@@ -102,7 +105,9 @@ public abstract class Command {
         return value;
     }
 
-    /** Returns whether the command is about one group, which is an argument or the value of {@code --group}. */
+    /**
+     * Returns whether the command takes a group id, either as a positional argument or as the value of {@code --group}.
+     */
     final boolean takesGroup() {
         return options().hasLongOption(CommandArguments.GROUP);
     }

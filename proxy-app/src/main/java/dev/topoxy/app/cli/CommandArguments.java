@@ -13,13 +13,16 @@ import org.apache.commons.cli.Options;
 import org.apache.commons.cli.ParseException;
 import org.apache.commons.cli.UnrecognizedOptionException;
 
-/** Parses and explains the options of all commands. */
+/** Defines and parses command-line options, and formats their help text, for all commands. */
 final class CommandArguments {
     private static final int HELP_COLUMN = 36;
 
     static final String GROUP = "group";
 
-    /** A command that lacks the first option takes it for the second, so that habits from other tools work. */
+    /**
+     * Alternative option names, so that habits from other tools work. If a command has no option with the name of a
+     * key, it accepts that name for the option in the value.
+     */
     private static final Map<String, String> ALIASES = Map.of(
             "bootstrap-server", "bootstrap-servers", "bootstrap-servers", "bootstrap-server", GROUP, "applications");
 
@@ -47,12 +50,15 @@ final class CommandArguments {
         return Option.builder(letter).longOpt(name).desc(help).get();
     }
 
-    /** Returns the option that names an application. A command that has it also takes the name as an argument. */
+    /**
+     * Returns the option that names an application. A command with this option also accepts the name as a positional
+     * argument.
+     */
     static Option group() {
         return value(GROUP, "GROUP", "The application.id. You can also pass it as an argument.");
     }
 
-    /** Returns the value of an option that the command cannot do without. */
+    /** Returns the value of a required option, or throws a usage error if it is missing. */
     static String required(CommandLine parsed, String option) throws CommandException {
         String value = parsed.getOptionValue(option, "");
         if (value.isEmpty()) {
@@ -68,7 +74,10 @@ final class CommandArguments {
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
-    /** Parses the arguments. All of them must be options, except for a group, and none may be repeated. */
+    /**
+     * Parses the arguments. The only positional argument allowed is a group id. An option with a value must not be
+     * repeated.
+     */
     static CommandLine parse(Options options, List<String> arguments) throws CommandException {
         Map<String, String> aliases = aliases(options);
         CommandLine parsed = parseOptions(options, withoutAliases(arguments, aliases));

@@ -24,8 +24,8 @@ import org.apache.kafka.common.message.ApiVersionsResponseData;
 
 /**
  * The check of {@code topoxy doctor} that connects to one broker and sends ApiVersions, without a login. It uses a
- * socket directly, because Kafka's clients would retry until their timeout, and not tell whether DNS, TCP or TLS has
- * failed.
+ * socket directly, because Kafka's clients would retry until their timeout, and would not tell whether DNS, TCP or TLS
+ * has failed.
  *
  * @param versions the broker's response, if there is one
  */
@@ -54,7 +54,7 @@ record ConnectionCheck(DoctorFinding finding, Optional<ApiVersionsResponseData> 
         }
     }
 
-    /** Returns the SASL mechanisms of a broker. The list is empty if it needs no login, or does not say. */
+    /** Returns the SASL mechanisms of a broker. The list is empty if the broker needs no login, or does not answer. */
     static List<String> mechanisms(HostPort broker, Optional<BrokerTlsSettings> tls) {
         try (Socket socket = connect(broker, tls)) {
             return BrokerSockets.askForMechanisms(socket, "topoxy-doctor");

@@ -26,9 +26,9 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnsupportedSaslMechanismException;
 
 /**
- * Runs the checks of {@code topoxy doctor} against one cluster, without changing it: connection, broker features,
- * login, addresses, rights and Topoxy's topics. If the connection or the login fails, the checks that depend on it are
- * skipped.
+ * Runs the checks of {@code topoxy doctor} against one cluster: connection, broker features, login, addresses, ACLs and
+ * Topoxy's topics. The checks change nothing in the cluster. If the connection or the login fails, the checks that need
+ * it are skipped.
  */
 final class Doctor {
 
@@ -129,7 +129,10 @@ final class Doctor {
         }
     }
 
-    /** Quotes no message, because those of login modules and identity providers may contain secrets. */
+    /**
+     * Explains a failed login. Never quotes the exception's message, because messages of login modules and identity
+     * providers may contain secrets.
+     */
     private DoctorFinding loginFailure(Throwable failure, HostPort server) {
         String mechanism = access.login().map(ClientLogin::mechanism).orElse("");
         if (failure instanceof UnsupportedSaslMechanismException) {
@@ -167,7 +170,10 @@ final class Doctor {
                 "check the sasl.* settings and the source of tokens or tickets; TOPOXY_LOG_LEVEL=INFO shows more");
     }
 
-    /** Checks the {@code kafka} store, with its defaults if another store is configured. */
+    /**
+     * Checks the topics of the {@code kafka} description store. If a different description store is configured, checks
+     * whether the {@code kafka} store would work with its default settings.
+     */
     private void examineStore() throws InterruptedException {
         Map<String, String> config = cluster.kafkaStore().orElse(Map.of());
         for (TopicCheck topic : TopicCheck.of(config, access, !isGateway)) {

@@ -12,7 +12,7 @@ import org.apache.commons.cli.Options;
 
 /**
  * The command {@code topoxy doctor}: prints which features of Topoxy will work with a cluster, and how to fix the
- * others. It takes the same configuration options as the proxy.
+ * features that will not. It takes the same configuration options as the proxy.
  */
 final class DoctorCommand extends Command {
 

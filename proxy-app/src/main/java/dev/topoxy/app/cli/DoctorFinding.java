@@ -5,8 +5,8 @@ import java.util.Locale;
 /**
  * The result of one check of {@code topoxy doctor}: yes, no or unknown, with an explanation and a fix.
  *
- * @param fix what to do; empty if nothing
- * @param isRequired whether the configuration depends on it
+ * @param fix what the user should do; empty if there is nothing to do
+ * @param isRequired whether the configuration needs the checked feature, so that the answer "no" makes the command fail
  */
 record DoctorFinding(String subject, Answer answer, String text, String fix, boolean isRequired) {
 
@@ -36,7 +36,7 @@ record DoctorFinding(String subject, Answer answer, String text, String fix, boo
         return answer == Answer.NO && isRequired;
     }
 
-    /** Returns the lines to print. Text from brokers cannot control the terminal. */
+    /** Returns the lines to print. Control characters are replaced, because the text may come from brokers. */
     String lines() {
         String line = "%-7s  %-16s  %s".formatted(answer.name().toLowerCase(Locale.ROOT), subject, oneLine(text));
         return line + "\n" + (fix.isEmpty() ? "" : " ".repeat(27) + "Fix: " + oneLine(fix) + "\n");

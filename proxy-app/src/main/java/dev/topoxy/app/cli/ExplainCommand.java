@@ -68,7 +68,7 @@ final class ExplainCommand extends Command {
                     : Explanation.withoutMonitoring(cluster, client.read(details.get(), ApplicationDetails.class));
         }
         if (timeline.isEmpty()) {
-            // Fails with a better message if it is the cluster that is unknown.
+            // If the cluster is unknown too, this request throws an error that says so.
             JsonNode list = AdminClient.json(client.get(applications + "?limit=1"));
             String hint = list.path("monitoringOff").asBoolean()
                     ? "monitor.applications is false, so it only knows those that 'topoxy groups' lists"

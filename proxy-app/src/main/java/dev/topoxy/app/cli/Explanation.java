@@ -53,9 +53,9 @@ final class Explanation {
     }
 
     /**
-     * Returns the text, with names made printable.
+     * Returns the text, with control characters in names replaced.
      *
-     * @param details empty if the proxy only has the timeline
+     * @param details the application's current state; empty if the proxy only has its timeline
      */
     static String of(String cluster, Optional<ApplicationDetails> details, TimelineReport timeline) {
         Explanation text = new Explanation(timeline);
@@ -85,7 +85,9 @@ final class Explanation {
         return text.lines.toString();
     }
 
-    /** Returns what the coordinator alone knows about an application. */
+    /**
+     * Returns the text for a proxy whose monitoring is off, which only knows an application's topology and deployment.
+     */
     static String withoutMonitoring(String cluster, ApplicationDetails details) {
         ApplicationSummary summary = details.summary();
         PlainText lines = new PlainText();
@@ -115,7 +117,7 @@ final class Explanation {
             lines.add((problem.equals(problems.get(0)) ? "Problem: " : problem.effect() ? "Effect: " : "Also: ")
                     + problem.title());
             if (problem.effect()) {
-                // Its advice would lead away from the cause.
+                // This problem only results from another one. Its advice would distract from the cause.
                 continue;
             }
             lines.paragraph(
@@ -132,7 +134,10 @@ final class Explanation {
         }
     }
 
-    /** Writes one block without indentation, because a file may have the key only once, and only at its top level. */
+    /**
+     * Writes the configuration entries that declare the problems and risks normal. They are merged into one unindented
+     * YAML block, because the key {@code normal} may appear only once, at the top level of the file.
+     */
     private void ifIntended(ApplicationSummary application) {
         List<String> blocks = Stream.concat(
                         application.problems().stream().map(Finding::ifIntended),
@@ -189,7 +194,7 @@ final class Explanation {
         }
     }
 
-    /** Lists the members that do not run. */
+    /** Lists the members whose state is not "running". */
     private void members(List<MemberDetails> members) {
         List<MemberDetails> unusual = members.stream()
                 .filter(member -> !member.unusualState().isEmpty())
@@ -246,7 +251,10 @@ final class Explanation {
         }
     }
 
-    /** Lists the partitions that are not current, and then those with the most lag. */
+    /**
+     * Lists a topic's partitions that need attention: first those whose state is not "current", then those with the
+     * most lag.
+     */
     private void partitions(TopicState topic, ApplicationDetails details) {
         topic.partitions().stream()
                 .filter(partition ->
@@ -266,7 +274,7 @@ final class Explanation {
                             INDENT.repeat(3),
                             Objects.toString(partition.condition().whyUnknown(), ""));
                 });
-        // The reason for an unknown lag stands above, for all partitions.
+        // The reason for an unknown lag has been printed above, once for all partitions.
         topic.unknownPartitions().stream()
                 .filter(partition -> partition.condition().needsMention())
                 .sorted(Comparator.comparing(
@@ -298,7 +306,7 @@ final class Explanation {
                 + (millis == null || millis == 0 ? "" : ", " + HumanReadable.duration(Duration.ofMillis(millis)));
     }
 
-    /** Lists the tasks whose stream time is not current first. */
+    /** Lists the stream time of tasks. Tasks whose state is not "current" come first. */
     private void streamTimes(ApplicationDetails details) {
         List<TaskStreamTime> tasks = details.streamTimes();
         if (tasks.isEmpty()) {

@@ -21,7 +21,7 @@ record FeatureChecks(ClusterConfig cluster, ApiVersionsResponseData broker) {
     private static final String METADATA_VERSION = "metadata.version";
     private static final int METADATA_LEVEL_4_2 = 28;
 
-    /** Releases by their first level of {@code metadata.version}. */
+    /** Kafka releases, keyed by the first {@code metadata.version} level that each release has introduced. */
     private static final NavigableMap<Integer, String> RELEASES = new TreeMap<>(
             Map.of(1, "3", 22, "4.0", 26, "4.1", METADATA_LEVEL_4_2, "4.2", 30, "4.3", 31, "4.4 or newer"));
 

@@ -18,8 +18,8 @@ final class GroupDocumentCommand extends Command {
     private final List<Option> parameters;
 
     /**
-     * @param document the name of the document in the API
-     * @param parameters options that the API accepts as parameters
+     * @param document the last segment of the API path, without a file extension: {@code topology} or {@code diff}
+     * @param parameters options that are passed on to the API as query parameters
      */
     private GroupDocumentCommand(
             String name, String summary, String document, List<String> formats, Option... parameters) {

@@ -10,12 +10,15 @@ import java.util.Map;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Options;
 
-/** Lists the Streams groups of a cluster. */
+/**
+ * The command {@code topoxy groups}: lists the Streams groups of a cluster, with the state of their topology
+ * descriptions.
+ */
 final class GroupsCommand extends Command {
 
     private static final List<String> FORMATS = List.of("text", "json");
 
-    /** A longer name only shifts its own line. */
+    /** The maximum width of the name column. A longer name shifts the other columns in its own line only. */
     private static final int MAX_ALIGNED_NAME = 60;
 
     GroupsCommand() {

@@ -8,7 +8,10 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Options;
 
-/** Checks the health of a running proxy, for containers that have neither a shell nor curl. */
+/**
+ * The command {@code topoxy health}: calls a health endpoint of a running proxy. It serves as a probe in containers
+ * that have neither a shell nor curl.
+ */
 final class HealthCommand extends Command {
     private static final String PROBE = "probe";
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);

@@ -18,7 +18,10 @@ public final class Help {
             "completion", "Print a script for tab completion in bash or zsh.",
             "help", "Print the help of a command."));
 
-    /** Two swapped letters count as two. */
+    /**
+     * The largest edit distance at which a command is suggested for a misspelled name. Two swapped letters count as two
+     * edits.
+     */
     private static final int MAX_TYPOS = 2;
 
     private static final String RUN_USAGE =
@@ -55,7 +58,9 @@ public final class Help {
         };
     }
 
-    /** Returns the error for a name that is no command. It suggests a similar one. */
+    /**
+     * Returns the error for an unknown command. The message suggests a command with a similar name, if there is one.
+     */
     public static CommandException unknownCommand(String name) {
         return CommandException.usage("unknown command '" + name + "'"
                 + Suggestion.closest(name, List.copyOf(summaries().keySet()), MAX_TYPOS)

@@ -24,8 +24,8 @@ import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Sends an ApiVersions request, which needs no login. A proxy forwards it to a broker, so a response proves that the
- * whole path works.
+ * The command {@code topoxy ping}: sends an ApiVersions request, which needs no login, to a proxy or a broker. A proxy
+ * forwards the request to a broker, so a response proves that the whole path works.
  */
 final class PingCommand extends Command {
 
@@ -98,7 +98,11 @@ final class PingCommand extends Command {
         }
     }
 
-    /** With TLS 1.3, a server rejects a missing client certificate only after the client has finished the handshake. */
+    /**
+     * Suggests the TLS option that may be missing if the server has closed the connection. With TLS 1.3, a missing
+     * client certificate also looks like this, because the server only rejects it after the client has finished the
+     * handshake.
+     */
     private static String hint(CommandLine options) {
         if (!options.hasOption("tls")) {
             return "set --tls if it expects TLS, and ";

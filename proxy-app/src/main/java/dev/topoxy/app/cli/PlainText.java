@@ -26,14 +26,17 @@ final class PlainText {
         lines.add(line);
     }
 
-    /** Adds a text in lines of limited width, unless it is empty. */
+    /** Adds a text, wrapped at the line width. Does nothing for an empty text. */
     void paragraph(String indent, String text) {
         if (!text.isEmpty()) {
             Terminal.wrapped(indent, text, WIDTH).forEach(this::addWithoutPrompt);
         }
     }
 
-    /** Adds any line. Only commands may start with a prompt, and a text may come from a store that others can write to. */
+    /**
+     * Adds a line of untrusted text, and escapes a leading {@code $}. Only suggested shell commands may start with that
+     * prompt, and the text may come from Kafka topics that others can write to.
+     */
     void addWithoutPrompt(String line) {
         lines.add(PROMPT.matcher(line.replace('\n', ' ')).replaceFirst("$1\\\\\\$"));
     }
@@ -49,7 +52,7 @@ final class PlainText {
     }
 
     /**
-     * Adds why some kinds of risks were not checked.
+     * Adds the reason why some kinds of risks were not checked.
      *
      * @param places the topics or applications that this concerns; may be empty
      */

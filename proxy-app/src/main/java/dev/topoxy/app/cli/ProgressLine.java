@@ -2,7 +2,10 @@ package dev.topoxy.app.cli;
 
 import java.io.PrintWriter;
 
-/** Tells the user what a slow command is doing. A terminal shows only the latest step, and a log shows them all. */
+/**
+ * Tells the user what a slow command is doing. On a terminal, each step overwrites the previous one. If standard error
+ * is redirected, each step gets its own line.
+ */
 final class ProgressLine implements AutoCloseable {
 
     private static final String ERASE = "\r\033[K";

@@ -9,8 +9,8 @@ import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Options;
 
 /**
- * The command {@code topoxy publish-topology}: uploads the output of {@code Topology#describe()} to a proxy, for an
- * application whose clients cannot push their topology description.
+ * The command {@code topoxy publish-topology}: uploads the output of {@code Topology#describe()} to a proxy. It is for
+ * applications whose clients cannot send their topology description themselves (KIP-1331).
  */
 final class PublishTopologyCommand extends Command {
 

@@ -11,8 +11,8 @@ import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.common.errors.AuthorizationException;
 
 /**
- * The check of {@code topoxy doctor} for whether Topoxy's Kafka user may list groups and topics, and read committed
- * offsets. Topoxy needs these rights to query lag and to discover applications.
+ * Checks for {@code topoxy doctor} whether Topoxy's Kafka user may list groups and topics, and read committed offsets.
+ * Topoxy needs these rights to query lag and to discover applications.
  */
 record QueryRightsCheck(ClusterConfig cluster, Admin admin) {
 
@@ -20,7 +20,7 @@ record QueryRightsCheck(ClusterConfig cluster, Admin admin) {
     private static final String FIX =
             "grant Topoxy's user Describe on the groups of your applications, and on their topics";
 
-    /** Brokers log each request that they deny. */
+    /** The most groups whose offsets are requested. The number is limited because brokers log each denial. */
     private static final int MAX_GROUPS = 500;
 
     DoctorFinding finding() throws InterruptedException {
@@ -34,7 +34,11 @@ record QueryRightsCheck(ClusterConfig cluster, Admin admin) {
         return finding.requiredIf(cluster.discover());
     }
 
-    /** Brokers only list what the user may describe, except that the right to describe the cluster lists all groups. */
+    /**
+     * Infers the user's rights from the groups and topics that the brokers list, because brokers only list what the
+     * user may describe. However, a user who may describe the cluster sees all groups, so the groups' offsets are
+     * requested too.
+     */
     private DoctorFinding rights() throws InterruptedException {
         try {
             Collection<GroupListing> groups = admin.listGroups().all().get();
@@ -65,7 +69,10 @@ record QueryRightsCheck(ClusterConfig cluster, Admin admin) {
         }
     }
 
-    /** Asks for the offsets of no partition. The groups must exist, or the brokers may create their offsets topic. */
+    /**
+     * Counts the groups whose offsets the user may not read, by requesting the offsets of an empty list of partitions.
+     * Pass only existing groups, or the request may make the brokers create {@code __consumer_offsets}.
+     */
     private int countDenied(List<String> groups) throws ExecutionException, InterruptedException {
         var noPartitions = new ListConsumerGroupOffsetsSpec().topicPartitions(List.of());
         var result = admin.listConsumerGroupOffsets(

@@ -13,7 +13,10 @@ import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Option;
 import org.apache.commons.cli.Options;
 
-/** The options that run the proxy or check its configuration. */
+/**
+ * The command-line options of {@code topoxy run} and {@code topoxy check}, which start the proxy or check its
+ * configuration.
+ */
 public final class RunOptions {
     private static final String CONFIG = "config";
     private static final String CHECK = "check";
@@ -44,7 +47,8 @@ public final class RunOptions {
     public static RunOptions parse(String... arguments) throws CommandException {
         CommandLine parsed = CommandArguments.parse(ALL, List.of(arguments));
         if (parsed.hasOption(PROFILE)) {
-            // The start script has removed it.
+            // The start script consumes --profile, so the option only arrives here if Java was started without that
+            // script.
             throw CommandException.usage(
                     "--profile selects JVM options, but the JVM is already running. In a container, set"
                             + " JDK_JAVA_OPTIONS=@lib/options/sidecar for a sidecar");
@@ -114,7 +118,9 @@ public final class RunOptions {
         return loader.fromOptions(settings);
     }
 
-    /** Returns whether {@link #load} reads a file or its content in the environment, instead of options. */
+    /**
+     * Returns whether {@link #load} reads YAML, from a file or from an environment variable, instead of the options.
+     */
     boolean hasFile(Map<String, String> environment) {
         return configFile().isPresent()
                 || (settings().isEmpty()

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The terminal of this process. Shows full screens and reads single keys. Its settings are restored when it is closed,
- * and when the process is interrupted.
+ * The terminal of this process. Shows full screens and reads single keys. The terminal's settings are restored when
+ * this object is closed, or when the process is interrupted.
  */
 final class Terminal implements AutoCloseable {
 
@@ -47,7 +47,7 @@ final class Terminal implements AutoCloseable {
         this.out = new FileOutputStream(DEVICE);
     }
 
-    /** Returns the terminal, or empty if the output goes elsewhere. */
+    /** Returns the terminal, or empty if standard output is not a terminal. */
     static Optional<Terminal> open() {
         try {
             if (!isTerminal(STANDARD_OUTPUT)) {
@@ -91,7 +91,7 @@ final class Terminal implements AutoCloseable {
         return printable.toString();
     }
 
-    /** Returns an indented text in lines of at most the given width, unless a word is longer. */
+    /** Wraps and indents a text. A line only exceeds the given width if a single word is too long. */
     static List<String> wrapped(String indent, String text, int width) {
         List<String> lines = new ArrayList<>();
         StringBuilder line = new StringBuilder();
@@ -138,7 +138,7 @@ final class Terminal implements AutoCloseable {
     /**
      * Replaces the content of the screen.
      *
-     * @param lines lines of printable text that fit
+     * @param lines lines without control characters that fit on the screen
      * @param selected index of the line to highlight, or -1
      */
     void show(List<String> lines, int selected) throws IOException {

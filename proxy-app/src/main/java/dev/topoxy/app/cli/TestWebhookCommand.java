@@ -14,7 +14,10 @@ import java.util.Map;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Options;
 
-/** Sends a message to each webhook of a configuration. It needs neither a running proxy nor brokers. */
+/**
+ * The command {@code topoxy test-webhook}: sends a test message to each configured webhook. The command needs neither a
+ * running proxy nor brokers.
+ */
 final class TestWebhookCommand extends Command {
 
     TestWebhookCommand() {

@@ -9,7 +9,7 @@ import javax.net.ssl.SSLContext;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Options;
 
-/** The options for TLS: a CA to trust, and a client certificate. */
+/** The command-line options {@code --ca} and {@code --cert}: the CA certificates to trust, and a client certificate. */
 final class TlsOptions {
     private static final String CA = "ca";
     private static final String CERT = "cert";
@@ -22,7 +22,9 @@ final class TlsOptions {
                 .addOption(CommandArguments.value(CERT, "FILE", "PEM file with a client certificate and its key."));
     }
 
-    /** Returns the TLS context for the options. If none is set, returns empty, which selects Java's default. */
+    /**
+     * Returns the TLS context for the options. Returns empty if neither option is set, so that Java's default applies.
+     */
     static Optional<SSLContext> context(CommandLine options) throws CommandException {
         if (!options.hasOption(CA) && !options.hasOption(CERT)) {
             return Optional.empty();

@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Options;
 
-/** Shows the applications of a cluster and their problems, most urgent first. Refreshes them until the user quits. */
+/**
+ * The command {@code topoxy top}: shows the applications of a cluster and their problems, most urgent first. Refreshes
+ * the screen until the user quits.
+ */
 final class TopCommand extends Command {
 
     private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -136,7 +139,10 @@ final class TopCommand extends Command {
             }
         }
 
-        /** Shows the details of the highlighted application, which may have changed with the list. */
+        /**
+         * Opens the details of the highlighted application. If the selected application has left the list, the first
+         * row is highlighted instead.
+         */
         private void open() {
             select(index());
             opened = !selected.isEmpty();

@@ -17,7 +17,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Writes responses of the API as lines of text for {@code topoxy top}. Names of clients are made printable. */
+/**
+ * Writes responses of the API as lines of text for {@code topoxy top}. Control characters are replaced, because Kafka
+ * clients choose the names in these responses.
+ */
 final class TopScreen {
 
     /** Number of lines before the first application. */
@@ -25,10 +28,13 @@ final class TopScreen {
 
     private static final int MIN_NAME_WIDTH = 20;
 
-    /** Long names leave this much of a line for the other columns. */
+    /** The characters of a line that are reserved for the other columns, however long the names are. */
     private static final int RESERVED_WIDTH = 60;
 
-    /** Width of the column for the state of descriptions, which a narrow terminal only gets without monitoring. */
+    /**
+     * Width of the column with the state of topology descriptions. A narrow terminal only shows this column if
+     * monitoring is off.
+     */
     private static final int STATE_WIDTH = 15;
 
     private static final String ROW = "%s %s %7s %7s %7s  %7$s";
@@ -149,7 +155,7 @@ final class TopScreen {
         return (estimates(application).contains(field) ? "~" : "") + count(number);
     }
 
-    /** The field is absent from responses without estimates. */
+    /** Returns the names of the fields whose values are estimates. A response omits this list if it is empty. */
     private static List<String> estimates(ApplicationSummary application) {
         return Objects.requireNonNullElse(application.estimates(), List.of());
     }
@@ -240,8 +246,9 @@ final class TopScreen {
     }
 
     /**
-     * Returns an indented shell command. If it is too long for a line, each option continues it on the next. A command
-     * is never cut off, because without a closing quote the shell would run the names in it.
+     * Returns an indented shell command. If the command is too long for one line, each option goes on a continuation
+     * line. If it still does not fit, a hint replaces it. A command is never cut off: without its closing quote, the
+     * shell could execute a name that a client has chosen.
      */
     private static List<String> continued(String command, int width) {
         String indented = "  " + command;

@@ -16,8 +16,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The topologies with which {@code topoxy check-topology} compares a new version of an application: the running one and
- * its predecessors, from a proxy or from a file.
+ * The topologies with which {@code topoxy check-topology} compares a new version of an application. A proxy provides
+ * the running topology and the earlier versions. A file only provides the running topology.
  *
  * @param earlier the versions that have run before the running one
  * @param allowed the group's {@code topology.changes}; empty for a file, and for a proxy that is too old to report it
@@ -28,7 +28,7 @@ record TopologyBaseline(TopologyFile running, List<TopologyFile> earlier, Option
         return new TopologyBaseline(file, List.of(), Optional.empty());
     }
 
-    /** Asks a proxy. Returns empty if it does not know the group. */
+    /** Fetches the group's topologies from a proxy. Returns empty if the proxy does not know the group. */
     static Optional<TopologyBaseline> fetch(AdminClient client, String group) throws CommandException {
         String cluster = client.cluster();
         String path = "clusters/" + AdminClient.encode(cluster) + "/groups/" + AdminClient.encode(group);
@@ -48,7 +48,7 @@ record TopologyBaseline(TopologyFile running, List<TopologyFile> earlier, Option
                 client.get(path + "/history", GroupHistory.class).versions().size();
         List<TopologyFile> earlier = new ArrayList<>();
         for (int number = 1; number < versions; number++) {
-            // The first release does not know versions by their numbers, and has no rollbacks.
+            // The first release of Topoxy cannot look up versions by number, and does not support rollbacks.
             Optional<String> version = client.find(path + "/topology?version=" + number);
             if (version.isPresent()) {
                 earlier.add(topology(version.get()));
@@ -86,7 +86,10 @@ record TopologyBaseline(TopologyFile running, List<TopologyFile> earlier, Option
         throw CommandException.usage("--cluster " + cluster + " is not a cluster of this proxy");
     }
 
-    /** Fails if the token hides the group, which would then pass as a new one. Older proxies hide nothing. */
+    /**
+     * Fails if the caller's token may not view the group. The group would otherwise be mistaken for a new one, and pass
+     * the check. Older proxies have no endpoint for the caller, and hide no groups.
+     */
     private static void requireVisible(AdminClient client, String group) throws CommandException {
         Optional<String> response = client.find("caller");
         if (response.isEmpty()) {

@@ -26,8 +26,9 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
  * The result of {@code topoxy check-topology}: how a new topology differs from the running one, and whether a
  * deployment would be accepted.
  *
- * @param diff the changes, with the consequences of the verdict and what has to be done before a deployment
- * @param forecast empty if the group's {@code topology.changes} is unknown or the version cannot join
+ * @param diff the changes with their consequences, including what the user has to do before a deployment
+ * @param forecast whether a deployment would be accepted; empty if the group's {@code topology.changes} is unknown, or
+ *     if the new version's clients would stop before they join
  */
 record TopologyCheck(TopologyDiff diff, boolean isRollback, Optional<Forecast> forecast) {
 
@@ -36,7 +37,9 @@ record TopologyCheck(TopologyDiff diff, boolean isRollback, Optional<Forecast> f
             "A source subscribes to a pattern",
             "Kafka Streams 4.4 does not support that with group.protocol=streams. List the topics instead.");
 
-    /** Whether a version would be let into its group, with the group's {@code topology.changes}. */
+    /**
+     * Whether the new version would be allowed to join its group, given the group's value of {@code topology.changes}.
+     */
     record Forecast(TopologyChanges allowed, boolean isAccepted) {}
 
     static TopologyCheck of(String group, TopologyBaseline baseline, TopologyFile file) {
@@ -87,8 +90,9 @@ record TopologyCheck(TopologyDiff diff, boolean isRollback, Optional<Forecast> f
     }
 
     /**
-     * Returns the description that a client would push. A name like "a-repartition" gets the application id, unless
-     * another version shows that it already has it, or that it is no internal topic.
+     * Returns the topology in the file as a running client would describe it. {@code Topology#describe()} omits the
+     * application id from internal topic names such as "a-repartition", so the id is added as a prefix. A name stays
+     * unchanged if the version {@code other} has a topic with exactly that name, and none with the prefixed name.
      */
     private static StreamsGroupTopologyDescription namedLike(
             StreamsGroupTopologyDescription other, String group, TopologyFile file) {
@@ -96,7 +100,10 @@ record TopologyCheck(TopologyDiff diff, boolean isRollback, Optional<Forecast> f
         return file.description(group, topic -> known.contains(topic) && !known.contains(group + "-" + topic));
     }
 
-    /** A broker compares the input, repartition and changelog topics of each subtopology, and nothing else. */
+    /**
+     * Returns why the broker would reject the new version, or empty if it would accept it. A broker compares only the
+     * input, repartition and changelog topics of each subtopology.
+     */
     private static Optional<Consequence> rejectionByBroker(
             StreamsGroupTopologyDescription running, StreamsGroupTopologyDescription next, ChangeVerdict verdict) {
         String reason;

@@ -30,7 +30,10 @@ record TopologySource(String location) {
         return URL.matcher(location).matches();
     }
 
-    /** Returns the text with the topology of an application. Fails if it is none, before a proxy gets it. */
+    /**
+     * Returns the text with the topology of an application. Fails if the text is not a valid topology, so that nothing
+     * else is uploaded to the proxy.
+     */
     String read(String applicationId, Map<String, String> environment) throws CommandException {
         try {
             String text =
@@ -46,7 +49,10 @@ record TopologySource(String location) {
         }
     }
 
-    /** Spring's actuator returns the topologies of all applications in a process, by their ids. */
+    /**
+     * Picks the application's topology from a JSON object with topologies by application id, as Spring's actuator
+     * returns it. Returns any other text unchanged.
+     */
     private static String select(String applicationId, String text) {
         JsonNode own =
                 text.stripLeading().startsWith("{") ? AdminClient.json(text).get(applicationId) : null;
@@ -60,7 +66,10 @@ record TopologySource(String location) {
         }
     }
 
-    /** Follows no redirect, which would lead to a login page or pass the credentials on. */
+    /**
+     * Opens the URL. Does not follow redirects, because they may lead to a login page or send the credentials to
+     * another server.
+     */
     private InputStream connect(Map<String, String> environment) throws IOException, CommandException {
         URI uri = URI.create(location);
         var connection = (HttpURLConnection) uri.toURL().openConnection();

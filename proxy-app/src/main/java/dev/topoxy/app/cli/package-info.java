@@ -1,4 +1,4 @@
-/** The command line: options of the proxy, and commands that query a running one. */
+/** The command line: options of the proxy, and commands that query a running proxy or the brokers. */
 @NullMarked
 package dev.topoxy.app.cli;
 

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The settings of the admin server that say who may do what: tokens, single sign-on and roles. */
+/**
+ * Defines and reads the settings in the section {@code admin} of the configuration file that say who may do what:
+ * tokens, single sign-on and roles.
+ */
 final class AccessSection {
 
     private static final String TOO_SHORT = "is shorter than " + Token.MIN_LENGTH
@@ -142,7 +145,8 @@ final class AccessSection {
         if (text.isEmpty()) {
             entry.error(key, "is not a text file: it must contain only the token");
         } else if (text.get().length() < Token.MIN_LENGTH) {
-            // An empty file revokes its token, and must not keep other changes from being applied.
+            // Emptying the file revokes the token. This is only a warning, because an error would keep other changes of
+            // the configuration from being applied.
             if (entry.has(TOKEN_FILE) && text.get().isEmpty()) {
                 entry.warn(key, "the file is empty, so the token is disabled");
             } else {
@@ -194,7 +198,8 @@ final class AccessSection {
 
     private static Optional<Secret> password(SectionReader sso) {
         if (!sso.has(PASSWORD) && !sso.has(PASSWORD_FILE)) {
-            // Even the loopback address proves little: a service mesh delivers the requests of other pods from it.
+            // Warn even if only the loopback address is trusted, because a service mesh delivers the requests of other
+            // pods from that address.
             sso.warn("has no password, so whoever connects from a trusted address can act as any user: set"
                     + " admin.sso.password, and give it to the reverse proxy (oauth2-proxy: --basic-auth-password)");
         }

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who may do what on the admin port.
+ * The access rules of the admin port: its tokens, its single sign-on, and the roles that they grant.
  *
  * @param publish who may publish topologies
  */
 public record AdminAccess(List<Token> tokens, Optional<SingleSignOn> sso, Publish publish) {
 
-    /** A port without logins. */
+    /** The rules of an admin port that requires no login. */
     public static final AdminAccess NO_LOGIN = new AdminAccess(List.of(), Optional.empty(), Publish.AUTHORIZED);
 
     /** Who may publish topologies. */
@@ -63,7 +63,8 @@ public record AdminAccess(List<Token> tokens, Optional<SingleSignOn> sso, Publis
      * A reverse proxy that signs users in, and names them and their groups in headers.
      *
      * @param trusted addresses of the reverse proxy
-     * @param password what the reverse proxy must send in {@code Authorization: Basic}; if empty, its address suffices
+     * @param password the password that the reverse proxy must send in {@code Authorization: Basic}; if empty,
+     *     connecting from a trusted address is enough
      */
     public record SingleSignOn(
             List<Subnet> trusted, Optional<Secret> password, String userHeader, String groupsHeader, List<Rule> rules) {
@@ -73,7 +74,10 @@ public record AdminAccess(List<Token> tokens, Optional<SingleSignOn> sso, Publis
             rules = List.copyOf(rules);
         }
 
-        /** Returns the rules that both have, or empty if they differ in how they recognize the reverse proxy. */
+        /**
+         * Returns these settings with only the rules that {@code other} has too. Returns empty if the two differ in
+         * their trusted addresses, password or header names.
+         */
         private Optional<SingleSignOn> retain(SingleSignOn other) {
             List<Rule> common = rules.stream().filter(other.rules::contains).toList();
             return Optional.of(with(common)).filter(other.with(common)::equals);
@@ -106,12 +110,14 @@ public record AdminAccess(List<Token> tokens, Optional<SingleSignOn> sso, Publis
         tokens = List.copyOf(tokens);
     }
 
-    /** Returns the access for those who have one of some tokens. */
+    /** Returns rules that admit only callers with one of these tokens. */
     public static AdminAccess of(Token... tokens) {
         return new AdminAccess(List.of(tokens), Optional.empty(), Publish.AUTHORIZED);
     }
 
-    /** Returns this access without the tokens and the roles of users that another one lacks or has changed. */
+    /**
+     * Returns these rules without the tokens and single sign-on roles that are missing or different in {@code other}.
+     */
     public AdminAccess retain(AdminAccess other) {
         return new AdminAccess(
                 tokens.stream().filter(other.tokens::contains).toList(),

@@ -10,8 +10,8 @@ import java.util.Optional;
  *
  * @param listen the address, or empty if the server is disabled
  * @param tls the TLS settings, or empty for plain HTTP
- * @param access who may do what
- * @param open what is served without a login
+ * @param access the tokens, the single sign-on and their roles
+ * @param open the endpoints that need no login
  * @param allowedHosts host names that requests without a token may use
  */
 public record AdminConfig(
@@ -21,7 +21,7 @@ public record AdminConfig(
         Open open,
         List<String> allowedHosts) {
 
-    /** What is served without a login. */
+    /** The endpoints that need no login. {@code METRICS} includes the health checks. */
     public enum Open {
         NOTHING,
         HEALTH,

@@ -15,10 +15,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The settings of the admin server. It must be protected if other machines can access it. */
+/**
+ * Defines and reads the section {@code admin} of the configuration file. If other machines can reach the admin port,
+ * the section must require a login or a client certificate, or set {@code insecure}.
+ */
 final class AdminSection {
 
-    /** Contains the default of {@code admin.listen}, so that containers can change it without a file. */
+    /**
+     * The environment variable with the default of {@code admin.listen}, so that containers can change the address
+     * without a file.
+     */
     private static final String LISTEN_VARIABLE = "TOPOXY_ADMIN_LISTEN";
 
     static final ConfigKey<Optional<HostPort>> LISTEN = ConfigKey.of(
@@ -91,7 +97,11 @@ final class AdminSection {
                 admin.get(ALLOWED_HOSTS).orElse(List.of()));
     }
 
-    /** Returns where users open the web page. Behind a wildcard address, that is probably where clients connect. */
+    /**
+     * Returns the URL of the web page, for links in alerts. Without {@code admin.url}, the URL is guessed from
+     * {@code admin.listen}. If that is a wildcard address, the guess uses an allowed host name, or else the host that
+     * Kafka clients connect to.
+     */
     static Optional<PageLinks> readPage(SectionReader admin, AdminConfig config, List<ClusterConfig> clusters) {
         Optional<URI> url = admin.get(URL);
         if (url.filter(each -> each.getRawQuery() != null || each.getRawFragment() != null)
@@ -127,7 +137,10 @@ final class AdminSection {
                 : admin.parse(LISTEN, LISTEN_VARIABLE, variable).orElse(Optional.empty());
     }
 
-    /** An empty token is most likely a missing secret, so {@code insecure} does not excuse it. */
+    /**
+     * Checks an admin port that requires no login. If other machines can reach the port, an empty token is an error
+     * even with {@code insecure}, because it most likely results from a missing secret.
+     */
     private static void checkWithoutLogin(SectionReader admin, HostPort address, boolean insecure) {
         ConfigKey<String> token = AccessSection.ADMIN_TOKEN;
         boolean hasEmptyToken = admin.get(token).isPresent();
@@ -193,7 +206,10 @@ final class AdminSection {
         }
     }
 
-    /** Unknown host names count as loopback. Binding the listener reports them. */
+    /**
+     * Returns whether a host is a loopback address. An unknown host counts as loopback, because binding the listener
+     * reports that error later.
+     */
     static boolean isLoopback(String host) {
         try {
             return InetAddress.getByName(host).isLoopbackAddress();

@@ -8,10 +8,16 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The type of patterns for the names of applications, in which {@code *} stands for any text. */
+/**
+ * Parses a setting that lists patterns for application names, in which {@code *} stands for any text. Warns if a
+ * pattern looks like a regular expression.
+ */
 final class ApplicationPatterns implements ValueType<List<String>> {
 
-    /** A dot after a word is not suspicious, because {@code com.example.*} is a pattern as intended. */
+    /**
+     * Finds signs of a regular expression. A dot and a star directly after a word do not count, because
+     * {@code com.example.*} is a correct pattern.
+     */
     private static final Pattern REGULAR_EXPRESSION = Pattern.compile("(^|[-_])\\.\\*|\\.\\+|^\\^|\\$$|[|?\\[\\\\]");
 
     private final ListOf<String> list =

@@ -9,8 +9,8 @@ import java.util.Optional;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
- * The parsed value of the setting {@code bootstrap.servers}: the addresses of brokers, and the security protocol if
- * they name one.
+ * The parsed value of the setting {@code bootstrap.servers}: the addresses of brokers, and the security protocol if the
+ * addresses start with a scheme.
  *
  * @param protocol the scheme of addresses such as {@code SASL_SSL://broker1:9093}
  */
@@ -18,7 +18,7 @@ record BootstrapServers(List<HostPort> addresses, Optional<SecurityProtocol> pro
 
     static final BootstrapServers NONE = new BootstrapServers(List.of(), Optional.empty());
 
-    /** One or more addresses. Unlike in other lists, empty parts and duplicates are ignored. */
+    /** Parses one or more addresses. Unlike in other list settings, empty entries and duplicates are ignored. */
     static final ValueType<BootstrapServers> TYPE = new ValueType<>() {
         private final ListOf<Server> list = new ListOf<>(new Single<>("host:port", BootstrapServers::server));
 

@@ -20,9 +20,10 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
- * The settings of a Kafka client that say how to connect, from {@code command.config} and from the section
- * {@code upstream}. Vendors put settings for producers, consumers and schema registries into the same file. Those are
- * ignored, and never appear in messages.
+ * Reads the connection settings of a Kafka client ({@code bootstrap.servers}, {@code security.protocol}, {@code ssl.*}
+ * and {@code sasl.*}) from the file {@code command.config} and from the section {@code upstream}. Vendors often put
+ * settings for producers, consumers and schema registries into the same file. Such settings are ignored, and their
+ * values never appear in messages.
  */
 final class ClientProperties {
 
@@ -31,7 +32,7 @@ final class ClientProperties {
     private static final String SERVERS = "bootstrap.servers";
     private static final String SPRING_PREFIX = "spring.kafka.properties.";
 
-    /** Names in librdkafka and in Spring Boot. */
+    /** Maps the names that librdkafka and Spring Boot use to the names in Kafka's Java clients. */
     private static final Map<String, String> OTHER_NAMES = Map.of(
             "sasl.mechanisms",
             "sasl.mechanism",
@@ -42,10 +43,16 @@ final class ClientProperties {
             "spring.kafka.security.protocol",
             PROTOCOL);
 
-    /** The proxy detects the formats of files, and negotiates the version of TLS. */
+    /**
+     * Settings that are silently ignored, because the proxy detects the formats of key files and negotiates the TLS
+     * version.
+     */
     private static final Set<String> NEEDLESS = Set.of("ssl.keystore.type", "ssl.truststore.type", "ssl.protocol");
 
-    /** Settings that vendors prescribe. They would suit the store, but not each of Topoxy's clients. */
+    /**
+     * Tuning settings that vendors recommend. They are ignored with a warning, because they would suit the
+     * {@code kafka} description store, but not all of Topoxy's Kafka clients.
+     */
     private static final List<String> TUNING =
             List.of("request.timeout.ms", "max.request.size", "connections.max.idle.ms");
 
@@ -77,7 +84,7 @@ final class ClientProperties {
         }
     }
 
-    /** Takes the given settings of a section, which have the names that Kafka's clients use. */
+    /** Reads only the given keys of a section. The keys must have the names that Kafka's clients use. */
     ClientProperties(SectionReader section, List<ConfigKey<?>> keys) {
         this.upstream = section;
         for (ConfigKey<?> key : keys) {
@@ -87,7 +94,10 @@ final class ClientProperties {
         }
     }
 
-    /** Returns whether a key is one of Kafka's, as opposed to a path into the section {@code upstream.sasl}. */
+    /**
+     * Returns whether a key is one of Kafka's security settings. A key such as {@code sasl.sasl.mechanism} is not: it
+     * is a dotted path into the section {@code upstream.sasl}.
+     */
     static boolean isSecuritySetting(String key) {
         return key.equals(PROTOCOL)
                 || key.startsWith("ssl.")
@@ -135,7 +145,7 @@ final class ClientProperties {
     }
 
     private static boolean isUsed(String key) {
-        // A key with other characters is a part of a damaged value, which may be a secret.
+        // A key with unusual characters is probably a fragment of a broken value, and may contain a secret.
         return (key.equals(SERVERS) || isSecuritySetting(key)) && key.matches("[\\w.]+");
     }
 
@@ -157,7 +167,10 @@ final class ClientProperties {
         }
     }
 
-    /** Finds a file in the working directory, like Kafka's tools, or else beside the properties that came with it. */
+    /**
+     * Resolves a file name against the working directory, as Kafka's tools do. If no such file exists, resolves it
+     * against the directory of the properties file.
+     */
     private static Scalar located(Scalar value, Path properties) {
         if (value.text().isEmpty()) {
             return value;
@@ -167,12 +180,12 @@ final class ClientProperties {
             Path found = Files.exists(named) ? named : properties.resolveSibling(named);
             return new Scalar(value.origin(), found.toAbsolutePath().toString());
         } catch (InvalidPathException e) {
-            // Reported when the setting is read.
+            // The invalid path is reported when the setting is read.
             return value;
         }
     }
 
-    /** Returns whether there is a file, and its error has been reported. */
+    /** Returns whether {@code command.config} is set but has yielded no settings. The error has then been reported. */
     boolean isUnreadable() {
         return values.isEmpty() && upstream.has(UpstreamSection.COMMAND_CONFIG);
     }
@@ -234,7 +247,7 @@ final class ClientProperties {
     private static String asTlsSetting(String key, String text) {
         return switch (key) {
             case "ssl.endpoint.identification.algorithm" -> text.isEmpty() ? "none" : text;
-            // Older guides list versions that Java has disabled.
+            // Drop the TLS versions that Java has disabled. Older guides still list them.
             case "ssl.enabled.protocols" ->
                 Arrays.stream(text.split(",", -1))
                         .filter(version -> !OBSOLETE_TLS.contains(version.strip()))
@@ -247,7 +260,9 @@ final class ClientProperties {
         return values.containsKey(key);
     }
 
-    /** Reports an error at a setting, or at the start of the settings if it is missing. */
+    /**
+     * Reports an error at the position of a setting. If the setting is missing, uses the position of the first setting.
+     */
     void error(String key, String message) {
         upstream.error(origin(key), key, message);
     }

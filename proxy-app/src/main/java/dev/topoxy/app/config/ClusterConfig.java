@@ -17,16 +17,18 @@ import java.util.Optional;
  *
  * @param access how Topoxy's own Kafka clients reach the cluster
  * @param maxConnections the maximum number of client connections, or 0 for no limit
- * @param repairs whether Topoxy repairs faults of the streams protocol
+ * @param repairs whether Topoxy repairs faults that a broken connection causes in the streams protocol, such as a lost
+ *     assignment
  * @param topologyDescription empty if topology descriptions are disabled
- * @param topologyChanges deployments of changed topologies
- * @param openLineage the data catalog that gets descriptions, if any
+ * @param topologyChanges which changed topologies may be deployed
+ * @param openLineage the data catalog to which topology descriptions are sent, if any
  * @param monitors whether applications are monitored. If not, telemetry, queries and discovery are off too.
  * @param telemetry empty if Topoxy does not request metrics from clients
  * @param queries whether Topoxy asks the brokers for offsets itself
  * @param discover whether Topoxy also lists the applications that do not connect through it
- * @param exportDiscovered whether it exports their lag
- * @param declaredLimits what is normal for its applications
+ * @param exportDiscovered whether Topoxy exports the lag of the discovered applications to Prometheus
+ * @param declaredLimits the delays, problems and risks that the section {@code normal} declares acceptable for the
+ *     cluster's applications
  */
 public record ClusterConfig(
         String name,
@@ -45,12 +47,15 @@ public record ClusterConfig(
         boolean exportDiscovered,
         DeclaredLimitsByPattern declaredLimits) {
 
-    /** Returns whether descriptions are in the store that all proxies of a fleet share. */
+    /**
+     * Returns whether topology descriptions are kept in the {@code kafka} description store, which several proxies can
+     * share.
+     */
     boolean hasSharedStore() {
         return kafkaStore().isPresent();
     }
 
-    /** Returns the settings of the {@code kafka} store, if one is used. */
+    /** Returns the settings of the {@code kafka} description store, if it is used. */
     public Optional<Map<String, String>> kafkaStore() {
         return topologyDescription.flatMap(TopologyDescriptionSettings::kafkaStore);
     }

@@ -197,10 +197,10 @@ final class ClusterSection {
                     TelemetrySection.SECTION));
 
     /**
-     * A cluster, for checks that compare it with others.
+     * A parsed entry of {@code clusters}, with the data needed to check it for conflicts with other entries.
      *
      * @param ports the ports that the proxy opens for the cluster
-     * @param config empty if it has errors
+     * @param config the cluster's settings; empty if its listener settings are unusable
      */
     record Cluster(SectionReader reader, String name, PortSet ports, Optional<ClusterConfig> config) {}
 
@@ -292,7 +292,7 @@ final class ClusterSection {
         }
     }
 
-    /** Returns how clients reach the cluster. Returns empty and reports an error if that is not possible. */
+    /** Reads the settings of the listener for clients. Returns empty and reports an error if they are unusable. */
     private static Optional<ListenSettings> readListener(SectionReader cluster, HostPort listen, HostPort advertised) {
         SectionReader brokers = cluster.section(BROKERS);
         Optional<NodeNames> names = brokers.get(HOSTS);

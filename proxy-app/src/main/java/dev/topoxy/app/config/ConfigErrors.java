@@ -18,7 +18,7 @@ final class ConfigErrors {
                     (Message message) -> message.origin.line())
             .thenComparingInt(message -> message.origin.column());
 
-    /** Sets, because a setting may be read more than once. */
+    /** Messages are kept in sets, because a setting that is read twice would report its error twice. */
     private final Set<Message> errors = new LinkedHashSet<>();
 
     private final Set<Message> warnings = new LinkedHashSet<>();
@@ -35,7 +35,7 @@ final class ConfigErrors {
      * Adds an error.
      *
      * @param path the setting, such as {@code clusters[0].listen}. Empty for the whole file
-     * @param message the value, the problem and the solution
+     * @param message the invalid value, what is wrong with it, and how to fix it
      */
     void add(Origin origin, String path, String message) {
         errors.add(new Message(origin, path, message));

@@ -8,8 +8,8 @@ import java.util.stream.Stream;
  * The definition of one setting in the configuration file: its name, type, default and documentation.
  *
  * @param defaultValue the default as text. Empty if there is none or if it depends on other settings
- * @param defaultNote the default in words
- * @param help a description for the reference
+ * @param defaultNote the default as the reference documentation shows it
+ * @param help the description in the reference documentation
  * @param aliases other names that are accepted
  */
 record ConfigKey<T>(

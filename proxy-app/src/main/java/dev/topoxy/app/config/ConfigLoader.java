@@ -34,8 +34,8 @@ public final class ConfigLoader {
     /**
      * Creates a loader.
      *
-     * @param checksFiles whether to open key files and to look for the plugin's class. Not needed for startup, which
-     *     does both anyway
+     * @param checksFiles whether to open key files and to look for the plugin's class. Not needed at startup, because
+     *     starting the proxy does both anyway
      */
     public ConfigLoader(Path home, Map<String, String> environment, boolean checksFiles) {
         this.home = home;
@@ -99,7 +99,7 @@ public final class ConfigLoader {
         return ProxySection.read(SectionReader.of(root, home, checksFiles, errors), environment, errors);
     }
 
-    /** Returns the options as a file would contain them. */
+    /** Converts command-line options to the nodes that a file with the same settings would yield. */
     private static ConfigNode.Mapping written(Section section, Map<CommandLineSetting, String> options) {
         Map<String, ConfigNode.Entry> entries = new LinkedHashMap<>();
         options.forEach((setting, text) -> {

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** A node of the configuration before it is interpreted. Files and command line options are both read into nodes. */
+/**
+ * A value, list or map of the configuration, before it is validated. Both YAML files and command-line options are read
+ * into a tree of these nodes.
+ */
 sealed interface ConfigNode {
 
     Origin origin();
@@ -27,13 +30,13 @@ sealed interface ConfigNode {
 
     record Sequence(Origin origin, List<ConfigNode> items) implements ConfigNode {}
 
-    /** A map in the order of the file. */
+    /** A map, with its entries in the order of the file. */
     record Mapping(Origin origin, Map<String, Entry> entries) implements ConfigNode {}
 
     /** A value and the position of its key. */
     record Entry(Origin key, ConfigNode value) {}
 
-    /** Returns the kind of a node with a value, for messages. */
+    /** Returns "a single value", "a list" or "a map", for error messages. */
     default String form() {
         if (this instanceof Scalar) {
             return "a single value";

@@ -13,13 +13,14 @@ import java.util.stream.Stream;
  */
 final class DottedKeys {
 
-    /** A key that stands for the key {@code rest} in the section or map {@code parent}. */
+    /** A dotted key, split into the name of a section or map ({@code parent}) and the key inside it ({@code rest}). */
     private record Split(String parent, String rest) {}
 
     private DottedKeys() {}
 
     /**
-     * Returns the entries of a section, with each path moved one level down.
+     * Returns the entries of a section, with each dotted key moved into the section or map that it starts with. For
+     * example, {@code telemetry.enabled} becomes the key {@code enabled} in {@code telemetry}.
      *
      * @param prefix the path of the section and a dot, for messages
      */
@@ -47,7 +48,8 @@ final class DottedKeys {
     static boolean isSetting(String name, Section section) {
         return section.names().contains(name)
                 || split(name, section)
-                        // The sections for TLS are better suggestions, and they know which names exist.
+                        // Do not suggest upstream for an ssl.* key, although it accepts any such key. The TLS sections
+                        // are better suggestions, and only match keys that exist.
                         .filter(split -> !name.startsWith("ssl."))
                         .filter(split -> section.sections().stream()
                                 .filter(inner -> section.nameOf(inner).equals(split.parent))

@@ -18,8 +18,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Defines and reads a section of the configuration file for an HTTP server that Topoxy sends data to, such as a
- * webhook, an OpenTelemetry collector or a data catalog: URL, credentials, headers, TLS and timeout.
+ * Defines and reads the settings of an HTTP server that Topoxy sends data to: URL, credentials, headers, TLS and
+ * timeout. Used for the configuration sections of webhooks, the OpenTelemetry collector and the data catalog.
  */
 final class EndpointSettings {
 
@@ -54,7 +54,7 @@ final class EndpointSettings {
     /**
      * Defines a section.
      *
-     * @param example a URL for the reference
+     * @param example an example URL for the reference documentation
      * @param more the other settings of the section
      */
     EndpointSettings(String path, String help, String example, List<ConfigKey<?>> more) {
@@ -87,9 +87,9 @@ final class EndpointSettings {
     }
 
     /**
-     * Reads the settings for a URL that may come from elsewhere.
+     * Reads the settings, but takes the URL from the caller, who may have it from an environment variable.
      *
-     * @param name returns what logs show instead of the URL
+     * @param name returns the text that logs show instead of the URL
      */
     Optional<HttpEndpoint> read(SectionReader reader, Optional<URI> address, Function<URI, String> name) {
         Map<String, String> headers = headers(reader);
@@ -130,7 +130,7 @@ final class EndpointSettings {
         try {
             HttpRequest.newBuilder().header(name, value);
         } catch (IllegalArgumentException e) {
-            // The message of the exception may contain the value.
+            // Do not quote the exception, because its message may contain the header's value, which may be a secret.
             reader.error(
                     HEADERS,
                     "cannot send '" + name + "': remove it if HTTP itself sets it, and otherwise use only ASCII"

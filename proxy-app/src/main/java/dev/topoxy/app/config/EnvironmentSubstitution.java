@@ -5,8 +5,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Replaces {@code ${VAR}} and {@code ${VAR:-default}} in values, and {@code $$} with a dollar sign. The YAML is parsed
- * first, so the content of a variable is never interpreted as YAML.
+ * Substitutes environment variables in the values of the configuration file. Supports {@code ${VAR}}, {@code
+ * ${VAR:-default}}, and {@code $$} for a literal dollar sign. The YAML is parsed first, so the content of a variable is
+ * never interpreted as YAML.
  */
 final class EnvironmentSubstitution {
     private static final Pattern REFERENCE = Pattern.compile("\\$\\$|\\$\\{([^}]*)(}?)");
@@ -21,8 +22,8 @@ final class EnvironmentSubstitution {
     /**
      * Replaces all references in a value.
      *
-     * @throws IllegalArgumentException with a message for the user if a variable is unset or a reference is invalid. It
-     *     does not contain the value, which may be a password
+     * @throws IllegalArgumentException with a message for the user if a variable is unset or a reference is invalid.
+     *     The message does not contain the value, which may be a password
      */
     String apply(String text) {
         return REFERENCE.matcher(text).replaceAll(found -> {

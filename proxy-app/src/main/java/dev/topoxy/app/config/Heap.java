@@ -6,18 +6,20 @@ import dev.topoxy.monitor.share.fleet.Mode;
 import java.util.List;
 
 /**
- * Divides the Java heap into shares, each of which bounds the memory of one part of the proxy. All shares together take
- * 67 % of the heap, and a {@link HeapPart} divides a share further. The rest is for the program, for garbage, and for
- * work whose memory is bounded by its number of threads and the size of its input.
+ * Divides the Java heap into budgets, called heap shares. Each share limits the memory of one part of the proxy, and a
+ * {@link HeapPart} can divide it further. All shares together take 67 % of the heap. The rest is for the program
+ * itself, for garbage, and for work that needs no budget because its threads and its input size are limited.
  *
  * @param connections connections with their filters and pending requests
- * @param requests what filters hold while they handle a request: the request, the broker's responses and descriptions
- * @param observers copies of the frames that observers get
- * @param backlog what event loops have seen, until the monitor applies it
- * @param coordinator streams groups, requests for their descriptions, and waiting versions
- * @param groups the monitor's groups, with their members, offsets and problems
- * @param verdicts the results of the last diagnosis, which all readers get
- * @param store descriptions that are stored in memory, and the index of those in a directory or topic
+ * @param requests the data that filters hold while they handle a request: the request, the broker's responses and
+ *     topology descriptions
+ * @param observers copies of the requests and responses that the monitoring code inspects
+ * @param backlog traffic that event loops have recorded, and that the monitor has not processed yet
+ * @param coordinator streams groups, pending requests for their topology descriptions, and changed topologies that wait
+ *     to be deployed
+ * @param groups the monitored groups, with their members, offsets and problems
+ * @param verdicts the results of the last periodic diagnosis of applications, which the API, metrics and webhooks read
+ * @param store topology descriptions that are stored in memory, and the index of descriptions in a directory or topic
  * @param telemetry metrics that clients have reported, and their recent history
  * @param admin requests to the admin port, and its caches
  */
@@ -33,15 +35,18 @@ public record Heap(
         HeapShare telemetry,
         HeapShare admin) {
 
-    /** The cache of diagrams. */
+    /** The part of the admin port's share that caches the layouts of topology diagrams. */
     public static final HeapPart DRAWINGS = new HeapPart("drawings", "admin", 12);
 
-    /** Divides a heap of the given size in bytes for a gateway. */
+    /** Divides a heap of the given size in bytes for the default mode, {@code gateway}. */
     public static Heap of(long bytes) {
         return of(bytes, Mode.GATEWAY);
     }
 
-    /** Divides a heap of the given size in bytes. A viewer has no clients, and uses their part for applications. */
+    /**
+     * Divides a heap of the given size in bytes. In the mode {@code viewer}, the proxy relays no clients, so most of
+     * the memory for clients goes to monitoring instead.
+     */
     public static Heap of(long bytes, Mode mode) {
         long percent = bytes / 100;
         boolean viewer = mode == Mode.VIEWER;

@@ -14,7 +14,10 @@ public final class InvalidConfigException extends Exception {
         this.access = access;
     }
 
-    /** Returns the tokens and roles that could be read despite the errors. Empty if the file is not even a YAML map. */
+    /**
+     * Returns the tokens and roles that could be read despite the errors. Empty if the file could not be parsed as a
+     * YAML map.
+     */
     public Optional<AdminAccess> access() {
         return access;
     }

@@ -9,12 +9,15 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Reads the SASL login from the file {@code command.config} again whenever Topoxy creates a Kafka client of its own, so
+ * Rereads the SASL login from the file {@code command.config} whenever Topoxy creates one of its own Kafka clients, so
  * that a changed password needs no restart.
  */
 record LoginFile(Path file, KafkaAccess.Plugins plugins) implements Supplier<Optional<ClientLogin>> {
 
-    /** Returns a login that follows this file, unless other settings have contributed to it. */
+    /**
+     * Returns a login that is reread from this file on each use. If the file alone does not yield the given login,
+     * because other settings have contributed to it, returns that login unchanged.
+     */
     ClientLogin renewing(ClientLogin login) {
         return get().equals(Optional.of(login)) ? new ClientLogin.Renewable(login, this) : login;
     }

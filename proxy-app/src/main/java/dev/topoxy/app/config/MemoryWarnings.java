@@ -13,13 +13,16 @@ import java.util.List;
 public final class MemoryWarnings {
     private static final long MIB = 1 << 20;
 
-    /** The heap for each byte of a typical description while its push is decoded. See {@link DecodeBudget#cost}. */
+    /**
+     * The bytes of heap that decoding a client's request needs for each byte of a typical topology description. See
+     * {@link DecodeBudget#cost}.
+     */
     private static final long HEAP_PER_DESCRIPTION_BYTE = 20;
 
     private MemoryWarnings() {}
 
     /**
-     * Returns one line for each such limit, with the fix.
+     * Returns one line for each limit that cannot be reached, with the fix.
      *
      * @param directMemory the maximum direct memory in bytes
      */

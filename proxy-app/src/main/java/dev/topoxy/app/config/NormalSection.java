@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Defines and reads the section {@code normal} of the configuration file. In it, users declare for some applications
- * how long records may wait, how long the application may be stopped, and which problems and risks to ignore.
+ * Defines and reads the section {@code normal} of the configuration file. Each entry applies to a set of applications.
+ * It declares how long their records may wait, how long they may be stopped, and which problems and risks to ignore.
  */
 final class NormalSection {
 
@@ -29,7 +29,7 @@ final class NormalSection {
             .map(NormalSection::word)
             .toList();
 
-    /** Long enough for a job that runs once a year. */
+    /** The type of the time limits. The maximum of 400 days is enough for a job that runs once a year. */
     private static final ValueType<Duration> LIMIT =
             ValueTypes.millis(1000, Duration.ofDays(400).toMillis());
 
@@ -73,7 +73,7 @@ final class NormalSection {
                         .orElseGet(() -> "use one of " + String.join(", ", KINDS)));
     }
 
-    /** Returns the declared limits of each of the clusters with these names. */
+    /** Reads the section, and returns its entries by the name of the cluster that they apply to. */
     static Map<String, DeclaredLimitsByPattern> read(SectionReader root, List<String> clusters) {
         Map<String, List<DeclaredLimitsByPattern.Entry>> entries = new HashMap<>();
         clusters.forEach(cluster -> entries.put(cluster, new ArrayList<>()));

@@ -13,15 +13,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Writes the YAML that a user can paste into the section {@code normal} of the configuration file, to declare a
- * reported problem or risk of an application intended, and so stop its alerts.
+ * Writes YAML snippets for the section {@code normal} of the configuration file. A user pastes a snippet to declare
+ * that a reported problem or risk of an application is intended, which stops its alerts.
  */
 public final class NormalSectionSnippets {
 
-    /** Limits that leave room for jobs that run every hour, day or week. */
+    /**
+     * The time limits that are suggested. The last three leave some slack for jobs that run every hour, day or week.
+     */
     private static final List<String> LIMITS = List.of("15m", "90m", "25h", "8d");
 
-    /** The other kinds of problems are failures, which nobody intends. */
+    /** The kinds of problems that a user may intend. All other kinds are failures. */
     private static final Set<Problem.Kind> MAY_BE_INTENDED = EnumSet.of(
             Problem.Kind.OPEN_TRANSACTION,
             Problem.Kind.STOPPED,
@@ -42,10 +44,11 @@ public final class NormalSectionSnippets {
     private NormalSectionSnippets() {}
 
     /**
-     * Returns the lines for a problem, or empty if it cannot be intended, or if no pattern matches only its application.
+     * Returns the snippet for a problem. Returns empty if the problem cannot be intended, or if the application's name
+     * cannot be written as a pattern, for example because it contains {@code *}.
      *
-     * @param retention for how long the input keeps records, if that is known and limited. No lines are offered that would
-     *     let records wait for more than half of it without an alarm.
+     * @param retention how long the input topics keep records, if that is known and limited. No snippet is offered that
+     *     would let records wait for more than half of this time without an alert.
      */
     public static Optional<String> of(
             String cluster, Application application, Problem problem, Optional<Duration> retention) {
@@ -54,7 +57,8 @@ public final class NormalSectionSnippets {
         Duration waited =
                 Collections.max(List.of(lasted, application.offsets().age().orElse(Duration.ZERO)));
         Optional<String> setting = MAY_BE_INTENDED.contains(kind) ? Optional.of(ignore(kind)) : Optional.empty();
-        // A group with a generated id does not return, so no limit would be long enough.
+        // A stopped group with a generated id never starts again, so no time limit would be long enough. Its snippet
+        // ignores the problem instead.
         if (kind == Problem.Kind.STOPPED
                 && SiblingGroups.pattern(application.name()).isEmpty()) {
             setting = limit(kind, NormalSection.MAX_STOPPED, lasted, retention);
@@ -64,7 +68,7 @@ public final class NormalSectionSnippets {
         return setting.flatMap(line -> entry(cluster, application.name(), line));
     }
 
-    /** Returns the lines for a risk, or empty if no pattern matches only its application. */
+    /** Returns the snippet for a risk, or empty if the application's name cannot be written as a pattern. */
     public static Optional<String> of(String cluster, Application application, Risk risk) {
         return entry(cluster, application.name(), ignore(risk.kind()));
     }
@@ -89,7 +93,7 @@ public final class NormalSectionSnippets {
 
     private static Optional<String> entry(String cluster, String application, String setting) {
         String pattern = SiblingGroups.pattern(application).orElse(application);
-        // Patterns have no escape for a star, and values lose the white space around them.
+        // No pattern matches just this name: a star cannot be escaped, and the parser strips white space around values.
         if (application.isEmpty()
                 || pattern.equals("*")
                 || application.contains("*")
@@ -102,7 +106,10 @@ public final class NormalSectionSnippets {
                 + "    " + setting + "\n");
     }
 
-    /** Returns a scalar of printable ASCII that the configuration reads as this text, without a variable in it. */
+    /**
+     * Quotes a text as a YAML string of printable ASCII. Dollar signs are doubled, so that the text is not read as an
+     * environment variable.
+     */
     private static String quoted(String text) {
         return text.codePoints()
                 .mapToObj(each -> switch (each) {

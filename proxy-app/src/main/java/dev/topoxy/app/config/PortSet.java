@@ -13,7 +13,7 @@ record PortSet(String host, BitSet ports) {
 
     static final PortSet NONE = new PortSet("", new BitSet());
 
-    /** Returns the port of an address, and more ports on the same host. */
+    /** Returns a set with the port of an address and further ports on the same host. */
     static PortSet of(HostPort address, List<Integer> more) {
         BitSet ports = new BitSet();
         ports.set(address.port());

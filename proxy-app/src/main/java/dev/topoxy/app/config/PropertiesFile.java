@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 
-/** Reads a file in the format of {@link Properties}, with the line of each value. Messages never quote its content. */
+/**
+ * Reads a file in the format of {@link Properties}, and records the line number of each value. Error messages never
+ * quote the file's content, which may include passwords.
+ */
 final class PropertiesFile {
 
     private static final int MAX_BYTES = 1 << 20;
@@ -35,7 +38,10 @@ final class PropertiesFile {
         return parse(file.toString(), decode(content));
     }
 
-    /** Decodes UTF-16 with a byte order mark, UTF-8, or else ISO 8859-1 like Kafka's tools. */
+    /**
+     * Decodes the file as UTF-16 if it starts with that byte order mark, or else as UTF-8. If it is not valid UTF-8,
+     * falls back to ISO 8859-1, which Kafka's tools use.
+     */
     private static String decode(byte[] content) {
         String latin = new String(content, StandardCharsets.ISO_8859_1);
         if (latin.startsWith("\u00ff\u00fe") || latin.startsWith("\u00fe\u00ff")) {

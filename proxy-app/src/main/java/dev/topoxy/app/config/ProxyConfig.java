@@ -14,11 +14,12 @@ import java.util.Optional;
 /**
  * The complete, validated configuration of the proxy.
  *
- * @param clusters at least one. Their names and ports are distinct
+ * @param clusters at least one cluster. No two clusters have the same name or overlapping ports
  * @param relay the settings that all clusters share
- * @param gcPausePerMinute the pauses of the garbage collector above which clients are throttled; zero for no limit
+ * @param gcPausePerMinute how long garbage collection may pause the proxy per minute before clients with very large
+ *     requests are throttled; zero for no limit
  * @param drain the time that clients have to finish during a shutdown
- * @param warnings one line each, for the user
+ * @param warnings warnings for the user, one line each
  */
 public record ProxyConfig(
         Mode mode,

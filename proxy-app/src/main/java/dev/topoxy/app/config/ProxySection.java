@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** The settings at the top level of the file, and those for limits and TCP. */
+/**
+ * Defines and reads the top level of the configuration file, and its sections {@code limits} and {@code tcp}. Delegates
+ * the other sections to their classes.
+ */
 final class ProxySection {
 
     private static final ConfigKey<Integer> MAX_REQUEST_BYTES = ConfigKey.of(
@@ -146,10 +149,16 @@ final class ProxySection {
             List.of(KEEPALIVE_IDLE, KEEPALIVE_INTERVAL, KEEPALIVE_COUNT, BROKER_USER_TIMEOUT, CLIENT_USER_TIMEOUT),
             List.of());
 
-    /** Contains the default of {@code mode}. The start script sets it for {@code --profile sidecar}. */
+    /**
+     * The environment variable with the default of {@code mode}. The start script sets it for
+     * {@code --profile sidecar}.
+     */
     private static final String MODE_VARIABLE = "TOPOXY_MODE";
 
-    /** Contains one warning per line, from a tool that sees more of the installation than the process, such as Helm. */
+    /**
+     * The environment variable with further warnings to log, one per line. A tool such as Helm sets it, because it can
+     * see mistakes in the installation that this process cannot.
+     */
     private static final String WARNINGS_VARIABLE = "TOPOXY_STARTUP_WARNINGS";
 
     static final ConfigKey<Mode> MODE = ConfigKey.of(
@@ -167,7 +176,7 @@ final class ProxySection {
             "Whether the proxy stops if the brokers refuse the `kafka` store, or if a plugin does not start. With `false`, it"
                     + " relays traffic and retries. See [Failures](stores.md#failures).");
 
-    /** The whole file. */
+    /** The schema of the whole file. */
     static final Section SECTION = new Section(
             "",
             "Settings of the proxy.",
@@ -194,7 +203,7 @@ final class ProxySection {
      * Reads the whole configuration.
      *
      * @param environment provides the defaults of {@code mode} and {@code admin.listen}, and further warnings
-     * @param errors the errors and warnings of the reader
+     * @param errors collects the errors and warnings that {@code root} reports
      * @throws InvalidConfigException with all errors, including those that were already found
      */
     static ProxyConfig read(SectionReader root, Map<String, String> environment, ConfigErrors errors)
@@ -342,7 +351,10 @@ final class ProxySection {
         }
     }
 
-    /** Incomplete requests must leave enough direct memory for the clients that are served. */
+    /**
+     * Returns {@code queued.max.request.bytes}. The default is capped at a quarter of the direct memory, so that
+     * incomplete requests leave enough for other clients.
+     */
     private static int queuedMaxRequestBytes(SectionReader limits) {
         int bytes = limits.getOrDefault(QUEUED_MAX_REQUEST_BYTES);
         return limits.get(QUEUED_MAX_REQUEST_BYTES).isPresent()

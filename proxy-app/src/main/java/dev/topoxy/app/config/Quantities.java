@@ -17,7 +17,7 @@ final class Quantities {
     private static final Map<String, Long> BYTES = Map.of(
             "b", 1L, "ki", 1L << 10, "kib", 1L << 10, "mi", 1L << 20, "mib", 1L << 20, "gi", 1L << 30, "gib", 1L << 30);
 
-    /** Powers of 1,000 in Kubernetes, and of 1,024 in Java's options. */
+    /** Sizes such as {@code 1M}, which are powers of 1,000 in Kubernetes, but powers of 1,024 in Java's options. */
     private static final Pattern AMBIGUOUS_SIZE = Pattern.compile("([\\d.]+) ?([kmg])b?", Pattern.CASE_INSENSITIVE);
 
     private Quantities() {}

@@ -14,7 +14,8 @@ import java.util.function.Predicate;
 
 /**
  * Finds the clusters and the security settings, such as TLS, that a changed configuration file removes. A file that is
- * only partly written looks like such a change, so the proxy applies it only after SIGHUP or a restart.
+ * only partly written would also seem to remove them, so the proxy applies such a change only after SIGHUP or a
+ * restart.
  */
 public final class RemovedSettings {
 

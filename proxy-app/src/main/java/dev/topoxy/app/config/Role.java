@@ -2,7 +2,7 @@ package dev.topoxy.app.config;
 
 import java.util.Locale;
 
-/** What a caller of the admin port may do. A role that is granted includes those before it. */
+/** What a caller of the admin port may do. Granting a role also grants the roles that are declared before it. */
 public enum Role {
     /** Read the state and the topologies of applications. */
     VIEW,

@@ -33,12 +33,18 @@ import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHand
  */
 final class SaslProperties {
 
-    /** The names in librdkafka, which consoles hand out for all languages but Java. */
+    /**
+     * The name of the setting in librdkafka, as is {@code sasl.password}. Vendors' consoles hand out these names for
+     * all languages except Java.
+     */
     private static final String USERNAME = "sasl.username";
 
     private static final String PASSWORD = "sasl.password";
 
-    /** Some guides have this setting, but Kafka's clients choose the grant by the class that retrieves tokens. */
+    /**
+     * Some guides mention this setting, but Kafka's clients do not have it. They choose the grant type by the class
+     * that retrieves tokens.
+     */
     private static final String GRANT_TYPE = "sasl.oauthbearer.grant.type";
 
     private static final String OAUTHBEARER = "OAUTHBEARER";
@@ -48,11 +54,11 @@ final class SaslProperties {
 
     private static final String TOKEN_HANDLER = OAuthBearerLoginCallbackHandler.class.getName();
 
-    /** Its name before Kafka 4.0, which many guides still have. */
+    /** The name of the token handler class before Kafka 4.0, which many guides still use. */
     private static final String FORMER_TOKEN_HANDLER =
             "org.apache.kafka.common.security.oauthbearer.secured.OAuthBearerLoginCallbackHandler";
 
-    /** What copying from a web page can leave in a value. */
+    /** No-break spaces and curly quotes, which can get into a value that is copied from a web page. */
     private static final Pattern TYPOGRAPHIC = Pattern.compile("[\\xA0\\p{Pi}\\p{Pf}]");
 
     private final ClientProperties properties;
@@ -119,7 +125,10 @@ final class SaslProperties {
         return Optional.of(new ClientLogin.OfRelay(new LoginSettings.Password(mechanism, user, Secret.of(password))));
     }
 
-    /** Validates the settings at once, because Kafka's own messages about a JAAS entry may quote the password. */
+    /**
+     * Validates a login that is written as for Kafka's Java clients. This is done before any client is created, because
+     * Kafka's own messages about an invalid JAAS entry may quote the password.
+     */
     private Optional<ClientLogin> written(String mechanism, KafkaAccess.Plugins plugins) {
         ClientLogin login = new ClientLogin.Written(mechanism, secrets());
         Optional<ClientSecurityValidator.InvalidSetting> problem;
@@ -157,7 +166,10 @@ final class SaslProperties {
         return secrets;
     }
 
-    /** Returns a login from {@link #read} for relayed connections. Reports an error if they cannot use it. */
+    /**
+     * Converts a login from {@link #read} for use on relayed connections. Reports an error if they do not support this
+     * kind of login.
+     */
     Optional<LoginSettings> forRelay(ClientLogin login, Optional<Path> pluginsDirectory) {
         if (login instanceof ClientLogin.OfRelay ready) {
             return Optional.of(ready.login());

@@ -5,16 +5,16 @@ import java.util.stream.Stream;
 
 /**
  * The schema of one section of the configuration file: its settings and its nested sections. Parsing, error messages
- * and the reference documentation are all based on it.
+ * and the reference documentation are all based on this schema.
  *
  * @param path the path, such as {@code clusters[].brokers}. Empty for the top level
- * @param help a description for the reference
+ * @param help the description in the reference documentation
  * @param keys the settings in this section
  * @param sections the sections in this section
  */
 record Section(String path, String help, List<ConfigKey<?>> keys, List<Section> sections) {
 
-    /** Returns this section and all sections below it, in the order of the reference. */
+    /** Returns this section and all sections below it, in the order of the reference documentation. */
     Stream<Section> all() {
         return Stream.concat(Stream.of(this), sections.stream().flatMap(Section::all));
     }

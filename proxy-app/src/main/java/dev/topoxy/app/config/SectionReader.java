@@ -21,7 +21,7 @@ final class SectionReader {
         void run() throws IOException, PluginLoadException;
     }
 
-    /** What all sections of a configuration share. */
+    /** The state that the readers of all sections of a configuration share. */
     private record Context(Path home, boolean checksFiles, ConfigErrors errors) {}
 
     private final Section section;
@@ -31,7 +31,10 @@ final class SectionReader {
     private final boolean isMap;
     private final Map<String, ConfigNode.Entry> entries;
 
-    /** Reports unknown and missing settings. If the node is not a map, this is reported, and the section is empty. */
+    /**
+     * Creates a reader, and reports unknown and missing settings. If the node is not a map, reports an error and treats
+     * the section as empty.
+     */
     private SectionReader(Section section, String path, ConfigNode node, Context context) {
         this.section = section;
         this.path = path;
@@ -47,7 +50,7 @@ final class SectionReader {
             return;
         }
         entries.forEach((name, entry) -> {
-            // As in Docker Compose, keys like x-defaults hold the anchors for aliases.
+            // As in Docker Compose, top-level keys like x-defaults are allowed, as a place for YAML anchors.
             if (!names.contains(name) && !(path.isEmpty() && name.startsWith("x-"))) {
                 error(entry.key(), name, Suggestion.forKey(name, section));
             }
@@ -69,7 +72,9 @@ final class SectionReader {
         return new SectionReader(ProxySection.SECTION, "", root, new Context(home, checksFiles, errors));
     }
 
-    /** Returns false if the section is a list or a single value, which has been reported. */
+    /**
+     * Returns false if the user has written a list or a single value instead of a map. That error has been reported.
+     */
     boolean isMap() {
         return isMap;
     }
@@ -107,7 +112,10 @@ final class SectionReader {
                 .orElseThrow();
     }
 
-    /** Parses a string that is not in the section. Returns empty and reports an error if it is invalid. */
+    /**
+     * Parses a value for a setting that comes from elsewhere, such as its default or an environment variable. Returns
+     * empty and reports an error if the value is invalid.
+     */
     <T> Optional<T> parse(ConfigKey<T> key, String source, String text) {
         return key.type().read(new ConfigNode.Scalar(Origin.of(source), text), path(key.name()), context.errors);
     }
@@ -127,20 +135,20 @@ final class SectionReader {
         return Optional.ofNullable(entries.get(name)).map(ConfigNode.Entry::value);
     }
 
-    /** Returns the reader for a section in this one, or empty if it is missing. */
+    /** Returns the reader for a nested section, or empty if that section is missing. */
     Optional<SectionReader> optionalSection(Section inner) {
         String name = section.nameOf(inner);
         return node(name).map(node -> new SectionReader(inner, path(name), node, context));
     }
 
-    /** Returns the reader for a section in this one. If it is missing, all settings have their defaults. */
+    /** Returns the reader for a nested section. If that section is missing, all its settings have their defaults. */
     SectionReader section(Section inner) {
         return optionalSection(inner)
                 .orElseGet(() ->
                         new SectionReader(inner, path(section.nameOf(inner)), new ConfigNode.Empty(origin), context));
     }
 
-    /** Returns the readers for a list of sections in this one. */
+    /** Returns a reader for each entry of a nested list of sections, such as {@code clusters}. */
     List<SectionReader> sections(Section inner) {
         String name = section.nameOf(inner);
         List<SectionReader> readers = new ArrayList<>();
@@ -207,7 +215,7 @@ final class SectionReader {
         return context.checksFiles;
     }
 
-    /** Runs a check, if files are checked. Reports an error and returns false if it fails. */
+    /** Runs a check, unless {@code checksFiles} is false. Reports an error and returns false if the check fails. */
     boolean check(ConfigKey<?> key, FileCheck check) {
         if (checksFiles()) {
             try {
@@ -231,7 +239,7 @@ final class SectionReader {
     }
 
     /**
-     * Reports an error at any position in the section.
+     * Reports an error at the given position in the section.
      *
      * @param name the setting, relative to this section
      */
@@ -244,7 +252,7 @@ final class SectionReader {
         context.errors.warn(origin(key), path(key.name()), message);
     }
 
-    /** Reports a warning at any position in the section. */
+    /** Reports a warning at the given position in the section. */
     void warn(Origin position, String name, String message) {
         context.errors.warn(position, path(name), message);
     }

@@ -5,8 +5,12 @@ package dev.topoxy.app.config;
  * roles can restrict them further.
  */
 public enum ServedApplications {
-    /** Also those that are known from the store, from other proxies or from the brokers. */
+    /**
+     * All applications, including those known only from the description store, from other proxies or from the brokers.
+     */
     ALL,
-    /** Only those with a member that the brokers have accepted through this proxy. */
+    /**
+     * Only applications with a group member that has connected through this proxy, and that the brokers have accepted.
+     */
     OWN
 }

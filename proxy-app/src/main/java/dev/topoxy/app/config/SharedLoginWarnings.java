@@ -17,9 +17,10 @@ import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.config.SaslConfigs;
 
 /**
- * Warns of unsafe configurations in which relayed connections use the proxy's own SASL login or client certificate: if
- * other machines can connect without a client certificate, or if clients would act as the user of the {@code kafka}
- * description store.
+ * Warns of two unsafe configurations in which relayed connections use the proxy's own SASL login or client certificate.
+ * In the first, other machines can connect to the proxy without a client certificate, so anyone can use those
+ * credentials. In the second, the {@code kafka} description store has the same Kafka user, so clients can read and
+ * forge its records.
  */
 final class SharedLoginWarnings {
 
@@ -43,7 +44,10 @@ final class SharedLoginWarnings {
         }
     }
 
-    /** If Topoxy's own clients need SASL, so do all others, and brokers take no user from the certificate. */
+    /**
+     * Returns whether clients act as the proxy's Kafka user. A client certificate only counts if Topoxy's own clients
+     * use no SASL. Otherwise, all clients must use SASL too, and brokers do not take the user from the certificate.
+     */
     private boolean exists() {
         return relay.login().isPresent()
                 || (relay.hasCredentials() && cluster.access().login().isEmpty());

@@ -18,8 +18,8 @@ import org.apache.kafka.common.KafkaException;
  */
 final class StoreConfig {
     /**
-     * Kafka clients accept unknown settings. One that differs from a known setting by at most this many letters is an
-     * error.
+     * The largest edit distance at which an unknown Kafka client setting counts as a misspelled known one, which is an
+     * error. Other unknown client settings are allowed, because Kafka clients accept them.
      */
     private static final int MAX_TYPOS = 2;
 
@@ -37,7 +37,8 @@ final class StoreConfig {
     }
 
     /**
-     * Returns the configuration for the plugin. Settings of other plugins are returned unchecked.
+     * Returns the settings to pass to the description store or plugin. Only the settings of built-in stores are
+     * validated and converted.
      *
      * @param topology the section that contains the setting
      * @param plugin the name of the store or the class of the plugin

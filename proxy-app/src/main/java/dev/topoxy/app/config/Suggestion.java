@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Suggests a known name for a misspelled one. */
+/** Suggests the correct name for a misspelled setting, option or command. */
 public final class Suggestion {
 
     private Suggestion() {}
@@ -40,7 +40,7 @@ public final class Suggestion {
     /**
      * Returns the name that is most similar to the unknown one.
      *
-     * @param most the largest edit distance
+     * @param most the largest edit distance at which a name is still suggested
      */
     public static Optional<String> closest(String unknown, List<String> names, int most) {
         String plain = plain(unknown);

@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 
-/** The settings for TLS with clients, with brokers and of the admin server. They have the same names as in Kafka. */
+/**
+ * Defines and reads the {@code tls} sections of the configuration file: for client connections, broker connections, the
+ * admin server, and HTTP servers that Topoxy calls. Settings that also exist in Kafka have the same names.
+ */
 final class TlsSection {
 
     private static final Duration EXPIRES_SOON = Duration.ofDays(14);

@@ -153,7 +153,11 @@ final class TopologySection {
 
     private TopologySection() {}
 
-    /** Returns the settings of the only store through which a viewer can see other proxies. It never runs a plugin. */
+    /**
+     * Returns the settings of the {@code kafka} description store for a viewer, which is a proxy without clients that
+     * shows the applications of other proxies. A viewer gets its data from the topics of that store, and never runs a
+     * plugin.
+     */
     private static Map<String, String> viewerStore(SectionReader topology, TopologyDescriptionSettings settings) {
         boolean hasPlugin = isClass(settings.plugin());
         if (settings.kafkaStore().isEmpty() && hasPlugin) {
@@ -192,7 +196,8 @@ final class TopologySection {
         if (word.equals(NO_PLUGIN) || BuiltInStores.names().contains(word)) {
             return word;
         }
-        // Class names start with a capital letter, so that "memroy" is a misspelled store.
+        // Class names start with a capital letter, so "memroy" is reported as a misspelled store name instead of a
+        // missing class.
         if (!CLASS_NAME.matcher(text).matches() || (!text.contains(".") && Character.isLowerCase(text.charAt(0)))) {
             throw new IllegalArgumentException("'" + text + "' is not a plugin: specify " + PLUGINS);
         }
@@ -200,8 +205,9 @@ final class TopologySection {
     }
 
     /**
-     * Returns the directory of plugins. The default directory does not have to exist. With a plugin class, no directory has
-     * to: its jar is then missing, and {@code startup.fail.fast} decides whether that stops the proxy.
+     * Returns the directory of plugins. A missing directory is only an error if the user has set it and has not
+     * configured a plugin class. If a plugin class is configured, loading the class fails later, and
+     * {@code startup.fail.fast} decides whether that stops the proxy.
      */
     static Optional<Path> pluginsDirectory(SectionReader topology) {
         Path directory = topology.resolve(topology.getOrDefault(PLUGINS_DIRECTORY));
@@ -249,8 +255,8 @@ final class TopologySection {
     }
 
     /**
-     * Warns if the kafka store connects to the brokers without TLS. That happens if it has a login or keys of its own, but
-     * no protocol.
+     * Warns if the {@code kafka} description store connects to the brokers without TLS. That happens if the store has
+     * its own login or keys, but no {@code security.protocol}.
      */
     static void checkEncryption(SectionReader topology, TopologyDescriptionSettings settings, KafkaAccess access) {
         Map<String, String> config = settings.kafkaStore().orElse(Map.of());

@@ -140,7 +140,7 @@ final class UpstreamLoginSection {
                 .flatMap(user -> password.map(secret -> new LoginSettings.Password(mechanism, user, secret)));
     }
 
-    /** Reads a login in the notation of Kafka's clients, like that of a {@code client.properties}. */
+    /** Reads a login from {@code sasl.jaas.config}, written as in a {@code client.properties}. */
     private static Optional<LoginSettings> jaasLogin(SectionReader sasl, Optional<Path> pluginsDirectory) {
         Stream.of(PASSWORD_FILE, CLIENT_SECRET_FILE)
                 .filter(sasl::has)

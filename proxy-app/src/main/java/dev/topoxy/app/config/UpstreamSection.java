@@ -17,14 +17,19 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 /**
  * Defines and reads the section {@code upstream} of a cluster's configuration: how the proxy connects to the brokers.
  *
- * <p>The nested sections {@code tls} and {@code sasl} are for the connections that are relayed for clients.
- * {@link ClientProperties} are for Topoxy's own Kafka clients. If one kind of connection has no settings, it uses those
- * of the other kind. However, relayed connections only get the credentials of Topoxy's own clients with
- * {@code client.login: shared}, because every client could then act as that user.
+ * <p>There are two kinds of broker connections. The nested sections {@code tls} and {@code sasl} configure the
+ * connections that are relayed for clients. {@link ClientProperties} configure Topoxy's own Kafka clients. If one kind
+ * has no settings, it uses the settings of the other kind.
+ *
+ * <p>There is one exception: relayed connections only use the credentials of Topoxy's own clients if
+ * {@code client.login} is {@code shared}, because every client can then act as Topoxy's user.
  */
 final class UpstreamSection {
 
-    /** Whose credentials the brokers see on a relayed connection. */
+    /**
+     * Whose credentials the brokers see on a relayed connection: the client's own, or Topoxy's, which all clients
+     * share.
+     */
     enum Logins {
         OWN,
         SHARED
@@ -158,7 +163,10 @@ final class UpstreamSection {
         return new Upstream(relay, access);
     }
 
-    /** A shared login stays the same as that of relayed connections, which only a reload changes. */
+    /**
+     * Returns a login that is reread from {@code command.config} on each use. A login that is shared with clients is
+     * not reread, because it must match the login of relayed connections, which only changes with a reload.
+     */
     private ClientLogin renewing(ClientLogin login, KafkaAccess.Plugins plugins) {
         Optional<Path> file = upstream.file(COMMAND_CONFIG);
         return isShared || file.isEmpty() ? login : new LoginFile(file.get(), plugins).renewing(login);

@@ -56,9 +56,9 @@ final class ValueTypes {
     private ValueTypes() {}
 
     /**
-     * Returns the type of text that matches a pattern.
+     * Returns a parser that accepts only text that matches a pattern.
      *
-     * @param problem what is wrong with other text. Follows it in messages
+     * @param problem the error message for text that does not match; the quoted text is put in front of it
      */
     static Single<String> matching(String description, Pattern pattern, String problem) {
         return new Single<>(description, text -> {
@@ -69,7 +69,7 @@ final class ValueTypes {
         });
     }
 
-    /** Returns the type of text that is not empty. The message for empty text asks for {@code expected}. */
+    /** Returns a parser that rejects empty text. Its error message tells the user to specify {@code expected}. */
     static Single<String> nonEmpty(String expected) {
         return new Single<>("text", text -> {
             if (text.isEmpty()) {
@@ -118,7 +118,10 @@ final class ValueTypes {
         return (int) number(text, text, what, min, max);
     }
 
-    /** Parses the digits that the text stands for. */
+    /**
+     * Parses {@code digits}, which is the value after the conversion of its unit. Error messages quote {@code text},
+     * which is the value as the user wrote it.
+     */
     private static long number(String text, String digits, String what, long min, long max) {
         try {
             long number = Long.parseLong(digits);
@@ -152,7 +155,9 @@ final class ValueTypes {
         return parsed;
     }
 
-    /** Returns the type of URLs. Its messages show the example, and never the value. */
+    /**
+     * Returns a parser for HTTP URLs. Its error messages show the example, but never the value, which may be a secret.
+     */
     static Single<URI> httpUrl(String example) {
         return new Single<>("an http or https URL", text -> httpUrl(text, example));
     }

@@ -8,10 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The settings of webhooks. Their URLs are secrets, so messages only name the setting. */
+/**
+ * Defines and reads the section {@code webhook} of the configuration file. Webhook URLs are secrets, so logs and errors
+ * name the setting instead of the URL.
+ */
 final class WebhookSection {
 
-    /** Contains the default of {@code webhook.url}. */
+    /** The environment variable with the default of {@code webhook.url}. */
     private static final String URL_VARIABLE = "TOPOXY_WEBHOOK_URL";
 
     private static final ValueType<URI> URL_TYPE = ValueTypes.httpUrl("https://chat.example.com/hooks/KEY");
@@ -39,7 +42,10 @@ final class WebhookSection {
 
     private WebhookSection() {}
 
-    /** Returns the routes, of which the last may match all applications. */
+    /**
+     * Returns the routes in the order in which they are matched. If {@code webhook.url} is set, it becomes the last
+     * route, and matches all applications.
+     */
     static List<Route> read(SectionReader webhook, Map<String, String> environment) {
         List<Route> routes = new ArrayList<>();
         for (SectionReader route : webhook.list(ROUTES.section())) {

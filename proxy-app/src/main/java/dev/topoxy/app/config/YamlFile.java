@@ -24,17 +24,23 @@ import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
-/** Reads a YAML document into nodes. Aliases share the nodes of their anchors, and what they add is bounded. */
+/**
+ * Parses the YAML of the configuration file into a tree of {@code ConfigNode}s. A YAML alias reuses the nodes of its
+ * anchor. The total size that aliases add is limited, so that a small file cannot expand into a huge tree.
+ */
 final class YamlFile {
     private static final int MAX_DEPTH = 16;
 
-    /** The most that all aliases may add to the document. A node counts as its text plus {@link #NODE_SIZE}. */
+    /**
+     * The largest size that all aliases together may add. The size of a node is the length of its text plus
+     * {@link #NODE_SIZE}.
+     */
     private static final long MAX_ALIASED_SIZE = 1 << 20;
 
     private static final int NODE_SIZE = 16;
     private static final String MERGE_KEY = "<<";
 
-    /** Finds the first character of a line, before any comment, that only looks like a space or like nothing. */
+    /** Finds the first no-break space, zero-width space or similar character in a line, ignoring comments. */
     private static final Pattern INVISIBLE = Pattern.compile("^[^#]*?([\\p{Zs}\\x{200B}&&[^ ]])");
 
     private record Anchored(ConfigNode node, long size) {}
@@ -76,7 +82,10 @@ final class YamlFile {
         }
     }
 
-    /** Explains an invalid file by what copying from a web page can leave in it. The parser blames other places. */
+    /**
+     * Reports the first character that looks like a space but is not one, as often results from copying from a web
+     * page. Called for an invalid file, because the parser's own error points to a different place.
+     */
     static void reportInvisibleCharacters(String name, String text, ConfigErrors errors) {
         List<String> lines = text.lines().toList();
         for (int i = 0; i < lines.size(); i++) {
@@ -132,7 +141,7 @@ final class YamlFile {
     private ConfigNode alias(AliasEvent alias) throws InvalidConfigException {
         Anchored anchored = anchors.get(alias.getAlias());
         if (anchored == null) {
-            // Without the name, which may be a password that starts with an asterisk.
+            // The message omits the alias's name, because it may really be a password that starts with an asterisk.
             throw errors.fatal(
                     origin(alias),
                     "this alias (*name) has no complete anchor (&name) before it: add one, or put the value in quotes");
@@ -190,7 +199,9 @@ final class YamlFile {
         return new ConfigNode.Mapping(origin(start), entries);
     }
 
-    /** Adds the entries of one map or of several. Keys that are already there take precedence. */
+    /**
+     * Applies YAML's merge key: adds the entries of one or several maps. Keys that are already present take precedence.
+     */
     private void merge(ConfigNode merged, Map<String, ConfigNode.Entry> entries, String path) {
         for (ConfigNode source : merged instanceof ConfigNode.Sequence list ? list.items() : List.of(merged)) {
             if (source instanceof ConfigNode.Mapping mapping) {

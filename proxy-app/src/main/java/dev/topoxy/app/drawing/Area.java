@@ -2,10 +2,10 @@ package dev.topoxy.app.drawing;
 
 import java.util.Collection;
 
-/** A rectangle in a drawing. The unit is a pixel at 100 %, and y grows downwards. */
+/** A rectangle in a topology diagram. The unit is a pixel at 100 % zoom, and y grows downwards. */
 public record Area(int x, int y, int width, int height) {
 
-    /** Returns the smallest area that contains one or more others. */
+    /** Returns the smallest area that contains all the given areas, of which there must be at least one. */
     static Area around(Collection<Area> areas) {
         return areas.stream().reduce(Area::union).orElseThrow();
     }

@@ -13,9 +13,11 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * A group of elements in a topology drawing that the layout moves as one box: an element with its state stores to the
- * right, or the two sides of a stream join with their state stores between them. A state store that several blocks use
- * is a separate block.
+ * A group of elements in a topology diagram that the layout moves as one box. An element is a chain of topology nodes
+ * (steps), a topic, a state store or an application.
+ *
+ * <p>Most blocks have one element, with its state stores to the right. The block of a join has two chains, called its
+ * sides, with their state stores between them. A state store that several blocks use forms a separate block.
  */
 final class Block {
 
@@ -87,8 +89,8 @@ final class Block {
     }
 
     /**
-     * Returns whether two chains that share a store are merged in their next step, or one of them only fills a table.
-     * In both cases, neither has to be above the other.
+     * Returns whether two chains that share a state store are the sides of a join: both lead to the same next step, or
+     * one of them only fills a table. In both cases, the chains can be drawn side by side.
      */
     private static boolean isJoin(Element one, Element other) {
         List<Element> next = one.successors();
@@ -101,7 +103,10 @@ final class Block {
                         .allMatch(input -> input.isTopic() && input.incoming().isEmpty());
     }
 
-    /** Aligns the sides at the bottom, where the steps of a join are. */
+    /**
+     * Places the sides next to each other and aligns their bottoms, because the join steps are at the bottom of each
+     * chain.
+     */
     private void placeSides(int distance) {
         int x = 0;
         for (Element side : sides) {
@@ -154,7 +159,10 @@ final class Block {
         return Objects.requireNonNull(areas.get(element));
     }
 
-    /** Returns the box for the layout. Sources are at the top of their frame, unless they read a topic inside it. */
+    /**
+     * Returns the box for the layout. A source goes to the top of its subtopology's frame, unless it reads a topic that
+     * is drawn inside that frame.
+     */
     Graph.Box box(boolean hasInputInFrame) {
         boolean source = sides.get(0).first().kind() == Diagram.Kind.SOURCE;
         return new Graph.Box(frame, width, height, source && !hasInputInFrame);

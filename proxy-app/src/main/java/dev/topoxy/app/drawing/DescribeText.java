@@ -16,10 +16,11 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 
 /**
- * Writes a description in the format of {@code kafka-streams-groups --describe --topology}. This is the format of
- * {@code Topology.describe()} with all lists sorted. Pushed descriptions do not contain topic patterns, how a sink
- * chooses its topic, or the ids of global stores. The ids of global stores therefore continue those of the
- * subtopologies. Characters that could control a terminal are escaped.
+ * Writes a topology description in the format of {@code kafka-streams-groups --describe --topology}. This is the format
+ * of {@code Topology.describe()} with all lists sorted. Characters that could control a terminal are escaped.
+ *
+ * <p>The descriptions that clients send (KIP-1331) lack topic patterns, the way in which a sink chooses its topic, and
+ * the ids of global stores. Global stores are therefore numbered after the last subtopology.
  */
 public final class DescribeText {
 

@@ -17,8 +17,9 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of a picture of a topology, or of the lineage between applications, without positions: shapes, lines
- * between them, and frames around the shapes of each subtopology. Names may contain any text.
+ * The content of a diagram, without positions: shapes, lines between them, and a frame around the shapes of each
+ * subtopology. A diagram shows either one topology, or several applications and the topics between them. Names may
+ * contain any text.
  */
 public final class Diagram {
 
@@ -34,7 +35,7 @@ public final class Diagram {
         TOPIC,
         REPARTITION_TOPIC,
         APPLICATION,
-        /** All steps of a subtopology whose description is unknown. */
+        /** A placeholder for all nodes of a subtopology that has no topology description. */
         UNKNOWN_STEPS;
 
         boolean isStep() {
@@ -46,7 +47,7 @@ public final class Diagram {
         }
     }
 
-    /** The difference of a shape or line from an earlier diagram. */
+    /** How a shape or line has changed since an earlier version of the topology. */
     public enum Mark {
         NONE,
         ADDED,
@@ -68,7 +69,7 @@ public final class Diagram {
      */
     public record Frame(String id, String title, boolean global) {
 
-        /** The id of the frame for what belongs to one of the subtopologies, if it is unknown to which. */
+        /** The id of an extra frame for the topics and state stores whose subtopology is unknown. */
         static final String UNKNOWN = "?";
 
         /** Returns the kind of this frame as the API shows it. */
@@ -88,14 +89,14 @@ public final class Diagram {
     /**
      * A line between two shapes, which are identified by their numbers.
      *
-     * @param inferred whether the line is likely, but was not seen
+     * @param inferred whether Topoxy has only inferred this connection, without having observed it
      */
     public record Line(int from, int to, Mark mark, boolean inferred) {}
 
     private final List<Frame> frames = new ArrayList<>();
     private final List<Shape> shapes = new ArrayList<>();
 
-    /** The lines by their ends, in the order in which they were added. */
+    /** The lines, keyed by the numbers of the two shapes that they connect, in insertion order. */
     private final Map<List<Integer>, Line> lines = new LinkedHashMap<>();
 
     private record Key(Kind kind, String name, OptionalInt frame) {}

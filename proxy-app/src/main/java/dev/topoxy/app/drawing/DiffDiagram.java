@@ -30,8 +30,8 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 
 /**
- * Draws two descriptions in one diagram: the newer one with its changes marked, and the subtopologies, global stores,
- * nodes and edges that were removed from the older one.
+ * Builds one diagram that compares two topology descriptions. It shows the newer topology with its changes marked, and
+ * adds the subtopologies, global stores, nodes and edges that only the older topology has.
  */
 public final class DiffDiagram {
 
@@ -148,7 +148,10 @@ public final class DiffDiagram {
         return new Subtopology(id, merged.values());
     }
 
-    /** Returns a node that also uses the topics or stores that an older version of it used and that were removed. */
+    /**
+     * Returns a copy of a node that also has the removed topics or state stores of its older version, so that they are
+     * drawn too.
+     */
     private Node withRemoved(Node node, Node old) {
         if (node instanceof Source source && old instanceof Source oldSource) {
             return new Source(
@@ -191,8 +194,9 @@ public final class DiffDiagram {
     }
 
     /**
-     * Marks new and removed stores, and both names of a renamed local store, which starts empty under its new name. A
-     * name that passes from one local store to another is marked as changed. A renamed global store has the same contents as before.
+     * Marks added and removed state stores. A renamed local store is shown as removed and added, because it starts
+     * empty under its new name. A name that passes from one local store to another is marked as changed. A renamed
+     * global store is not marked, because it has the same contents as before.
      */
     private void markStores(TopologyDiff diff) {
         NameChanges stores = diff.resources().stores();

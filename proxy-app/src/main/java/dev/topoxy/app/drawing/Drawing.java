@@ -9,8 +9,8 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A diagram that has been laid out for the web page and for images, as the API returns it. Labels are shortened names
- * that contain only printable text.
+ * A topology diagram with positions for all shapes and edges, as the API returns it to the web page. SVG images are
+ * rendered from it too. Labels are shortened names that contain only printable text.
  */
 public record Drawing(int width, int height, List<Frame> frames, List<Shape> shapes, List<Edge> edges) {
 
@@ -18,9 +18,11 @@ public record Drawing(int width, int height, List<Frame> frames, List<Shape> sha
      * A subtopology or a global store.
      *
      * @param id id of the subtopology
-     * @param kind {@code subtopology}, {@code global}, or {@code unknown} for what belongs to any of the subtopologies
-     * @param titleX where the title starts, so that no edge crosses it if there is room
-     * @param crossings the x of each edge that passes through the strip with the title
+     * @param kind {@code subtopology}, {@code global}, or {@code unknown} for the frame with the topics and state
+     *     stores whose subtopology is unknown
+     * @param titleX the x coordinate at which the title starts, chosen so that no edge crosses the title if there is
+     *     room
+     * @param crossings the x coordinate of each edge that passes through the strip with the title
      */
     public record Frame(
             String id,
@@ -32,7 +34,7 @@ public record Drawing(int width, int height, List<Frame> frames, List<Shape> sha
 
     /** The type of a shape. */
     public enum Kind {
-        /** Consecutive steps of a subtopology. The list of steps is empty if they are unknown. */
+        /** A chain of consecutive topology nodes (steps). The list of steps is empty if the nodes are unknown. */
         STEPS,
         TOPIC,
         STORE,
@@ -53,9 +55,10 @@ public record Drawing(int width, int height, List<Frame> frames, List<Shape> sha
      * A shape.
      *
      * @param frame id of the frame that contains the shape
-     * @param name complete name; null for steps
+     * @param name complete name; null for a chain of steps
      * @param role role of a topic
-     * @param note text below the name in images, where the page shows live numbers; may be empty
+     * @param note text that SVG images show below the name; may be empty. The web page shows live numbers there
+     *     instead.
      */
     public record Shape(
             String id,
@@ -90,7 +93,7 @@ public record Drawing(int width, int height, List<Frame> frames, List<Shape> sha
      * @param kind {@code store} if the second shape is a store that the first one uses, otherwise {@code record}
      * @param fromStep name of the step that the edge starts from
      * @param topic name of the topic at one of the ends
-     * @param inferred true if the edge is likely, but was not seen
+     * @param inferred true if Topoxy has only inferred this connection, without having observed it
      */
     public record Edge(
             String id,
@@ -109,7 +112,8 @@ public record Drawing(int width, int height, List<Frame> frames, List<Shape> sha
      *
      * @param applicationId id of the drawn application, which internal topics have as a prefix; empty for diagrams of
      *     several applications
-     * @param maxNodes limit for the nodes that ELK works with at once; a long edge has one in each layer that it crosses
+     * @param maxNodes the most nodes that ELK, the layout library, may hold at once; a long edge needs an extra node in
+     *     each layer that it crosses
      * @throws DescriptionUnavailableException if the diagram is too large
      */
     public static Drawing of(Diagram diagram, String applicationId, int maxNodes) {
@@ -118,7 +122,10 @@ public record Drawing(int width, int height, List<Frame> frames, List<Shape> sha
         return new DrawingBuilder(diagram, applicationId).build(maxNodes);
     }
 
-    /** Stops a layout that has too many nodes. Public, because ELK's side has another class loader. */
+    /**
+     * Aborts a layout that has too many nodes. This method is public because {@code ElkLayout} calls it from a
+     * different class loader.
+     */
     public static void requireAtMost(long maxNodes, long nodes) {
         if (nodes > maxNodes) {
             throw new DescriptionUnavailableException(
@@ -128,7 +135,8 @@ public record Drawing(int width, int height, List<Frame> frames, List<Shape> sha
 
     /** Lays out a small diagram, so that Java loads the classes for it. The next layout is then a second faster. */
     public static void prepare() {
-        // Starts with ELK. If a drawing is requested meanwhile, its thread loads the other classes in parallel.
+        // Load ELK's classes first. If a diagram is requested meanwhile, the request's thread loads the other classes
+        // in parallel.
         Graph.Box box = new Graph.Box(0, 1, 1, false);
         GraphLayout.of(new Graph(1, List.of(box), List.of()), Integer.MAX_VALUE);
         Diagram diagram = new Diagram();

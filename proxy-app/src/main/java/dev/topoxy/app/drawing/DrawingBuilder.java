@@ -20,8 +20,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts a diagram to a drawing: combines its shapes into {@link Element}s, lets a {@link Placement} position them,
- * and describes the result for the page.
+ * Converts a {@code Diagram}, which has no positions, into a {@code Drawing}, which has them. Combines the shapes into
+ * {@link Element}s, lets a {@link Placement} position these, and creates the records that the web page receives.
  */
 final class DrawingBuilder {
 
@@ -45,7 +45,10 @@ final class DrawingBuilder {
         assignIds();
     }
 
-    /** Adds the elements, and returns the row of each shape. */
+    /**
+     * Creates the elements. Returns an array that gives, for the number of each shape, its element and its row in that
+     * element.
+     */
     private Row[] addElements(List<Diagram.Shape> shapes, List<Line> lines, String applicationId) {
         Row[] rows = new Row[shapes.size()];
         for (List<Integer> chain : StepChains.of(shapes, lines)) {

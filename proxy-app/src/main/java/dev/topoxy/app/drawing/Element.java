@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One box in a topology drawing, with its size and its connections: a chain of consecutive topology nodes (steps), or a
- * single topic, state store or application.
+ * One box in a topology diagram, with its size and its connections. The box is either a chain of consecutive topology
+ * nodes (steps), or a single topic, state store or application.
  */
 final class Element {
 
@@ -59,7 +59,10 @@ final class Element {
         this.height = height;
     }
 
-    /** Creates the element of a chain of steps. Sources and sinks have space for a latency. */
+    /**
+     * Creates the element of a chain of steps. Sources and sinks get extra width, in which the web page shows their
+     * latency.
+     */
     static Element ofChain(List<Shape> steps) {
         int width = 100;
         for (Shape step : steps) {
@@ -69,7 +72,10 @@ final class Element {
         return new Element(steps, "", width, 2 * ROWS_PADDING + ROW_HEIGHT * steps.size());
     }
 
-    /** Creates the element of a shape that is not a step, with space for a second line and small bars. */
+    /**
+     * Creates the element of a shape that is not a step, such as a topic. The size leaves space for the live numbers
+     * and small bars that the web page adds.
+     */
     static Element of(Shape shape, String applicationId) {
         String label = switch (shape.kind()) {
             case STORE -> ShortNames.store(shape.name());
@@ -148,7 +154,10 @@ final class Element {
                 .toList();
     }
 
-    /** Finds the frame of this element. A topic that only one frame reads and writes is drawn inside that frame. */
+    /**
+     * Returns the number of the frame (the box around a subtopology) that contains this element. A topic is outside all
+     * frames, unless a single subtopology is both its only writer and its only reader.
+     */
     int findFrame() {
         if (!isTopic() || incoming.isEmpty() || outgoing.isEmpty()) {
             return declaredFrame();

@@ -55,10 +55,13 @@ public final class ElkLayout implements BiFunction<Graph, Integer, Layout> {
     private static final int FRAME_HEIGHT = 60;
     private static final ElkPadding FRAME_PADDING = new ElkPadding(38, 16, 16, 16);
 
-    /** About as many as stay legible on a laptop. */
+    /** The number of boxes in a row that stay legible on a laptop screen. */
     private static final int BOXES_PER_ROW = 6;
 
-    /** A link needs a node in each row that it passes, so larger graphs get longer rows instead of more. */
+    /**
+     * The approximate number of rows when a wide row is wrapped. Larger graphs get longer rows instead of more rows,
+     * because ELK adds a node to a link for each row that the link passes.
+     */
     private static final int WRAPPED_ROWS = 6;
 
     /** Space for a text like "11.8 k/s". */
@@ -66,7 +69,7 @@ public final class ElkLayout implements BiFunction<Graph, Integer, Layout> {
 
     private static final int TEXT_HEIGHT = 16;
 
-    /** ELK ignores labels without a text. */
+    /** A placeholder for the labels that only reserve space, because ELK ignores labels without a text. */
     private static final String SOME_TEXT = "0";
 
     static {
@@ -79,7 +82,10 @@ public final class ElkLayout implements BiFunction<Graph, Integer, Layout> {
     private final List<ElkEdge> links = new ArrayList<>();
     private final Map<Port, ElkPort> ports = new HashMap<>();
 
-    /** Stops a layout that needs too much time or memory. ELK asks for a monitor before each of its steps. */
+    /**
+     * Stops a layout that needs too much time or memory. The limits are checked in {@code subTask}, which ELK calls
+     * before each of its steps.
+     */
     private static final class Limits extends NullElkProgressMonitor {
         private final long start = System.nanoTime();
         private final LGraph root;
@@ -192,7 +198,7 @@ public final class ElkLayout implements BiFunction<Graph, Integer, Layout> {
         frame.setProperty(LayeredOptions.PADDING, new ElkPadding(FRAME_PADDING));
         frame.setProperty(LayeredOptions.NODE_SIZE_CONSTRAINTS, SizeConstraint.minimumSize());
         frame.setProperty(LayeredOptions.CONTENT_ALIGNMENT, ContentAlignment.centerCenter());
-        // ELK swaps the two when it lays out from top to bottom.
+        // ELK swaps width and height when it lays out from top to bottom.
         frame.setProperty(LayeredOptions.NODE_SIZE_MINIMUM, new KVector(FRAME_HEIGHT, FRAME_WIDTH));
         return frame;
     }

@@ -15,10 +15,11 @@ import java.util.zip.ZipEntry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads ELK from {@code lib/layout} of the distribution when the first drawing is requested. ELK is not on the class
- * path, because Java would open its JAR files at each start and keep their directories in memory.
+ * Loads Eclipse ELK, the library that lays out topology diagrams, from {@code lib/layout} of the distribution when the
+ * first diagram is requested. ELK is not on the class path, because Java would then open its JAR files at each start
+ * and keep their indexes in memory.
  *
- * <p>The JAR files are signed. This class does not verify the signatures, which would slow down the first drawing.
+ * <p>The JAR files are signed. This class does not verify the signatures, which would slow down the first diagram.
  */
 final class ElkLoader extends ClassLoader {
 
@@ -29,7 +30,7 @@ final class ElkLoader extends ClassLoader {
         registerAsParallelCapable();
     }
 
-    /** Loads ELK when it is initialized. */
+    /** A lazy holder: ELK is loaded when this class is first used. */
     private static final class Loaded {
         static final Constructor<?> LAYOUT = load();
     }

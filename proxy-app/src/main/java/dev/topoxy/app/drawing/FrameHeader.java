@@ -6,9 +6,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The strip at the top of a frame. It has the title, and edges from above pass through it.
+ * The strip at the top of a subtopology's frame in a diagram. It contains the frame's title. Edges from above pass
+ * through the strip, so this record finds a place for the title between them.
  *
- * @param crossings the x of each edge that passes through, ascending
+ * @param crossings the x coordinate of each edge that passes through the strip, in ascending order
  */
 record FrameHeader(Area frame, List<Integer> crossings) {
 
@@ -35,7 +36,7 @@ record FrameHeader(Area frame, List<Integer> crossings) {
 
     /** Returns where a title starts: in the first gap between edges that is wide enough, or else at the left. */
     int titleX(String title) {
-        // Titles are 12 px high, and Label measures 13 px.
+        // Label measures text in a 13 px font, but titles use 12 px.
         int width = Label.width(title) * 12 / 13;
         int x = frame.x() + MARGIN;
         for (int crossing : crossings) {

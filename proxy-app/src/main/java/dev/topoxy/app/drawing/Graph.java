@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A graph that has to be laid out: boxes of a known size, links between them, and frames around some of the boxes. The
- * elements are identified by their positions in the lists.
+ * The input of the layout of a diagram: boxes of a known size, links between them, and frames around some of the boxes.
+ * Boxes, links and frames are identified by their index.
  *
  * @param frames number of frames
  */
 public record Graph(int frames, List<Box> boxes, List<Link> links) {
 
-    /** The frame of a box that is in no frame. */
+    /** The frame number of a box that is outside all frames. */
     static final int NO_FRAME = -1;
 
     /**
@@ -68,7 +68,10 @@ public record Graph(int frames, List<Box> boxes, List<Link> links) {
         links = List.copyOf(links);
     }
 
-    /** Public, because ELK's side has another class loader. */
+    /**
+     * Returns the largest number of links that start at one box. This method is public because {@code ElkLayout} calls
+     * it from a different class loader.
+     */
     public long mostLinksFromOneBox() {
         return links.stream()
                 .collect(Collectors.groupingBy(link -> link.from.box, Collectors.counting()))

@@ -14,12 +14,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/** Lays out the unconnected parts of a graph separately, and arranges them in columns. */
+/** Lays out each connected component (part) of a graph separately, and arranges the parts in columns. */
 final class GraphLayout {
 
     private static final int GAP = 44;
 
-    /** Distance between links that enter a box, and between them and the sides of the box. */
+    /**
+     * The distance between neighboring links that enter the same box. {@code ENTRY_MARGIN} is their distance from the
+     * corners of the box.
+     */
     private static final int ENTRY_DISTANCE = 16;
 
     private static final int ENTRY_MARGIN = 16;
@@ -52,7 +55,10 @@ final class GraphLayout {
         return whole.arrange(placed);
     }
 
-    /** Lays out a part twice. The first layout shows where the links to each box come from. */
+    /**
+     * Lays out a part, in two passes if needed. The first pass shows from which direction the links reach each box. The
+     * second pass uses end points that are adjusted to these directions.
+     */
     private static Layout layOut(Graph part, int maxNodes) {
         Layout draft = ElkLoader.newLayout().apply(part, maxNodes);
         List<Link> links = new ArrayList<>(part.links());
@@ -79,8 +85,8 @@ final class GraphLayout {
     }
 
     /**
-     * Lets links enter a box side by side. If links overlapped at both ends, it would be unclear which boxes they
-     * connect.
+     * Spreads the links that enter a box at the same point, so that they enter side by side. If links overlapped at
+     * both ends, it would be unclear which boxes they connect.
      */
     private static void separate(List<Integer> entering, Port port, Layout draft, List<Link> links) {
         int count = entering.size();

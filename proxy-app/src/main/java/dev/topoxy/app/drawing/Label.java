@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Shortens, wraps and measures the names that a topology drawing shows, and replaces characters that are unsafe to
+ * Shortens, wraps and measures the names that a topology diagram shows, and replaces characters that are unsafe to
  * display.
  */
 final class Label {
@@ -15,7 +15,10 @@ final class Label {
 
     private Label() {}
 
-    /** Returns the beginning and the end of a long name. The end often distinguishes similar names. */
+    /**
+     * Shortens a long name by replacing its middle with an ellipsis. The end is kept, because it often distinguishes
+     * similar names.
+     */
     static String shorten(String name) {
         String plain = plain(name);
         int length = plain.codePointCount(0, plain.length());
@@ -44,7 +47,7 @@ final class Label {
         return List.of(label.substring(0, end), label.substring(end));
     }
 
-    /** Returns the length of the longest beginning of a label that fits into a width. */
+    /** Returns the length of the longest prefix of a label that fits into a width. */
     private static int fitting(String label, int width) {
         int end = label.length();
         while (end > 0 && width(label.substring(0, end)) > width) {

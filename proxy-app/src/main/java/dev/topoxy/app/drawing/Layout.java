@@ -3,7 +3,8 @@ package dev.topoxy.app.drawing;
 import java.util.List;
 
 /**
- * The positions of the elements of a {@link Graph}, in the same order.
+ * The result of laying out a {@link Graph}: the positions of its frames, boxes and links, in the same order as in the
+ * graph.
  *
  * @param links start, bends and end of each link
  */

@@ -7,8 +7,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Detects the links that would close a cycle while the graph of a drawing is built. The layout draws these links
- * upwards, and the other links form an acyclic graph.
+ * Detects the links that would close a cycle while the graph of a topology diagram is built. The layout draws these
+ * links upwards, and the other links form an acyclic graph.
  */
 final class LoopDetector {
 
@@ -25,7 +25,7 @@ final class LoopDetector {
         next.get(from).add(to);
     }
 
-    /** Adds a link, or returns true if it would close a loop. */
+    /** Returns true if a link would close a cycle. Otherwise, adds the link and returns false. */
     boolean closedBy(int from, int to) {
         BitSet seen = new BitSet();
         Deque<Integer> open = new ArrayDeque<>(List.of(to));

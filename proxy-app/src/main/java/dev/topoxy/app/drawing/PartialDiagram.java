@@ -30,10 +30,13 @@ public final class PartialDiagram {
     private final String applicationId;
     private final Map<String, Integer> frames = new HashMap<>();
 
-    /** The marks by the names of topics. A store has the mark of its changelog topic. */
+    /**
+     * Whether each changed topic was added or removed, by topic name. A state store has the mark of its changelog
+     * topic.
+     */
     private final Map<String, Mark> marks = new HashMap<>();
 
-    /** Whether the earlier of two versions is being drawn, of which only the removed parts are shown. */
+    /** True while the earlier of two versions is being drawn. Only the removed parts of that version are added. */
     private boolean isEarlier;
 
     private PartialDiagram(String applicationId) {
@@ -44,7 +47,10 @@ public final class PartialDiagram {
         return new PartialDiagram(applicationId).draw(topology);
     }
 
-    /** Returns the diagram of the later version, with its changes marked and with what it has removed. */
+    /**
+     * Returns a diagram of the later version that marks the added parts, and also shows the removed parts of the
+     * earlier version.
+     */
     public static Diagram ofChange(PartialTopology before, PartialTopology after, String applicationId) {
         PartialDiagram change = new PartialDiagram(applicationId);
         change.mark(after, before, Mark.ADDED);
@@ -54,7 +60,10 @@ public final class PartialDiagram {
         return change.draw(before);
     }
 
-    /** Marks what only the first version has. Outputs are left out, because the other may not have written them yet. */
+    /**
+     * Marks the topics that {@code one} has and {@code other} lacks. Output topics are not compared, because they are
+     * only known once a version has written to them.
+     */
     private void mark(PartialTopology one, PartialTopology other, Mark mark) {
         Set<String> topics = new HashSet<>(one.sourceTopics());
         topics.addAll(one.repartitionTopics());

@@ -18,8 +18,9 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Computes the position of each element of a topology drawing, and the route of each connection. It groups the elements
- * into blocks, and lays out the graph of these blocks.
+ * Computes the position of each element of a topology diagram, and the route of each connection. Elements that belong
+ * together, such as a processor and its state stores, are first grouped into a {@code Block}. The layout then treats
+ * each block as one box.
  */
 final class Placement {
 
@@ -104,7 +105,10 @@ final class Placement {
                 .toList();
     }
 
-    /** Creates the links. The first link from a topic and the first link to it have space for a rate. */
+    /**
+     * Creates the links. The first link from each topic and the first link to it reserve space for a label with the
+     * record rate.
+     */
     private List<Link> links() {
         Set<Connection> upwards = findUpwards();
         Set<Element> read = new HashSet<>();
@@ -126,9 +130,10 @@ final class Placement {
     }
 
     /**
-     * Finds the connections that lead upwards because they close a loop. Loops lead through topics. A topic is always
-     * above its readers, so the connection from its writer leads upwards. Connections to internal topics are added
-     * first, so these topics are below their writers if possible.
+     * Finds the connections that lead upwards because they close a loop. Every loop passes through a topic. A topic is
+     * always drawn above its readers, so in a loop, it is the connection from the topic's writer that leads upwards.
+     * Connections to repartition topics are considered first, so that these topics stay below their writers if
+     * possible.
      */
     private Set<Connection> findUpwards() {
         LoopDetector loops = new LoopDetector(frames + blocks.size());
@@ -150,7 +155,10 @@ final class Placement {
         return upwards;
     }
 
-    /** Returns the node for one end of a connection: its block, or its whole frame if the other end is outside. */
+    /**
+     * Returns the loop detector's node for one end of a connection. The node stands for the end's block, or for its
+     * whole frame if the connection crosses the frame's border.
+     */
     private int node(Connection connection, Element end) {
         Block block = block(end);
         return block.frame() == Graph.NO_FRAME || staysInFrame(connection) ? frames + block.number() : block.frame();

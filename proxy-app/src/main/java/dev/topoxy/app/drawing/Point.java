@@ -3,7 +3,7 @@ package dev.topoxy.app.drawing;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import java.util.List;
 
-/** A position in a drawing. */
+/** A position in a topology diagram, in pixels. */
 @JsonFormat(shape = JsonFormat.Shape.ARRAY)
 public record Point(int x, int y) {
 

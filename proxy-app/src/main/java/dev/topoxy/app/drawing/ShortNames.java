@@ -12,8 +12,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Shortens names for display. For example, Kafka Streams generates the name {@code KSTREAM-FILTER-0000000007}, which
- * becomes "filter 7".
+ * Shortens the names of topology nodes, state stores and internal topics for display in a diagram. For example, the
+ * generated name {@code KSTREAM-FILTER-0000000007} becomes "filter 7".
  */
 final class ShortNames {
 
@@ -26,7 +26,10 @@ final class ShortNames {
 
     private record Operation(String label, String icon) {}
 
-    /** The operations in generated names. The others are displayed in lower case. */
+    /**
+     * The label and icon for each operation in a generated name. An operation that is not listed is displayed in lower
+     * case.
+     */
     private static final Map<String, Operation> OPERATIONS = Map.ofEntries(
             entry("SOURCE", new Operation("source", "source")),
             entry("SINK", new Operation("sink", "sink")),
@@ -94,7 +97,10 @@ final class ShortNames {
         return new Step(shape.name(), label, icon, generated, shape.mark().orNull());
     }
 
-    /** Returns the icon of a step with a name from the developer, to which Kafka Streams may have added a suffix. */
+    /**
+     * Returns the icon of a node that the developer has named. A suffix that Kafka Streams has added to the name, such
+     * as "-join", reveals the operation.
+     */
     private static String icon(Shape shape) {
         return switch (shape.kind()) {
             case SOURCE -> "source";

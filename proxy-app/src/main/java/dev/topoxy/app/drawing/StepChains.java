@@ -8,8 +8,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Divides the steps of a diagram, which are the source, processor and sink nodes of a topology, into chains that are
- * drawn as one box each. Within a chain, each step is the only successor of the previous one, and has no other
+ * Divides the steps of a diagram into chains, each of which is drawn as one box. Steps are the source, processor and
+ * sink nodes of a topology. Two steps are chained if the first has no other successor and the second has no other
  * predecessor.
  */
 final class StepChains {

@@ -14,8 +14,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a drawing as a self-contained SVG image that looks like the web page. The image has its own background, so it
- * is readable on any page. It contains only ASCII, so it can be saved in any encoding.
+ * Writes a laid-out topology diagram as a self-contained SVG image that looks like the web page. The image has its own
+ * background, so it is readable on any page. It contains only ASCII, so it can be saved in any encoding.
  */
 public final class Svg {
 
@@ -24,7 +24,7 @@ public final class Svg {
     private static final int ARROW = 5;
     private static final int LINE_HEIGHT = 13;
 
-    /** Half the height of the lid of a store. */
+    /** Half the height of the ellipse on top of a state store's cylinder. */
     private static final int LID = 6;
 
     private final PrintWriter out;
@@ -60,7 +60,7 @@ public final class Svg {
     private void frameTitle(Frame frame) {
         Area area = frame.area();
         String title = Label.fit(frame.label(), area.width() - 15);
-        // If the edges leave no gap for the title, the halo interrupts them.
+        // The halo is an outline behind the title. It keeps the title readable where an edge crosses it.
         text("title halo", frame.titleX(), area.y() + 22, title);
         text("title", frame.titleX(), area.y() + 22, title);
     }

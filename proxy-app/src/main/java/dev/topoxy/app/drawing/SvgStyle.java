@@ -9,12 +9,18 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
 
-/** The style sheet and icons of SVG images. A test checks that their colors and shapes are those of the web page. */
+/**
+ * The style sheet and icons for SVG images of topology diagrams. A test checks that their colors and shapes match the
+ * web page.
+ */
 final class SvgStyle {
 
     static final String CSS = read("svg.css");
 
-    /** Paths of 12 by 12 px, by {@link Drawing.Step#icon}, and the signs of added and removed steps. */
+    /**
+     * The SVG path of each icon, 12 by 12 px, keyed by {@link Drawing.Step#icon}. Also has the plus and minus signs for
+     * added and removed nodes.
+     */
     static final Map<String, String> ICONS = Map.ofEntries(
             entry("source", "M1 6h6.5M5 3.3 7.7 6 5 8.7M10.5 2v8"),
             entry("sink", "M1.5 2v8M4.3 6h6.5M8.3 3.3 11 6 8.3 8.7"),

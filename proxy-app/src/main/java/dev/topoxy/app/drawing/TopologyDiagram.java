@@ -19,7 +19,10 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Source;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 
-/** Converts descriptions to diagrams. Subtopologies are frames, and topics are shapes between them. */
+/**
+ * Converts a topology description to a diagram. Each subtopology becomes a frame around its nodes and state stores, and
+ * each topic becomes a shape outside the frames.
+ */
 public final class TopologyDiagram {
 
     private static final String REPARTITION = "repartition topic";
@@ -28,7 +31,10 @@ public final class TopologyDiagram {
     private final InternalTopics internal;
     private final Marks marks;
 
-    /** Differences between the elements of a description and those of another one. */
+    /**
+     * Tells which nodes, lines, topics and state stores were added, removed or changed since another version of the
+     * topology.
+     */
     interface Marks {
         Marks NONE = new Marks() {};
 
@@ -136,7 +142,10 @@ public final class TopologyDiagram {
         return node instanceof Sink ? Kind.SINK : Kind.PROCESSOR;
     }
 
-    /** Returns a note about information that pushed descriptions do not contain. */
+    /**
+     * Returns a note for a source with a topic pattern or a sink with a dynamic topic, because the descriptions that
+     * clients send do not name their topics.
+     */
     private static String note(Node node) {
         if (TopologyNames.isPatternSource(node)) {
             return "topics by pattern";

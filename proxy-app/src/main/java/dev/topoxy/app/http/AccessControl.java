@@ -11,18 +11,22 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides which requests are allowed. If a login is configured, all requests need one, except those for endpoints that
- * the configuration opens. The caller must have the role of the route.
+ * Decides which requests to the admin port are allowed. If a login is configured, every request needs one, except for
+ * the web page's files and the endpoints that {@code admin.open} exempts. The caller must also have the role that the
+ * route requires. Immutable.
  *
- * <p>Requests without a token must address the server by IP address or by an allowed host name. Otherwise, a web site
- * could point its host name at this server, and then read responses and forge the headers of a reverse proxy in the
- * browser of a visitor (DNS rebinding). With TLS, the browser prevents this, because the certificate has another name.
- * Cross-origin requests from browsers are also rejected. They consume resources even if the page cannot read the
- * response, and they carry the cookie of a reverse proxy. Immutable.
+ * <p>Requests without a token must address the server by IP address or by an allowed host name. This prevents DNS
+ * rebinding, in which a malicious web site points its own host name at this server. The site's scripts could then read
+ * responses, and forge the headers of a reverse proxy, from a visitor's browser. With TLS, this check is not needed,
+ * because the browser rejects a certificate for a different name.
+ *
+ * <p>Cross-origin requests from browsers are also rejected, unless they only read and either have a token or fetch the
+ * web page's files. Such requests consume resources even if the other site cannot read the response, and they carry the
+ * user's login cookie for a reverse proxy.
  */
 public final class AccessControl {
 
-    /** The type of an endpoint, which determines the access without a login. */
+    /** The type of an endpoint, which determines whether it can be used without a login. */
     public enum Access {
         /** Health checks, which return only the health status. */
         HEALTH,
@@ -37,7 +41,7 @@ public final class AccessControl {
     private final AdminPort port;
     private final Authenticator authenticator;
 
-    /** Reads the files of tokens, so it may block. */
+    /** Creates the access control. Reads the token files, so it may block. */
     AccessControl(AdminConfig config, AdminPort port) {
         this(config, port, new Authenticator(config.access()));
     }
@@ -48,7 +52,7 @@ public final class AccessControl {
         this.authenticator = authenticator;
     }
 
-    /** Returns the access control for changed settings. Reads the files of tokens again, so it may block. */
+    /** Returns the access control for changed settings. Reads the token files again, so it may block. */
     AccessControl with(AdminConfig changed) {
         return new AccessControl(changed, port, authenticator.with(changed.access()));
     }
@@ -72,7 +76,8 @@ public final class AccessControl {
             return Optional.of(AdminResponse.problem(
                     401, authenticator.advice(), Map.of("WWW-Authenticate", "Bearer realm=\"topoxy\"")));
         }
-        // With a login, the page shows no data before it knows the caller.
+        // If a login is required, the page's files may be fetched under any host name, because the page gets no data
+        // without that login.
         boolean anyHost =
                 hasToken || port.tls().isPresent() || (authenticator.requiresLogin() && access == Access.PAGE);
         // Load balancers may send health checks without a host name. Browsers always send one.
@@ -82,7 +87,7 @@ public final class AccessControl {
                     "The host name in the request is not allowed. Use the IP address, or add the name to"
                             + " admin.allowed.hosts."));
         }
-        // A token does not allow a change from another site, because a reverse proxy may have added it.
+        // A cross-origin change is rejected even with a token, because a reverse proxy may have added the token.
         if (request.crossOrigin() && (request.isChange() || (!hasToken && access != Access.PAGE))) {
             return Optional.of(AdminResponse.problem(403, "Cross-origin requests to this server are not allowed."));
         }
@@ -90,8 +95,10 @@ public final class AccessControl {
     }
 
     /**
-     * Returns why the caller's roles do not suffice, if they do not. The result never depends on whether an application
-     * exists. Endpoints that only read data restrict it to the caller's applications themselves.
+     * Returns why the caller lacks the role for a request, or empty if the caller has it. The result never depends on
+     * whether an application exists. A read request passes if the caller may view any application, because the endpoint
+     * then filters its data by the caller's applications. Only the proxy's own metrics need the role for all
+     * applications.
      */
     private static Optional<String> missingRole(AdminRequest request, Route route) {
         Caller caller = request.caller();

@@ -25,31 +25,35 @@ import java.util.stream.Collectors;
  * the admin port.
  *
  * <p>A new connection is always accepted, so that nobody can lock out other users or block health checks. If
- * connections or memory run out, the {@link Party} (a token, a user, or an address without a login) that uses the most
- * loses a connection. Parties without a login lose theirs first, as long as they together use more than a sixth of the
- * capacity.
+ * connections or memory run out, the {@link Party} that uses the most loses a connection. A party is a token, a user,
+ * or the IP address of a caller without a login. Parties without a login lose their connections first, as long as they
+ * together use more than a sixth of the capacity.
  *
- * <p>For example, the limit is 128 connections. One address without a login has 30 of them, and a token has 98. The
- * next connection closes one of the 30. Once connections without a login are down to 21, the token loses one instead.
+ * <p>For example, the limit is 128 connections. One address without a login has 30 of them, and a token has 98. When
+ * another connection arrives, one of the 30 is closed. Once only 21 connections without a login are left, one of the
+ * token's connections is closed instead.
  */
 final class AdminConnections {
 
-    /** The number of connections grows with the heap share. This covers what one holds without being charged. */
+    /**
+     * The connection limit is the admin port's heap budget ({@code share}) divided by this value. The value covers the
+     * memory that a connection uses without reserving it.
+     */
     private static final int SHARE_BYTES_PER_CONNECTION = 16 * 1024;
 
     private static final int MIN_LIMIT = 128;
     private static final int MAX_LIMIT = 2_048;
 
     /**
-     * Parties without a login give way first, until they have only the capacity divided by this. They need that much,
-     * because every connection starts without a login, and so does every page.
+     * Parties without a login lose connections first, until they use only a sixth of the capacity. They need that much,
+     * because a connection has no login until its first request, and browsers load the web page without one.
      */
     private static final int NO_LOGIN_DIVISOR = 6;
 
-    /** Time to read a response. Slower clients are disconnected when memory is low. */
+    /** The time that a client has to read a response. Slower clients are disconnected when memory is low. */
     private static final long MAX_READ_NANOS = Duration.ofSeconds(2).toNanos();
 
-    /** Size that any response may have without a reservation, so health checks and errors never need one. */
+    /** The bytes of a response that need no memory reservation, so that health checks and errors can always be sent. */
     private static final int FREE_BYTES = 4 * 1024;
 
     private final HeapShare share;
@@ -88,7 +92,9 @@ final class AdminConnections {
             idle = false;
         }
 
-        /** Records that all requests have their response, so that the client loses nothing if the connection is closed. */
+        /**
+         * Records that all requests have their response, so that the client loses nothing if the connection is closed.
+         */
         void allResponsesSent() {
             idle = true;
         }
@@ -105,7 +111,10 @@ final class AdminConnections {
             return responding;
         }
 
-        /** Charges the heap share until {@link #release} or the end of the connection. Returns false if it has no room. */
+        /**
+         * Reserves bytes of the heap budget until {@link #release} is called or the connection ends. Returns false if
+         * the budget has no room.
+         */
         boolean tryAcquire(long bytes) {
             if (bytes > 0 && !(open.contains(this) && acquireFor(this, bytes))) {
                 return false;
@@ -121,8 +130,8 @@ final class AdminConnections {
         }
 
         /**
-         * Sends a message, whose content is charged to the heap share until the write has succeeded or failed. Returns
-         * empty, and sends nothing, if the share has no room for it.
+         * Sends a message, and reserves its size in the heap budget until the write has succeeded or failed. Returns
+         * empty and sends nothing if the budget has no room.
          */
         Optional<ChannelFuture> send(HttpContent message) {
             long bytes = Math.max(0, message.content().readableBytes() - FREE_BYTES);
@@ -138,7 +147,10 @@ final class AdminConnections {
             }));
         }
 
-        /** Closes the socket at once. The TLS handler would first wait for the client to read what was sent. */
+        /**
+         * Closes the socket at once, bypassing the TLS handler, which would first wait for the client to read the
+         * pending data.
+         */
         private void abort() {
             Optional.ofNullable(channel.pipeline().firstContext())
                     .ifPresentOrElse(ChannelHandlerContext::close, channel::close);
@@ -156,7 +168,7 @@ final class AdminConnections {
         return limit;
     }
 
-    /** Returns whether connections hold more than half of the heap share for their requests. */
+    /** Returns whether connections hold more than half of the heap budget for their requests. */
     boolean holdMuchMemory() {
         long bytes = open.stream()
                 .filter(connection -> !connection.responding)
@@ -176,7 +188,10 @@ final class AdminConnections {
         return connection;
     }
 
-    /** Closes the least recently used connection of the party that has most. Idle ones come first. */
+    /**
+     * Closes a connection of the party with the most connections. Prefers idle connections, and then the least recently
+     * used one.
+     */
     private void closeOne() {
         long now = System.nanoTime();
         Connection closed = Collections.min(
@@ -193,7 +208,10 @@ final class AdminConnections {
         closed.abort();
     }
 
-    /** Acquires memory. If there is none, takes it from slow readers, and then from parties that hold more. */
+    /**
+     * Reserves memory for a connection. If too little is left, first closes the connections of slow readers, and then
+     * connections of parties that hold more memory than this connection's party.
+     */
     private boolean acquireFor(Connection needy, long bytes) {
         if (share.tryAcquireQuietly(bytes)) {
             return true;
@@ -211,7 +229,10 @@ final class AdminConnections {
         return true;
     }
 
-    /** Returns the connections of the party that must give way when a resource runs out. One must use some of it. */
+    /**
+     * Returns the connections of the party that must give way when a resource runs out. At least one connection must be
+     * using that resource.
+     */
     private List<Connection> ofLargestParty(ToLongFunction<Connection> use, long capacity) {
         ToLongFunction<List<Connection>> total =
                 connections -> connections.stream().mapToLong(use).sum();

@@ -9,7 +9,7 @@ import java.util.Optional;
  * Address, TLS settings and timeout of the admin server.
  *
  * @param tls TLS settings; empty for plain HTTP
- * @param timeout timeout for the TLS handshake and the first complete request together, and for each later request
- *     from its first byte
+ * @param timeout the time that a client has to finish the TLS handshake and send its first request. Each later request
+ *     gets the same time, counted from its first byte.
  */
 public record AdminPort(HostPort address, Optional<ServerTls> tls, Duration timeout) {}

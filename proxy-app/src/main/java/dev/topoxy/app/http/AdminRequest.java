@@ -13,13 +13,13 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * An HTTP request for an endpoint.
+ * A parsed HTTP request to the admin port, as an endpoint receives it.
  *
- * @param method HTTP method, with GET instead of HEAD
+ * @param method the HTTP method; HEAD is replaced by GET
  * @param path decoded segments of the path, which may contain any characters, including slashes
  * @param crossOrigin whether a browser sent the request for a page of another origin
  * @param body content, up to the limit of the route
- * @param arguments segments of the path, by the names in braces in the pattern of the route
+ * @param arguments the values of the route's path variables, such as {@code {group}}, by name
  */
 public record AdminRequest(
         String method,
@@ -60,7 +60,10 @@ public record AdminRequest(
         return new AdminRequest(method, path, query, host, caller, ifNoneMatch, crossOrigin, body, matched);
     }
 
-    /** Returns this request without its If-None-Match header and its caller's name, so that others can share the response. */
+    /**
+     * Returns this request without its If-None-Match header and its caller's name. Equal requests of callers with the
+     * same roles can then share one response.
+     */
     AdminRequest repeatable() {
         Caller nameless = new Caller("", caller.login(), caller.grants());
         return new AdminRequest(method, path, query, host, nameless, Optional.empty(), crossOrigin, body, arguments);
@@ -75,7 +78,7 @@ public record AdminRequest(
         return Optional.ofNullable(arguments.getOrDefault("application", arguments.get("group")));
     }
 
-    /** Returns the segment of the path that the route calls {@code {name}}. */
+    /** Returns the value of the path variable that is written as {@code {name}} in the route's pattern. */
     public String argument(String name) {
         return Objects.requireNonNull(arguments.get(name), name);
     }
@@ -92,9 +95,12 @@ public record AdminRequest(
     }
 
     /**
-     * Returns whether a browser sent the request for a page of another origin. Other ports of this host are other
-     * origins. Browsers send Sec-Fetch-Site only to loopback addresses and over TLS. They send Origin with every
-     * request that may change something, but a reverse proxy may have replaced the Host to compare it with.
+     * Returns whether a browser sent the request for a page of another origin. A different port on this host is a
+     * different origin.
+     *
+     * <p>Neither of the two relevant headers is enough alone. Browsers send Sec-Fetch-Site only to loopback addresses
+     * and over TLS. They send Origin with every request that may change something, but Origin must be compared with the
+     * Host header, which a reverse proxy may have replaced.
      */
     private static boolean isCrossOrigin(HttpHeaders headers) {
         String site = headers.get("Sec-Fetch-Site", "none");

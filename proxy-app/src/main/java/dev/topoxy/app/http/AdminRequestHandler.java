@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 
 /**
- * Handles the requests of one HTTP connection one after the other. Receives complete requests and writes full
- * responses, with headers that restrict what browsers may do with them.
+ * Handles the requests of one HTTP connection to the admin port, one after the other. Passes each complete request to
+ * the router, and writes the response with security headers such as Content-Security-Policy.
  */
 final class AdminRequestHandler extends SimpleChannelInboundHandler<Received> {
 
@@ -95,7 +95,10 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<Received> {
         }));
     }
 
-    /** Leaves it to the client to close the connection. While it still sends, a reset would destroy the response. */
+    /**
+     * Sends an error for a request that was not read to its end, and lets the client close the connection. Closing it
+     * here while the client is still sending would cause a TCP reset, and the client could lose the response.
+     */
     private void refuse(ChannelHandlerContext ctx, Refused refused) {
         send(WrittenResponse.of(refused.response()), refused.head(), false).addListener(written -> {
             timeouts.allResponsesSent();
@@ -105,8 +108,8 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<Received> {
     }
 
     /**
-     * Keeps the connection open for events. It cannot be used for other requests afterwards. The request is kept, so it
-     * stays charged to the heap share until the connection is closed.
+     * Turns the connection into a stream of server-sent events. The connection cannot be used for other requests
+     * afterwards. The request is kept to be repeated, so its memory stays reserved until the connection is closed.
      */
     private void startEvents(ChannelHandlerContext ctx, Complete request, WrittenResponse response) {
         if (!events.hasRoom()) {
@@ -127,7 +130,8 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<Received> {
     }
 
     private void write(ChannelHandlerContext ctx, WrittenResponse response, boolean head, boolean wantsMore) {
-        // A client without the token has nothing else to request.
+        // Close the connection after status 401, because a client without valid credentials has nothing else to
+        // request.
         boolean keepAlive = wantsMore && response.status() != 401;
         send(response, head, keepAlive).addListener(written -> {
             if (keepAlive && written.isSuccess()) {

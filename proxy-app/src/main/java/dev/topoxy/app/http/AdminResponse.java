@@ -15,12 +15,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A response to a request.
+ * The response of an endpoint of the admin port. Its body is written later, and only if it is needed.
  *
  * @param type media type of the body
  * @param tagged whether clients may cache the response and check with its ETag whether it has changed
- * @param version version of the data in the body, if known; the body is then written only for clients that do not have
- *     it
+ * @param version identifies the data in the body, if known, and becomes part of the ETag. The body is then not written
+ *     for a client that has already cached this version.
  * @param headers additional headers
  */
 public record AdminResponse(
@@ -52,13 +52,16 @@ public record AdminResponse(
         return new AdminResponse(status, type, body, tagged, Optional.of(known), headers);
     }
 
-    /** Returns the same response with a version that callers who see other applications do not share. */
+    /**
+     * Returns this response with the caller's visible applications mixed into its version, so that callers who may view
+     * different applications get different ETags.
+     */
     AdminResponse seenBy(Caller caller) {
         String visible = Integer.toHexString(caller.patterns(Role.VIEW).hashCode());
         return version.map(known -> version(known + "-" + visible)).orElse(this);
     }
 
-    /** Returns the same response with other additional headers. */
+    /** Returns the same response with its additional headers replaced. */
     public AdminResponse headers(Map<String, String> others) {
         return new AdminResponse(status, type, body, tagged, version, others);
     }
@@ -67,7 +70,7 @@ public record AdminResponse(
         return json(() -> value);
     }
 
-    /** Returns a response whose content is only computed for clients that do not have its {@link #version}. */
+    /** Returns a response whose content is only computed if the client has not cached its {@link #version}. */
     public static AdminResponse json(Supplier<Record> value) {
         return ok(JSON, out -> JsonRecords.write(value.get(), out));
     }
@@ -81,7 +84,7 @@ public record AdminResponse(
         });
     }
 
-    /** Returns a server-sent event. The connection receives another one whenever the response changes. */
+    /** Returns a server-sent event. The connection receives another event whenever the response changes. */
     public static AdminResponse event(String name, Record value) {
         return ok(EventStreams.TYPE, out -> {
             bytes("event: " + name + "\ndata: ").write(out);

@@ -26,15 +26,16 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
 /**
- * The HTTP server of the admin port. It has separate threads and a separate share of the heap, so requests cannot slow
- * down the relay.
+ * The HTTP server of the admin port. It has its own threads and its own heap budget, so that its requests cannot slow
+ * down Kafka traffic.
  *
- * <p>Requests that are being received and responses that are being sent are charged to the share. The work between them
- * is not: there are few threads for it, and each response may have half the size of the share.
+ * <p>A request counts against the budget while it is received and handled, and a response while it is sent. The memory
+ * that endpoints need to compute a response does not count. That memory is limited in other ways: only a few threads
+ * run endpoints, and a response may be at most half as large as the budget.
  */
 public final class AdminServer implements AutoCloseable {
 
-    /** A group id may have 32 KiB, and each of its bytes may take three bytes in a path. */
+    /** The longest request line. A group id may have 32 KiB, and percent-encoding may triple its size. */
     private static final int MAX_LINE_BYTES = 128 * 1024;
 
     private static final int MAX_HEADER_BYTES = 16 * 1024;
@@ -52,7 +53,7 @@ public final class AdminServer implements AutoCloseable {
     private final EventStreams events;
     private Optional<Channel> listener = Optional.empty();
 
-    /** Converts the exceptions that endpoints are expected to throw. All others get status 500. */
+    /** Converts the exceptions that endpoints are expected to throw. Any other exception results in status 500. */
     @FunctionalInterface
     public interface Failures {
         Optional<AdminResponse> explain(Throwable failure);
@@ -122,7 +123,7 @@ public final class AdminServer implements AutoCloseable {
         router.serve(routes);
     }
 
-    /** Applies changed settings, except the address and TLS. Reads the files of tokens again, so it may block. */
+    /** Applies changed settings, except the address and TLS. Reads the token files again, so it may block. */
     public void configure(AdminConfig config) {
         router.configure(config);
     }
@@ -149,7 +150,10 @@ public final class AdminServer implements AutoCloseable {
         workers.close();
     }
 
-    /** Repeats a task that does not block on the thread that answers health checks, with a second between two runs. */
+    /**
+     * Runs a task repeatedly, with a pause of one second, on the thread that answers health checks. The task must not
+     * block.
+     */
     public void everySecond(Runnable task) {
         var unused = eventLoop.scheduleWithFixedDelay(task, 1, 1, TimeUnit.SECONDS);
     }

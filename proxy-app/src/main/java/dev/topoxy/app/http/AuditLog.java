@@ -7,7 +7,7 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs the changes that are made through the API, with who has made them, and the logins that fail. */
+/** Logs each change made through the admin API with its caller, and logs failed logins. */
 public final class AuditLog {
 
     /** The name of the logger. */
@@ -16,7 +16,7 @@ public final class AuditLog {
     private static final Logger log = LoggerFactory.getLogger(NAME);
     private static final RateLimitedLog refusals = new RateLimitedLog(log, Duration.ofSeconds(10));
 
-    /** Separate, so that callers without a login cannot suppress the other messages. */
+    /** Failed logins have their own rate limit, so that callers without a login cannot crowd out the other messages. */
     private static final RateLimitedLog failedLogins = new RateLimitedLog(log, Duration.ofMinutes(1));
 
     private static final int MAX_BODY_CHARS = 100;
@@ -26,14 +26,14 @@ public final class AuditLog {
     /**
      * Logs a failed login.
      *
-     * @param reason must not contain any text of the request, which may be a mistyped secret
+     * @param reason why the login failed; must not quote the request, which may contain a mistyped secret
      */
     static void addFailedLogin(InetAddress address, String reason) {
         String from = address.getHostAddress();
         failedLogins.warn(from + reason, "Refused a login from {}: {}", from, reason);
     }
 
-    /** Logs a request for a change that has succeeded or was forbidden. */
+    /** Logs a request that changes something, if it has succeeded or was rejected with status 403. */
     static void add(AdminRequest request, InetAddress address, int status) {
         String who = request.caller() + " from " + address.getHostAddress();
         String what = LogText.quoted(request.method() + " /" + String.join("/", request.path()));

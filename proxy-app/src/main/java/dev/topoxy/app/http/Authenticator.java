@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
-/** Finds out who has sent a request: by its token, or by the headers of a trusted reverse proxy. Immutable. */
+/**
+ * Identifies the caller of a request to the admin port, by its bearer token or by the headers of a trusted reverse
+ * proxy. Immutable.
+ */
 final class Authenticator {
 
     private static final RateLimitedLog warnings =
@@ -42,7 +45,7 @@ final class Authenticator {
         }
     }
 
-    /** Reads the files of tokens, so it may block. */
+    /** Creates an authenticator. Reads the token files, so it may block. */
     Authenticator(AdminAccess access) {
         this(access, access.requiresLogin());
     }
@@ -58,8 +61,8 @@ final class Authenticator {
     }
 
     /**
-     * Returns the authenticator for changed settings or files. A port that required a login still does: revoking the last
-     * token, or reading a file that is half written, must not let everyone in.
+     * Returns the authenticator for changed settings or files. Once the port requires a login, it does so until a
+     * restart. Otherwise, revoking the last token or reading a half-written file would let everyone in.
      */
     Authenticator with(AdminAccess changed) {
         if (access.requiresLogin() && !changed.requiresLogin()) {
@@ -79,7 +82,10 @@ final class Authenticator {
                 .map(text -> new KnownToken(token, text));
     }
 
-    /** Returns the text of a secret. If its file cannot be used, logs this with the consequence. */
+    /**
+     * Returns the text of a secret. If the secret is unreadable or too short, logs a warning that ends with
+     * {@code consequence}, and returns empty.
+     */
     private static Optional<byte[]> read(Secret secret, String name, String consequence) {
         String problem;
         try {
@@ -109,14 +115,15 @@ final class Authenticator {
                         .orElse("");
     }
 
-    /** Returns the caller. Adds credentials that identify nobody to the audit log. */
+    /** Returns the caller. If the request has credentials that match nobody, logs a failed login. */
     Caller identify(RequestCredentials credentials) {
         if (!requiresLogin) {
             return access.publish() == Publish.ANYONE
                     ? Caller.anonymous(Role.values())
                     : Caller.anonymous(Role.VIEW, Role.ADMINISTER);
         }
-        // An unknown token is no reason to stop, because a reverse proxy may pass on that of its identity provider.
+        // Try single sign-on even after an unknown token, because a reverse proxy may forward the token of its identity
+        // provider.
         Optional<Caller> caller = credentials
                 .bearerToken()
                 .flatMap(this::byToken)
@@ -129,7 +136,7 @@ final class Authenticator {
         return caller.orElse(Caller.UNKNOWN);
     }
 
-    /** Returns why a request has identified nobody, or empty if it has not tried to. */
+    /** Returns why a request's login has failed, or empty if the request has no credentials. */
     private Optional<String> failure(RequestCredentials credentials) {
         return access.sso()
                 .filter(sso -> credentials.headers().contains(sso.userHeader()))
@@ -139,14 +146,18 @@ final class Authenticator {
                 .or(() -> credentials.bearerToken().map(token -> "the token is invalid"));
     }
 
-    /** Compares with every token, in a time that depends only on the length of the one that was sent. */
+    /**
+     * Returns the caller with this token. To prevent timing attacks, compares the text with every known token, in a
+     * time that depends only on the length of the text.
+     */
     private Optional<Caller> byToken(String text) {
         byte[] sent = text.getBytes(StandardCharsets.UTF_8);
         List<Caller> matching = tokens.stream()
                 .filter(token -> MessageDigest.isEqual(sent, token.text))
                 .map(token -> token.caller)
                 .toList();
-        // Two files may have been changed to the same token. Then its role is unclear.
+        // Two token files may have been changed to contain the same token. That token is rejected, because its role is
+        // ambiguous.
         return matching.size() == 1 ? Optional.of(matching.get(0)) : Optional.empty();
     }
 

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
  * applications.
  *
  * @param name name of the token or the user
- * @param grants each for exactly its role; see {@link #of}
+ * @param grants the caller's roles. A grant in this list does not imply the lower roles, so {@link #of} lists them
+ *     explicitly
  */
 public record Caller(String name, Login login, List<Grant> grants) {
 
@@ -32,7 +33,7 @@ public record Caller(String name, Login login, List<Grant> grants) {
         grants = List.copyOf(grants);
     }
 
-    /** Returns a caller with the granted roles, and with those that they include. */
+    /** Returns a caller with the granted roles, and with all lower roles for the same applications. */
     static Caller of(String name, Login login, List<Grant> granted) {
         return new Caller(
                 name,

@@ -20,10 +20,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * The connections that receive server-sent events. An event contains the response to a request. The request is repeated
- * at regular intervals, once for all connections that sent the same one with the same roles. A connection gets an event
- * if the response has changed, and is closed when the rights of its caller change.
- * No event is kept for later: a slow reader misses some, and continues with the newest one.
+ * Sends server-sent events to the connections of the admin port that have subscribed to them. Each event contains the
+ * current response to the connection's request.
+ *
+ * <p>This class repeats the requests every two seconds, and sends an event if the response has changed. Connections
+ * with the same request and the same roles share one repetition. Events are not queued: a slow reader misses some
+ * events, and continues with the newest one. A connection is closed when its caller's roles change.
  *
  * <p>Used only on the event loop of the admin port.
  */
@@ -34,7 +36,10 @@ final class EventStreams {
 
     private static final int INTERVAL_SECONDS = 2;
 
-    /** The number of failures in a row after which clients must not show the last event as current. */
+    /**
+     * The connection is closed after this many failed updates in a row, so that the client stops showing its last event
+     * as current.
+     */
     private static final int MAX_FAILURES = 3;
 
     private static final long KEEP_ALIVE_NANOS = Duration.ofSeconds(14).toNanos();
@@ -51,7 +56,10 @@ final class EventStreams {
         this.eventLoop = eventLoop;
     }
 
-    /** Returns whether another connection can receive events, and leave enough for the pages that poll instead. */
+    /**
+     * Returns whether there is room for another event stream. Streams may use two thirds of the connections, which
+     * leaves the rest for other requests, such as those of pages that poll.
+     */
     boolean hasRoom() {
         return listeners.size() < connections.limit() * 2 / 3 && !connections.holdMuchMemory();
     }
@@ -59,7 +67,7 @@ final class EventStreams {
     /**
      * Sends events on a connection until it is closed. The head of the response must already have been written.
      *
-     * @param first response to the request
+     * @param first the response to the request, which is sent as the first event
      */
     void add(Channel channel, Connection connection, Complete received, WrittenResponse first) {
         Listener listener = new Listener(channel, connection, received.request(), received.credentials());
@@ -117,7 +125,10 @@ final class EventStreams {
             this.credentials = credentials;
         }
 
-        /** Sends the response if it is new, or a comment if the connection has long been silent. */
+        /**
+         * Sends the response as an event if it has changed. If nothing has been sent for a while, sends an empty
+         * comment as a keep-alive.
+         */
         private void accept(WrittenResponse response) {
             waiting = false;
             if (response.status() == 200 && (response.tag().equals(sentTag) || send(response.body()))) {

@@ -4,8 +4,9 @@ import dev.topoxy.app.http.Caller.Login;
 import java.net.InetAddress;
 
 /**
- * The unit by which the admin port shares its connections, threads and memory fairly: a token, a signed-in user, or the
- * IP address of a caller without a login. Users behind one reverse proxy are therefore different parties.
+ * One user of the admin port, for the purpose of sharing connections, threads and memory fairly. A party is a token, a
+ * signed-in user, or the IP address of a caller without a login. Signed-in users behind the same reverse proxy are
+ * therefore different parties.
  */
 record Party(Login login, String name) {
 

@@ -9,7 +9,7 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * The parts of a request that may identify its caller. Endpoints never get them.
+ * The parts of a request that may identify its caller. They are never passed to endpoints.
  *
  * @param address address of the other end of the connection
  */
@@ -20,8 +20,8 @@ record RequestCredentials(InetAddress address, HttpHeaders headers) {
     }
 
     /**
-     * Returns whether {@code Authorization: Basic} has this password, with any user name. Compares from the end, because
-     * oauth2-proxy also sends user names that contain colons.
+     * Returns whether {@code Authorization: Basic} has this password, with any user name. Compares from the end,
+     * because oauth2-proxy also sends user names that contain colons.
      */
     boolean hasBasicPassword(byte[] password) {
         byte[] sent;

@@ -20,19 +20,20 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the parts of each request of a connection, and passes on a {@link Received}. Identifies the caller before it
- * reads the body, so that only those who may use a route can make the server hold a large one.
+ * Assembles the HTTP head and body chunks of each request on a connection to the admin port, and passes on a
+ * {@link Received}. The caller is identified before the body is read, so that only authorized callers can make the
+ * server buffer a large body.
  */
 final class RequestDecoder extends SimpleChannelInboundHandler<HttpObject> {
 
     /** The outcome of reading a request. */
     sealed interface Received {}
 
-    /** @param head whether the response must not have a body */
+    /** @param head whether the method is HEAD, so that the response must not have a body */
     record Complete(AdminRequest request, RequestCredentials credentials, boolean head, boolean keepAlive)
             implements Received {}
 
-    /** A request that was not read to its end. It is the last one of its connection. */
+    /** A request that was not read to its end. No further request is read from its connection. */
     record Refused(AdminResponse response, boolean head) implements Received {}
 
     private final Router router;

@@ -22,20 +22,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the time for the TLS handshake and the first complete request together, and for each later request from its
- * first byte. A connection that exceeds the limit or uses another protocol is closed with one log line. A connection
- * without any data is closed without a log line. The pipeline must contain this handler after the TLS handler. Runs on
- * the event loop of the channel.
+ * Limits the time and the memory that requests on one connection to the admin port may take. A client must finish the
+ * TLS handshake and send its first request within the timeout. Each later request gets the same time, counted from its
+ * first byte.
+ *
+ * <p>A connection that exceeds a limit or uses the wrong protocol is closed with one log line. A connection that has
+ * sent nothing is closed silently. In the pipeline, this handler must come after the TLS handler. Runs on the event
+ * loop of the channel.
  */
 final class RequestTimeoutHandler extends ChannelInboundHandlerAdapter {
 
-    /** Size that any request may have without a reservation, so health checks never need one. */
+    /** The bytes of a request that need no memory reservation, so that health checks can always be read. */
     private static final int FREE_BYTES = 2 * 1024;
 
-    /** A request exists in memory as bytes, as text, and in decoded form. */
+    /**
+     * The bytes to reserve for each received byte, because a request exists in memory as bytes, as text, and in decoded
+     * form.
+     */
     private static final int COPIES = 4;
 
-    /** The HTTP decoder keeps a buffer of the size of the longest line until the connection is closed. */
+    /**
+     * A connection whose pending requests have more bytes than this is closed after the response, because the HTTP
+     * decoder would keep a buffer as large as the longest line.
+     */
     private static final int MAX_KEPT_BYTES = 8 * 1024;
 
     private static final Logger log = LoggerFactory.getLogger(RequestTimeoutHandler.class);
@@ -62,7 +71,7 @@ final class RequestTimeoutHandler extends ChannelInboundHandlerAdapter {
     /**
      * @param secured whether the connection starts with a TLS handshake
      * @param warnings log for closed connections
-     * @param connection is charged for requests until their responses have been sent
+     * @param connection holds the memory reservation for requests until their responses have been sent
      */
     RequestTimeoutHandler(Duration timeout, boolean secured, RateLimitedLog warnings, Connection connection) {
         this.timeout = timeout;
@@ -71,7 +80,10 @@ final class RequestTimeoutHandler extends ChannelInboundHandlerAdapter {
         this.connection = connection;
     }
 
-    /** Returns the size of the largest body that fits into a share, beside the head of its request. */
+    /**
+     * Returns the size of the largest body that fits into the admin port's heap budget, together with the head of its
+     * request.
+     */
     static long maxBodyBytes(HeapShare share) {
         return share.capacity() / (COPIES + 1);
     }
@@ -113,7 +125,7 @@ final class RequestTimeoutHandler extends ChannelInboundHandlerAdapter {
         stopTimer();
     }
 
-    /** Drops all further input without holding it, until the client closes the connection or the time is up. */
+    /** Drops all further input without buffering it, until the client closes the connection or the time is up. */
     void discardInput() {
         rejected = true;
         if (timer == null && context != null) {

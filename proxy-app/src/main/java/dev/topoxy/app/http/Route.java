@@ -12,15 +12,15 @@ import java.util.Optional;
  * Maps an HTTP method and a path of the admin port to an endpoint, with the role that callers need.
  *
  * @param pattern segments of the path; a segment in braces matches any text
- * @param role role that the caller needs; above {@link Role#VIEW}, for the {@code {application}} or {@code {group}} in
- *     the path, or for all applications if the path names none
+ * @param role the role that the caller needs. A role above {@link Role#VIEW} must cover the {@code {application}} or
+ *     {@code {group}} in the path, or all applications if the path names none.
  * @param maxBodyBytes size of the largest body
- * @param work type of work, which selects the threads
+ * @param work the type of work, which selects the thread pool
  */
 public record Route(
         String method, List<String> pattern, Access access, Role role, int maxBodyBytes, Work work, Endpoint endpoint) {
 
-    /** Size of a body that is read from any caller. */
+    /** The largest body that the server reads from any caller, even from one without a login. */
     static final int SMALL_BODY_BYTES = 16 * 1024;
 
     /** Handles requests. Throws {@link HttpException} to return an error. */
@@ -60,14 +60,14 @@ public record Route(
         return new Route("POST", parts(path), Access.DATA, role, SMALL_BODY_BYTES, Work.DATA, endpoint);
     }
 
-    /** Returns this route for callers with another role. */
+    /** Returns a copy of this route that requires a different role. */
     public Route requiring(Role other) {
         return new Route(method, pattern, access, other, maxBodyBytes, work, endpoint);
     }
 
     /**
-     * Returns this route with room for a large body, as far as the heap share allows. The body is only read from callers
-     * who have the role. Its requests are handled one at a time.
+     * Returns a copy of this route that accepts a large body, as far as the admin port's heap budget allows. A large
+     * body is only read from callers who have the route's role. The route's requests are handled one at a time.
      */
     public Route accepting(int bodyBytes) {
         return new Route(method, pattern, access, role, bodyBytes, Work.HEAVY, endpoint);
@@ -82,7 +82,7 @@ public record Route(
         return path.equals("/") ? List.of() : List.of(path.substring(1).split("/", -1));
     }
 
-    /** Returns the path segments by the names in braces that they match, or empty if the path does not match. */
+    /** Matches a path. Returns the values of the path variables by name, or empty if the path does not match. */
     Optional<Map<String, String>> match(List<String> path) {
         if (path.size() != pattern.size()) {
             return Optional.empty();

@@ -16,7 +16,10 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.LoggerFactory;
 
-/** Finds and calls the endpoint for a request. Converts every failure to an error response. Thread-safe. */
+/**
+ * Finds and calls the endpoint for a request to the admin port. Converts every failure to an error response.
+ * Thread-safe.
+ */
 final class Router {
 
     private static final RateLimitedLog warnings =
@@ -47,7 +50,7 @@ final class Router {
         routes = List.copyOf(others);
     }
 
-    /** Applies changed settings, and reads the files of tokens again. May block. */
+    /** Applies changed settings, and reads the token files again. May block. */
     synchronized void configure(AdminConfig config) {
         accessControl = accessControl.with(config);
     }
@@ -56,7 +59,10 @@ final class Router {
         return accessControl.identify(credentials);
     }
 
-    /** Returns how large the body of a request may be. It must be small unless the caller may use the route. */
+    /**
+     * Returns how large the body of a request may be. Only a caller who may use the route gets more than the small
+     * default limit.
+     */
     long maxBodyBytes(AdminRequest request) {
         return route(request)
                 .filter(route -> rejection(request).isEmpty())
@@ -92,9 +98,10 @@ final class Router {
     }
 
     /**
-     * Handles a request, and passes the response to a callback on the event loop, unless that has stopped.
+     * Handles a request, and passes the response to a callback on the event loop. The callback is not called if the
+     * event loop has shut down.
      *
-     * @return can be cancelled while the request waits for a thread; the callback is then not called
+     * @return a future that can be cancelled while the request waits for a thread; the callback is then not called
      */
     Future<?> handle(AdminRequest request, Party party, Executor eventLoop, Consumer<WrittenResponse> callback) {
         CompletableFuture<WrittenResponse> response = respond(request, party);

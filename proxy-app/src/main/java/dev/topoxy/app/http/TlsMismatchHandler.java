@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Detects TLS on a plain port, and plain text on a TLS port, by the first byte of a connection. Logs the mistake,
- * explains it to HTTP clients, and closes the connection.
+ * Detects clients that use TLS on a plain admin port, or plain text on a TLS admin port, by the first byte of the
+ * connection. Logs the mistake and closes the connection. A client that has sent plain HTTP first gets an error
+ * response that explains the mistake.
  */
 final class TlsMismatchHandler extends ByteToMessageDecoder {
 

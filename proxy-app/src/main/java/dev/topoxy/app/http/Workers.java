@@ -17,10 +17,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The thread pools that handle requests to the admin port. Each type of work has its own pool, so that a slow drawing
- * cannot delay a scrape of metrics. Within a pool, the callers (see {@link Party}) take turns, so that a caller with
- * many requests cannot starve the others. The number of connections bounds the queues, because each connection has at
- * most one waiting request.
+ * The thread pools that handle requests to the admin port. Each type of work has its own pool, so that the slow layout
+ * of a diagram cannot delay a scrape of metrics. Within a pool, the callers (see {@link Party}) take turns, so that a
+ * caller with many requests cannot starve the others. The number of connections bounds the queues, because each
+ * connection has at most one waiting request.
  */
 final class Workers implements AutoCloseable {
 
@@ -32,7 +32,7 @@ final class Workers implements AutoCloseable {
         FILES(1, 1_024),
         DATA(2, 1_024),
         METRICS(1, 32),
-        /** One request at a time, which may use much memory, and a processor for a while. */
+        /** Requests that may need much memory and CPU time, and therefore run one at a time. */
         HEAVY(1, 32);
 
         private final int threads;
@@ -92,14 +92,15 @@ final class Workers implements AutoCloseable {
     }
 
     /**
-     * The threads of one type of work, and the jobs that wait for them. The executor holds the pool once for each waiting
-     * job, so that the next job is chosen only when a thread is free.
+     * The threads of one type of work, and the jobs that wait for them. For each job, the pool submits itself to the
+     * executor instead of the job. The next job is thus only chosen when a thread is free, which lets the parties take
+     * turns.
      */
     private static final class Pool implements Runnable {
         private final Work work;
         private final ThreadPoolExecutor threads;
 
-        /** The party whose turn it is comes first. No queue is empty. */
+        /** The waiting jobs of each party. The party whose turn is next comes first. Empty queues are removed. */
         private final Map<Party, Queue<Job<?>>> waiting = new LinkedHashMap<>();
 
         private Pool(Work work) {

@@ -22,11 +22,14 @@ import java.util.Optional;
  */
 record WrittenResponse(int status, String type, ByteBuffer body, Optional<String> tag, Map<String, String> headers) {
 
-    /** Distinguishes the ETags of this process. Another program version may write the same document differently. */
+    /**
+     * A prefix that makes version-based ETags unique to this process, because another release of Topoxy may write the
+     * same data differently.
+     */
     private static final String PROCESS = Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);
 
     /**
-     * Writes the body of a response, unless the client already has it.
+     * Writes the body of a response, or returns status 304 if the client has already cached that body.
      *
      * @param ifNoneMatch If-None-Match header of the request
      * @throws HttpException if the body has more than {@code maxBytes}
@@ -70,7 +73,10 @@ record WrittenResponse(int status, String type, ByteBuffer body, Optional<String
         return out.toByteArray();
     }
 
-    /** Returns the complete response for a connection that has no HTTP codec and is closed afterwards. */
+    /**
+     * Returns the whole response as raw HTTP/1.1, for writing without the HTTP codec. The caller must close the
+     * connection afterwards.
+     */
     ByteBuf toBytes() {
         String head = "HTTP/1.1 " + HttpResponseStatus.valueOf(status) + "\r\nConnection: close\r\nContent-Type: "
                 + type + "\r\nContent-Length: " + body.remaining() + "\r\n\r\n";

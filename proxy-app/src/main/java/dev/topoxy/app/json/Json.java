@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * Writes JSON that is safe to display anywhere. Characters that could be interpreted as markup, as a line break or as a
  * change of text direction are escaped. Unpaired surrogates are preserved.
  *
- * <p>Logs, health checks and errors use this class alone. {@link JsonRecords} loads Jackson databind, which is slow to start.
+ * <p>Logs, health checks and error responses use only this class. They avoid {@link JsonRecords}, because it loads
+ * Jackson databind, which is slow to initialize.
  */
 public final class Json {
 
@@ -27,7 +28,7 @@ public final class Json {
             .characterEscapes(new SafeEscapes())
             .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
             .build()
-            // Do not complete a document that failed halfway.
+            // If writing fails halfway, do not add the closing brackets, which would make the JSON look complete.
             .disable(JsonGenerator.Feature.AUTO_CLOSE_JSON_CONTENT);
 
     private Json() {}

@@ -25,7 +25,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Converts the records of the API to JSON and back. Null components are left out, and enum constants are lower case. */
+/**
+ * Converts the Java records of the admin API to JSON and back. Null components are left out, and enum constants are
+ * lower case.
+ */
 public final class JsonRecords {
 
     private static final ObjectMapper MAPPER = JsonMapper.builder()
@@ -35,7 +38,7 @@ public final class JsonRecords {
             .defaultPropertyInclusion(JsonInclude.Value.construct(Include.NON_NULL, Include.ALWAYS))
             .enable(EnumFeature.WRITE_ENUMS_TO_LOWERCASE)
             .disable(SerializationFeature.WRAP_EXCEPTIONS)
-            // An older or newer proxy may lack or add fields.
+            // The command-line tools read responses of older and newer proxies, which may have fewer or more fields.
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .withConfigOverride(List.class, JsonRecords::emptyIfAbsent)
             .withConfigOverride(Map.class, JsonRecords::emptyIfAbsent)
@@ -56,7 +59,7 @@ public final class JsonRecords {
         out.write('\n');
     }
 
-    /** Parses a document without interpreting it. */
+    /** Parses JSON text into a tree. */
     public static JsonNode parse(String text) throws IOException {
         return MAPPER.readTree(text);
     }

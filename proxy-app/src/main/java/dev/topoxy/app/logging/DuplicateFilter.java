@@ -11,8 +11,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits the messages of libraries: each logger can log ten different messages per minute. A Kafka client that cannot
- * reach a broker logs every attempt, and clients can provoke warnings from Netty.
+ * Rate-limits the log messages of Kafka's clients and Netty: each logger may log ten different messages per minute,
+ * each of them once. Without this limit, a Kafka client that cannot reach a broker would log every attempt, and remote
+ * clients could flood the log with Netty's warnings.
  */
 final class DuplicateFilter extends Filter<ILoggingEvent> {
     private static final List<String> LIBRARIES = List.of("org.apache.kafka.", "io.netty.");

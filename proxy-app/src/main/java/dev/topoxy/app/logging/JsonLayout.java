@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import org.slf4j.event.KeyValuePair;
 
-/** Formats each event as a JSON object on one line. The connection and the event's key-value pairs become fields. */
+/**
+ * Formats each log event as a JSON object on one line. The event's key-value pairs become fields, and so does a
+ * connection id among the message's arguments.
+ */
 final class JsonLayout extends LayoutBase<ILoggingEvent> {
 
     @Override

@@ -5,7 +5,10 @@ import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
-/** The state of the log on standard output. Has no effect if the user has configured Logback with a file. */
+/**
+ * Flushes the log on standard output, and reports how many messages were dropped. Does nothing if the user has
+ * configured Logback with a file.
+ */
 public final class LogOutput {
 
     static final String APPENDER = "console";
@@ -14,7 +17,7 @@ public final class LogOutput {
 
     private LogOutput() {}
 
-    /** Returns the number of messages that were dropped, because nobody read them in time. */
+    /** Returns the number of messages that were dropped, because standard output was not read fast enough. */
     public static long dropped() {
         return appender().map(NonBlockingAppender::dropped).orElse(0L);
     }

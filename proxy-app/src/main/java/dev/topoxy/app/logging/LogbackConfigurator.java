@@ -45,7 +45,8 @@ public final class LogbackConfigurator extends ContextAwareBase implements Confi
         Optional<String> level = variable(LEVEL);
         root.setLevel(level(level));
         context.getLogger("org.apache.kafka").setLevel(Level.WARN);
-        // It logs errors that it also returns, such as that of a deleted topic. Its callers report those that matter.
+        // Kafka's admin client logs errors that it also returns, for example for a deleted topic. Topoxy reports the
+        // returned errors that matter.
         context.getLogger("org.apache.kafka.clients.admin.internals").setLevel(Level.OFF);
         context.getLogger("io.netty").setLevel(Level.INFO);
         context.getLogger(AuditLog.NAME).setLevel(Level.INFO);

@@ -14,8 +14,9 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Writes the log on a separate thread, because a write blocks while nobody reads the output. Drops and counts the messages
- * that do not fit into its buffer. Logback's {@code AsyncAppender} neither counts those nor bounds their size.
+ * Writes the log on a separate thread, because a write blocks while nobody reads the output. Drops and counts the
+ * messages that do not fit into the buffer. Logback's {@code AsyncAppender} is not used, because it neither counts
+ * dropped messages nor limits its queue in bytes.
  */
 final class NonBlockingAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
 
@@ -34,7 +35,7 @@ final class NonBlockingAppender extends UnsynchronizedAppenderBase<ILoggingEvent
 
     NonBlockingAppender(Layout<ILoggingEvent> layout, OutputStream output) {
         this.layout = layout;
-        // It ignores errors, which could not be logged anyway.
+        // PrintStream ignores write errors, which could not be logged anyway.
         this.output = new PrintStream(output, false, StandardCharsets.UTF_8);
     }
 

@@ -33,14 +33,15 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Writes {@code /metrics/applications}: the lag, rates and problems of Streams applications in the Prometheus text
- * format. Writes one group at a time, so that the memory does not depend on the number of groups.
+ * format. To save memory, computes and writes the values of one group at a time.
  *
  * <p>Values are summed over members and tasks, so that a rebalance creates no new time series. Only stream time is
  * exported by task.
  *
- * <p>Prometheus must be able to add up the values of all proxies. Each proxy therefore exports only the metrics that
- * clients have reported to it, and only the partitions for which it is the responsible proxy. Problems, thread
- * activities and the status describe a whole application, so several proxies may export the same ones.
+ * <p>Prometheus must be able to add up the values of all proxies without counting anything twice. Each proxy therefore
+ * exports only the client metrics that it has received itself, and each partition's lag is exported by only one proxy.
+ * Problems, thread activities and the status describe a whole application, so several proxies may export the same
+ * values for them.
  */
 public final class ApplicationMetricsExport {
 
@@ -50,7 +51,10 @@ public final class ApplicationMetricsExport {
 
     private ApplicationMetricsExport() {}
 
-    /** Returns the values of one metric for a group, by the text of their other labels. */
+    /**
+     * Returns the values of one metric for a group. Each key is the text of the labels that follow {@code cluster} and
+     * {@code group}.
+     */
     @FunctionalInterface
     private interface Values {
         Map<String, Double> of(Applications cluster, Verdict group);
@@ -188,7 +192,10 @@ public final class ApplicationMetricsExport {
             return source.of(cluster, group);
         }
 
-        /** The proxy that answers for the first partition of a task exports its time. */
+        /**
+         * Returns the stream time of each task. To avoid duplicates, a task is only exported by the proxy that exports
+         * the task's first partition.
+         */
         private static Map<String, Double> streamTimes(Applications cluster, Verdict group) {
             Set<TopicPartition> here = group.offsetsHere().partitions().stream()
                     .map(PartitionOffsets::name)
@@ -233,7 +240,10 @@ public final class ApplicationMetricsExport {
             return values;
         }
 
-        /** Alertmanager passes these texts on to chats as they are. */
+        /**
+         * Returns each problem's title, text and command as labels. They are made safe for chat markup here, because
+         * Alertmanager passes them on to chats unchanged.
+         */
         private static Map<String, Double> explanations(Applications cluster, Verdict group) {
             List<Problem> problems = group.findings().steady();
             Map<Kind, Problem> byKind = new EnumMap<>(Kind.class);
@@ -255,7 +265,10 @@ public final class ApplicationMetricsExport {
             return values;
         }
 
-        /** Returns whether only the proxies that always follow a group export this. */
+        /**
+         * Returns whether this metric is only exported for groups that this proxy tracks all the time. A sidecar tracks
+         * only the groups of its own clients, and learns about other groups only while a user looks at them.
+         */
         private boolean needsFollowing() {
             return this == STATUS || this == PROXY_START || this == ACTIVITY || this == BROKER_RESPONSE;
         }
@@ -336,7 +349,10 @@ public final class ApplicationMetricsExport {
         }
     }
 
-    /** Returns the groups that may have values. All metrics of a group in one scrape come from the same verdict. */
+    /**
+     * Returns the groups that may have values. All metrics of a group in one scrape come from the same diagnosis
+     * result.
+     */
     private static Collection<Verdict> exported(Applications cluster) {
         Map<String, Verdict> groups = new TreeMap<>();
         cluster.diagnosed().stream()
@@ -347,7 +363,7 @@ public final class ApplicationMetricsExport {
         return groups.values();
     }
 
-    /** Returns a label that follows another one. */
+    /** Formats a label with a leading comma, to be appended to other labels. */
     private static String label(String name, String value) {
         return "," + name + "=\"" + escaped(value) + '"';
     }

@@ -10,8 +10,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Base class for listeners that count the events of a cluster. Exports each meter from its creation on, with the cluster
- * as its first label. Prometheus misses the first increase of a new counter, so create meters early. Thread-safe.
+ * Base class for listeners that count the events of a cluster in meters (counters, gauges and histograms). A meter is
+ * exported as soon as it is created, with the cluster as its first label. Create meters before their first event if
+ * possible, because Prometheus misses an increase if it has not scraped the counter before. Thread-safe.
  */
 abstract class ClusterMeters implements MetricSource {
     private final String cluster;
@@ -25,7 +26,7 @@ abstract class ClusterMeters implements MetricSource {
     final LongAdder counter(Metric metric, Object... labels) {
         LongAdder counter = new LongAdder();
         Object[] all = withCluster(labels);
-        // The sum is not atomic. It may contain a decrement without the increment before it.
+        // LongAdder.sum() is not atomic. It may see a decrement but miss the earlier increment, and so be negative.
         meters.add(out -> out.add(metric, Math.max(0, counter.sum()), all));
         return counter;
     }

@@ -37,12 +37,15 @@ enum DeprecatedMetric {
         return successor;
     }
 
-    /** Returns the label {@code owner} of the successor, if this metric is only that time series, without labels. */
+    /**
+     * Returns a value of the successor's label {@code owner}, if this metric corresponds to only that one time series.
+     * The metric is then exported without labels.
+     */
     Optional<String> owner() {
         return Optional.ofNullable(owner);
     }
 
-    /** Returns the query that replaces this metric. */
+    /** Returns the PromQL query that replaces this metric. */
     String replacement() {
         return successor.exposedName()
                 + owner().map(name -> "{owner=\"" + name + "\"}").orElse("");

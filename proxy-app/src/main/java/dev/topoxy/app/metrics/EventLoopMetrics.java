@@ -2,7 +2,10 @@ package dev.topoxy.app.metrics;
 
 import dev.topoxy.core.server.StallDetector;
 
-/** Exports how late the Netty event loops that relay traffic run their timers, and for how long one has been stuck. */
+/**
+ * Exports how late the Netty event loops that relay traffic run their timers, and for how long the slowest event loop
+ * has been stuck.
+ */
 public final class EventLoopMetrics implements MetricSource {
 
     private final StallDetector stalls;

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Exports the number of a cluster's streams groups by the state of their topology description, and the size and the lag
- * of the description store.
+ * Exports how many streams groups of a cluster are in each topology description state. Also exports the size and the
+ * lag of the store that keeps these descriptions.
  */
 public final class GroupCatalogMetrics implements MetricSource {
 
@@ -28,7 +28,10 @@ public final class GroupCatalogMetrics implements MetricSource {
         this.sizes = sizes;
     }
 
-    /** Counting reads the monitor's state. If that hangs, a scrape must still deliver the metrics that show it. */
+    /**
+     * Counts the groups on another thread, and returns empty after a timeout. Counting reads the monitor's state, and
+     * blocks if the monitor hangs. The scrape must still succeed then, because other metrics reveal the hang.
+     */
     private synchronized Optional<Map<DescriptionState, Integer>> countGroups() {
         if (counting.isDone()) {
             counting = CompletableFuture.supplyAsync(catalog::counts, work -> threads.execute("group-counts", work));

@@ -6,9 +6,15 @@ import dev.topoxy.core.limit.HeapShare;
 import java.lang.management.GarbageCollectorMXBean;
 import java.time.Duration;
 
-/** Reports the size and the usage of each heap share, and the pauses for garbage collection. */
+/**
+ * Exports the size and the usage of each heap share, which is the heap budget of one part of the proxy. Also exports
+ * the pauses for garbage collection.
+ */
 public record HeapMetrics(Heap heap) implements MetricSource {
-    /** Responses are part of the share for requests. Queries that name this owner still find it. */
+    /**
+     * Keeps the deprecated label value {@code owner="responses"} in the export, always with 0, so that existing queries
+     * still find it. Responses count towards the share {@code requests}.
+     */
     private static final HeapShare DEPRECATED = new HeapShare("responses", 0, "");
 
     @Override

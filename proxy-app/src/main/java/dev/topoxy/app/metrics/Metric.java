@@ -2,7 +2,10 @@ package dev.topoxy.app.metrics;
 
 import java.util.List;
 
-/** All metrics of Topoxy. Micrometer adds those of the JVM and Netty. docs/metrics.md is generated from this enum. */
+/**
+ * The metrics that Topoxy exports at {@code /metrics}. Micrometer adds metrics of the JVM and Netty. The page
+ * {@code docs/metrics.md} is generated from this enum.
+ */
 public enum Metric {
     BUILD(
             "topoxy_build_info",

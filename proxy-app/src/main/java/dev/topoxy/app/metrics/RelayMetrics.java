@@ -29,7 +29,10 @@ public final class RelayMetrics extends ClusterMeters implements RelayListener {
     private final Function<ApiKeys, Calls> filters = byKey(
             List.of(), api -> new Calls(histogram(Metric.FILTER, api.name), counter(Metric.FILTER_FAILURES, api.name)));
 
-    /** Spares each request the lookups by name. A lost update only repeats them. */
+    /**
+     * Caches the meters by API key, so that a request needs no lookup by name. The array is not synchronized: a thread
+     * that misses an update just repeats the lookup.
+     */
     private final @Nullable Requests[] requestsByApiKey = new Requests[ApiKeys.values().length];
 
     private record Reading(
@@ -65,7 +68,10 @@ public final class RelayMetrics extends ClusterMeters implements RelayListener {
         return known;
     }
 
-    /** All unknown API keys share their meters, because clients can send any number. */
+    /**
+     * Looks up the meters of an API. All unknown API keys share the label "other", because clients could otherwise
+     * create a time series for every number.
+     */
     private Requests lookUp(short apiKey) {
         return requests.apply(ApiKeys.hasId(apiKey) ? ApiKeys.forId(apiKey).name : "other");
     }

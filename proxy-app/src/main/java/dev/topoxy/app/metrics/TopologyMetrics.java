@@ -9,7 +9,10 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Counts the topology descriptions and plugin calls of one cluster. */
+/**
+ * Counts the topology descriptions (KIP-1331) that were requested, received, stored or rejected in one cluster, and
+ * times the calls to the plugin that stores them.
+ */
 public final class TopologyMetrics extends ClusterMeters implements PushListener, PluginListener {
     private final LongAdder requested = counter(Metric.PUSHES_REQUESTED);
     private final LongAdder received = counter(Metric.PUSHES_RECEIVED);

@@ -10,15 +10,17 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Reports to {@code /readyz} and to Prometheus the brokers of one cluster that clients cannot use through the proxy,
- * for example because they are unreachable or have no port. Such a problem marks the proxy as degraded, but leaves it
- * ready: it still serves the other brokers, and all other proxies would have the same problem.
+ * Reports the brokers of one cluster that clients cannot use through the proxy, for example because a broker is
+ * unreachable or has no port at the proxy. The problems appear in {@code /readyz} and in Prometheus. They mark the
+ * proxy as degraded, but leave it ready: it still serves the other brokers, and all other proxies would have the same
+ * problem.
  *
- * @param relay returns the relay's addresses of a cluster by name, or empty until the relay has started
+ * @param relay given a cluster's name, returns the broker addresses that the proxy knows; empty until the proxy listens
+ *     for clients
  */
 record BrokerStatus(String cluster, Function<String, Optional<AddressBook>> relay) implements MetricSource {
 
-    /** Returns the name of the condition in health checks. */
+    /** Returns the name under which {@code /readyz} lists this check. */
     String condition() {
         return "broker addresses of " + cluster;
     }

@@ -26,9 +26,9 @@ import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Runs the proxy with simulated applications and a simulated broker, and exits. {@code bin/share-classes} records the classes that
- * are loaded during the run in an archive (CDS, or an AOT cache from Java 25). The archive saves
- * later starts time and memory.
+ * Runs the proxy with simulated applications and a simulated broker, and exits. {@code bin/share-classes} records the
+ * classes that are loaded during the run in an archive (CDS, or an AOT cache from Java 25). With that archive, the
+ * proxy starts faster and uses less memory.
  */
 final class CdsTrainingRun {
 
@@ -49,7 +49,8 @@ final class CdsTrainingRun {
     private CdsTrainingRun() {}
 
     public static void main(String[] args) throws IOException, InterruptedException {
-        // The script uses classes of Kafka that create loggers while the proxy starts.
+        // Set up logging first, because TrainingScript uses Kafka classes that would create loggers while the proxy's
+        // thread is still initializing SLF4J.
         LogbackProvider.use();
         try (TrainingBroker broker = new TrainingBroker()) {
             daemon("training-broker", broker::serve);
@@ -59,7 +60,7 @@ final class CdsTrainingRun {
             String[] options = {
                 "--bootstrap-servers", "127.0.0.1:" + broker.port(),
                 "--listen", "127.0.0.1:" + port,
-                // By default, the 61 ports after the listener are used, but other programs may have some of them.
+                // By default, the 61 ports after the listener are used, but other programs may have bound some of them.
                 "--broker-ports", ports[2] + "-" + ports[2],
                 "--admin-listen", "127.0.0.1:" + admin
             };
@@ -68,7 +69,7 @@ final class CdsTrainingRun {
                 run(client, port);
             }
             loadConfigurationWithTls();
-            // The first diagnosis loads most of the remaining classes.
+            // Wait for the first periodic diagnosis of applications, which loads most of the remaining classes.
             Thread.sleep(Application.INTERVAL.plusSeconds(1).toMillis());
             for (String path : PATHS) {
                 get(admin, path);

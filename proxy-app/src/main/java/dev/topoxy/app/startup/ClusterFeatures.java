@@ -28,13 +28,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Owns everything that the proxy does for one cluster beyond relaying: the coordinator for topology descriptions, the
- * monitor, and their metrics. Hands them to the relay, and applies changed settings to them. One thread configures and
- * closes this object, while other threads use the features and collect the metrics.
+ * Owns everything that the proxy does for one cluster beyond relaying traffic: the coordinator, which handles topology
+ * descriptions and deployments, the monitor, which watches applications, and their metrics. Plugs these features into
+ * the relay, and applies changed settings to them. One thread configures and closes this object, while other threads
+ * use the features and collect the metrics.
  */
 final class ClusterFeatures implements MetricSource, AutoCloseable {
 
-    /** The features as the relay sees them. It replaces the connections of a cluster when these settings change. */
+    /**
+     * The features that are handed to the relay. The record includes the settings that must cause new connections: when
+     * a reload changes one of them, the relay replaces the cluster's connections.
+     */
     private record Wiring(
             ClusterFeatures cluster,
             Optional<TopologyDescriptionSettings> descriptions,
@@ -61,10 +65,12 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
     private volatile List<MetricSource> metrics = List.of();
 
     /**
-     * Creates features that do nothing until the {@link #store} has been started and {@link #configure} has been called.
+     * Creates features that do nothing until the {@link #store} has been started and {@link #configure} has been
+     * called.
      *
      * @param proxy the configuration at startup
-     * @param hasAdminPort whether anybody can read metrics and look at applications
+     * @param hasAdminPort whether the admin port is enabled; without it, nobody can read metrics or look at
+     *     applications
      */
     ClusterFeatures(
             ClusterConfig config, ProxyConfig proxy, Heap heap, boolean hasAdminPort, TopologySummaryCache summaries) {
@@ -85,7 +91,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
                         other.upstream().bootstrapServers(), config.upstream().bootstrapServers());
     }
 
-    /** Returns the settings for the relay. Changes nothing. */
+    /** Returns the relay's settings for a new configuration, without applying them. */
     ClusterSettings relaySettings(ClusterConfig next) {
         return new ClusterSettings(
                 name,
@@ -100,7 +106,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         return coordination.store();
     }
 
-    /** Applies settings with which the {@link #store} has been started. */
+    /** Applies new settings. The {@link #store} must already have been started with them. */
     void configure(ClusterConfig next, AlertSettings alerts) {
         config = next;
         Optional<CoordinatorSettings> descriptions = coordination.prepare(next);
@@ -123,7 +129,10 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         return model.applications();
     }
 
-    /** Replaces the condition of the store in the health checks. */
+    /**
+     * Adds the check of the description store to {@code /readyz}, or replaces an earlier one. Adds no check if topology
+     * descriptions are disabled.
+     */
     void addTo(Health health) {
         removeFrom(health);
         if (config.topologyDescription().isPresent()) {

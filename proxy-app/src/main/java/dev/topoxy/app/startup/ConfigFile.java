@@ -32,12 +32,18 @@ public final class ConfigFile {
         return changes.detect();
     }
 
-    /** Returns whether the file is the same as when it was read. If not, a write may still be in progress. */
+    /**
+     * Returns whether the file is the same as when it was read. Unlike {@code hasChanged}, this notices a write that is
+     * still in progress.
+     */
     boolean isUnchanged() {
         return changes.isUnchanged();
     }
 
-    /** Reads the file. Returns empty if it changed in the meantime, which {@link #hasChanged} reports later. */
+    /**
+     * Reads the file. Returns empty if the file changed while it was being read. {@link #hasChanged} reports that
+     * change later.
+     */
     Optional<ProxyConfig> read() throws InvalidConfigException {
         changes.markRead();
         try {

@@ -95,7 +95,10 @@ public final class ConfigSummary {
         return cluster.monitors() ? "" : "; monitoring is off";
     }
 
-    /** Returns what applications must set, unless that is what they would set for brokers without any security. */
+    /**
+     * Returns the connection settings that applications must use, or an empty text if the brokers use neither TLS nor
+     * SASL.
+     */
     private static String applications(ClusterConfig cluster) {
         KafkaAccess own = cluster.access();
         if (own.protocol() == SecurityProtocol.PLAINTEXT) {
@@ -112,7 +115,8 @@ public final class ConfigSummary {
         return settings
                 + own.login()
                         .map(login -> withLogin + ", and log in with their own credentials"
-                                // Its signature covers the host name that the client connects to.
+                                // An AWS_MSK_IAM login signs the host name that the client connects to, which would be
+                                // the proxy's.
                                 + (login.mechanism().equals("AWS_MSK_IAM")
                                         ? ", with OAUTHBEARER instead of AWS_MSK_IAM"
                                         : ""))

@@ -17,8 +17,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Creates Topoxy's coordinator for one cluster, which serves topology descriptions and reviews deployments, together
- * with its description store or plugin and its metrics.
+ * Creates Topoxy's coordinator for one cluster, together with its description store or plugin and its metrics. This
+ * coordinator serves topology descriptions (KIP-1331) and reviews deployments of changed topologies. It is not Kafka's
+ * group coordinator.
  */
 final class CoordinatorServices implements AutoCloseable {
 
@@ -42,7 +43,10 @@ final class CoordinatorServices implements AutoCloseable {
         return store;
     }
 
-    /** Switches to the store that was started for a configuration. Returns empty if descriptions are turned off. */
+    /**
+     * Switches to the description store that was started for a configuration, and returns the coordinator's settings.
+     * Returns empty if topology descriptions are disabled.
+     */
     Optional<CoordinatorSettings> prepare(ClusterConfig config) {
         coordinator.repairs().setEnabled(config.repairs());
         store.settle(config.serviceSetup());

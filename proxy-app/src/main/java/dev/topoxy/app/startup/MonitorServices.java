@@ -32,8 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Provides the monitor of one cluster with its connections to the outside: an admin client for the brokers, the topic
- * shared with other proxies, webhooks, and metrics.
+ * Connects the monitor of one cluster, which watches its applications, to the outside world. Provides an admin client
+ * for queries to the brokers, the Kafka topic through which proxies share what they observe, webhooks for alerts, and
+ * metrics.
  */
 final class MonitorServices implements AutoCloseable {
 
@@ -81,9 +82,12 @@ final class MonitorServices implements AutoCloseable {
     }
 
     /**
-     * Sets the ways to the brokers and to other proxies. Returns empty if monitoring is turned off.
+     * Configures the connections to the brokers and to other proxies, and returns the monitor's settings. Returns empty
+     * if monitoring is turned off.
      *
-     * @param store proxies with the same one are a fleet. The monitor keeps its transport as long as the store stays.
+     * @param store the {@code kafka} description store, if it is used. Proxies with the same store (a fleet) share
+     *     their observations through a topic. The monitor's connection to that topic is only replaced if the store
+     *     changes.
      */
     Optional<MonitorSettings> prepare(ClusterConfig config, Optional<KafkaTopologyStore> store) {
         brokers.configure(config.queries() ? Optional.of(config.access()) : Optional.empty());
@@ -113,7 +117,10 @@ final class MonitorServices implements AutoCloseable {
                 receiver);
     }
 
-    /** Follows the monitor after it was configured: runs the webhooks, or stops them and the admin client. */
+    /**
+     * Completes a change after the monitor has been configured. If the monitor runs, applies the webhook settings.
+     * Otherwise, stops the webhooks and closes the admin client.
+     */
     void settle(ClusterConfig config, AlertSettings alerts) {
         if (applications.get().isPresent()) {
             webhooks.configure(alerts);
@@ -140,7 +147,9 @@ final class MonitorServices implements AutoCloseable {
         return metrics;
     }
 
-    /** Ends the messages, before a closing monitor could make problems seem to end. */
+    /**
+     * Stops the webhooks. Call this before the monitor is closed, so that its problems are not reported as resolved.
+     */
     void stopWebhooks() {
         webhooks.close();
     }

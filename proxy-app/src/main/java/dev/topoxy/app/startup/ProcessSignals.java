@@ -18,9 +18,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Handles SIGTERM and SIGINT. The first signal starts a graceful shutdown, and the second ends the process immediately.
- * If the proxy has a configuration file, SIGHUP reloads it. Shutdown hooks cannot do this, because Java ignores further
- * signals while they run. {@code sun.misc.Signal} is accessed by reflection, because its compiler warning cannot be
- * suppressed.
+ * If the proxy has a configuration file, SIGHUP reloads it.
+ *
+ * <p>A shutdown hook could not react to the second signal, because Java ignores further signals while hooks run.
+ * {@code sun.misc.Signal} is accessed by reflection, because its compiler warning cannot be suppressed.
  */
 public final class ProcessSignals implements AutoCloseable {
 
@@ -98,7 +99,7 @@ public final class ProcessSignals implements AutoCloseable {
         requests.add(Request.STOP);
     }
 
-    /** Waits for a signal until the timeout expires, and then returns {@code NONE}. */
+    /** Waits for a signal, and returns what it requests. Returns {@code NONE} if the timeout expires first. */
     Request await(Duration timeout) throws InterruptedException {
         return Objects.requireNonNullElse(requests.poll(timeout.toMillis(), TimeUnit.MILLISECONDS), Request.NONE);
     }

@@ -27,9 +27,9 @@ import org.slf4j.LoggerFactory;
  * <p>If the file is invalid or cannot be applied, the previous configuration stays in use. A file that removes a
  * cluster or a security setting may be half written, so it is only applied after SIGHUP.
  *
- * <p>Revoking access to the admin port does not wait. For example, a file removes the token A, adds the token B, and
- * has a misspelled setting. A stops working at once, and B works once the file is corrected. Only a file that is not
- * even a YAML map revokes nothing.
+ * <p>Access to the admin port is revoked at once, even if the rest of the file is not applied. For example, suppose
+ * that a file removes token A, adds token B, and has a misspelled setting. Token A stops working at once, but token B
+ * only works after the file has been corrected. If the file cannot be parsed as a YAML map, nothing is revoked.
  */
 final class Reloader implements MetricSource {
     private static final Logger log = LoggerFactory.getLogger(Topoxy.class);
@@ -37,7 +37,9 @@ final class Reloader implements MetricSource {
     /** The time between two attempts after a failure whose cause may be outside of the configuration file. */
     private static final Duration RETRY = Duration.ofSeconds(10);
 
-    /** Applies a configuration. After a failure, applying the previous one must restore what it has changed. */
+    /**
+     * Applies a configuration. If that fails halfway, applying the previous configuration must undo the partial change.
+     */
     interface Target {
         void change(ProxyConfig next) throws IOException, PluginLoadException;
     }
@@ -46,12 +48,15 @@ final class Reloader implements MetricSource {
     private final ProxyConfig started;
     private ProxyConfig current;
 
-    /** The access of {@link #current}, without what a file that was not applied has removed. */
+    /**
+     * The admin port's tokens and roles in {@link #current}, minus those that a newer file has revoked although it was
+     * not applied.
+     */
     private AdminAccess access;
 
     private volatile Instant appliedAt = Instant.now();
 
-    /** Why the file is not in use, if it is not. */
+    /** Why the latest version of the file has not been applied; empty if it has been applied. */
     private volatile Optional<String> problem = Optional.empty();
 
     /** The errors in the file if the last change was rejected because it is invalid. */
@@ -60,7 +65,10 @@ final class Reloader implements MetricSource {
     /** Whether the user has sent SIGHUP since the file was last changed. */
     private boolean confirmed;
 
-    /** Whether plugins may not work, because they could not be started again after a failed change. */
+    /**
+     * True if restoring the previous configuration after a failed change has failed too, so that plugins may not be
+     * running.
+     */
     private boolean incomplete;
 
     private long lastAttemptNanos;
@@ -81,20 +89,22 @@ final class Reloader implements MetricSource {
         return current.admin().withAccess(access);
     }
 
-    /** Returns why the file is not in use, as a sentence. */
+    /**
+     * Returns why the latest version of the file has not been applied, as a sentence, or empty if it has been applied.
+     */
     Optional<String> problem() {
         return problem;
     }
 
-    /** Applies the file at the user's request. */
+    /** Applies the file after SIGHUP, even if it removes clusters or security settings. */
     void reload(ConfigFile file) {
         confirmed = true;
         read(file, List.of());
     }
 
     /**
-     * Applies the file if it has changed. Otherwise tries again what has failed, because a file that the configuration
-     * names may have appeared, or a port may be free now.
+     * Applies the file if it has changed. Otherwise, periodically retries an invalid file or a failed restore, because
+     * the cause may be gone: a file that the configuration names may have appeared, or a port may have become free.
      */
     void check(ConfigFile file) {
         boolean retryDue = System.nanoTime() - lastAttemptNanos >= RETRY.toNanos();
@@ -163,7 +173,10 @@ final class Reloader implements MetricSource {
         revokeExcept(changed.admin().access());
     }
 
-    /** Revokes what a file that is not applied has removed. It grants nothing, because it may be half written. */
+    /**
+     * Revokes the tokens and roles that are missing from a file that is not applied. New tokens and roles in that file
+     * are not granted, because the file may be half written.
+     */
     private void revokeExcept(AdminAccess inFile) {
         AdminAccess configured = current.admin().access();
         AdminAccess remaining = configured.retain(inFile);
@@ -203,7 +216,10 @@ final class Reloader implements MetricSource {
         }
     }
 
-    /** Starts the plugins again that had to be closed for a change that has failed. */
+    /**
+     * Applies the previous configuration after a failed change, to restart the plugins that were closed for that
+     * change.
+     */
     private void restore() {
         try {
             target.change(current);

@@ -42,8 +42,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The running proxy: the relay, the filters of each cluster and the admin server. All methods must be called by the same
- * thread.
+ * Starts, reconfigures and stops the parts of a running proxy: the relay for Kafka traffic, the features of each
+ * cluster, and the admin server. All methods must be called by the same thread.
  */
 public final class RunningProxy implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Topoxy.class);
@@ -64,7 +64,7 @@ public final class RunningProxy implements AutoCloseable {
 
     private Optional<Admin> admin = Optional.empty();
 
-    /** Empty in a viewer. */
+    /** The relay for Kafka traffic. Empty in the mode {@code viewer}, in which the proxy has no clients. */
     private volatile Optional<ProxyServer> server = Optional.empty();
 
     /** The configuration at startup. Some of its settings apply until the proxy stops. */
@@ -106,7 +106,7 @@ public final class RunningProxy implements AutoCloseable {
     private void start() throws IOException, PluginLoadException {
         openJars();
         throttle.setMaxPausePerMinute(started.gcPausePerMinute());
-        // Start this before the relay, which must not accept clients if the proxy then fails to start.
+        // Start the admin server before the relay, so that no client is accepted if the admin server fails to start.
         startAdmin();
         Map<ClusterFeatures, ClusterConfig> clusters = featuresFor(started);
         startStores(clusters, started.startPolicy());
@@ -182,8 +182,9 @@ public final class RunningProxy implements AutoCloseable {
     }
 
     /**
-     * Serves clients until a signal stops the proxy, and then closes all connections gracefully. Applies changes of the
-     * file. If it is invalid or cannot be applied, logs the reason and continues with the previous configuration.
+     * Serves clients until a signal stops the proxy, and then closes all connections gracefully. Meanwhile, applies
+     * changes of the configuration file. If the file is invalid or cannot be applied, logs the reason and continues
+     * with the previous configuration.
      */
     public void serve(Optional<ConfigFile> file, ProcessSignals signals) throws InterruptedException {
         HeapGrowthLimiter growth = new HeapGrowthLimiter();
@@ -197,13 +198,17 @@ public final class RunningProxy implements AutoCloseable {
         }
     }
 
-    /** Applies changes of the configuration file, and of the files of tokens. */
+    /** Applies changes of the configuration file, and rereads the admin port's token files. */
     void update(Optional<ConfigFile> file, Request request) {
         file.ifPresent(request == Request.RELOAD ? reloader::reload : reloader::check);
         admin.ifPresent(running -> running.configure(reloader.admin()));
     }
 
-    /** Prepares all that can fail, and then switches. The stores come last, because only they cannot run side by side. */
+    /**
+     * Applies a changed configuration. First runs all steps that can fail, and only then switches over. Description
+     * stores are started last among these steps, because an old store may have to be closed before its successor can
+     * start.
+     */
     private void change(ProxyConfig next) throws IOException, PluginLoadException {
         Map<ClusterFeatures, ClusterConfig> clusters = featuresFor(next);
         if (server.isEmpty()) {
@@ -220,7 +225,10 @@ public final class RunningProxy implements AutoCloseable {
         throttle.setMaxPausePerMinute(next.gcPausePerMinute());
     }
 
-    /** Returns the running or new features of each cluster, in the order of the configuration. */
+    /**
+     * Returns the features of each cluster, in the order of the configuration. Reuses the features of a running
+     * cluster, and creates them for a new one.
+     */
     private Map<ClusterFeatures, ClusterConfig> featuresFor(ProxyConfig config) {
         Map<ClusterFeatures, ClusterConfig> clusters = new LinkedHashMap<>();
         for (ClusterConfig cluster : config.clusters()) {
@@ -239,7 +247,10 @@ public final class RunningProxy implements AutoCloseable {
                 .toList();
     }
 
-    /** Starts the stores and plugins whose settings are new. If one fails, closes those of the new clusters again. */
+    /**
+     * Starts the description stores and plugins whose settings are new. If a start fails, closes the features of all
+     * newly added clusters.
+     */
     private void startStores(Map<ClusterFeatures, ClusterConfig> clusters, StartPolicy policy)
             throws PluginLoadException {
         for (ClusterFeatures running : features) {
@@ -284,7 +295,7 @@ public final class RunningProxy implements AutoCloseable {
         brokers.forEach(each -> health.addOptional(each.condition(), each::failure));
     }
 
-    /** Can be called from any thread. */
+    /** Returns the broker addresses that the relay knows for a cluster. Can be called from any thread. */
     private Optional<AddressBook> addressesOf(String cluster) {
         return server.flatMap(relay -> relay.addresses(cluster));
     }

@@ -13,7 +13,10 @@ import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** The broker of the {@link CdsTrainingRun}. It answers with the responses of the {@link TrainingScript}. */
+/**
+ * A fake Kafka broker for the {@link CdsTrainingRun}, which records the classes that the proxy loads. It answers with
+ * the fixed responses of the {@link TrainingScript}.
+ */
 final class TrainingBroker implements AutoCloseable {
 
     private final ServerSocket socket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());

@@ -50,12 +50,14 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * What the clients and the broker of the {@link CdsTrainingRun} say: an application of each group protocol starts, and
- * one of them reads, writes and commits. A mistake here only leaves classes out of the archive.
+ * The fixed requests and responses for the {@link CdsTrainingRun}, which records the classes that the proxy loads in a
+ * class data sharing archive. One application with the classic protocol and one with the streams protocol join their
+ * groups. The classic application also reads, writes and commits. A mistake in these messages is harmless: it only
+ * leaves classes out of the archive.
  */
 final class TrainingScript {
 
-    /** The application with the classic protocol. */
+    /** The group id of the application with the classic protocol. */
     static final String GROUP = "training";
 
     private static final String MEMBER = "member";
@@ -63,7 +65,7 @@ final class TrainingScript {
     private static final Uuid TOPIC_ID = new Uuid(1, 1);
     private static final int SESSION_TIMEOUT_MS = 45_000;
 
-    /** The format of the user data that Kafka Streams puts into subscriptions and assignments. */
+    /** The format version of the user data that Kafka Streams puts into subscriptions and assignments. */
     private static final int USER_DATA_VERSION = 7;
 
     record Request(ApiMessage message, int version) {}
@@ -151,7 +153,9 @@ final class TrainingScript {
         return Utils.toArray(ConsumerProtocol.serializeSubscription(new Subscription(List.of(TOPIC), userData)));
     }
 
-    /** Returns the assignment of one active task, 0_0. All that follows it is empty. */
+    /**
+     * Returns the assignment of one active task, 0_0. All other fields of the user data are zero, which means empty.
+     */
     private static byte[] assignment() {
         ByteBuffer userData = ByteBuffer.allocate(48)
                 .putInt(USER_DATA_VERSION)
