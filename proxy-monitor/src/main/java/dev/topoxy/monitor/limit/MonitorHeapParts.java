@@ -4,9 +4,12 @@ import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapPart.Loss;
 
 /**
- * The memory budgets of the monitor's components. Each constant is a percentage of a heap share, or of another part,
- * and some have the warning that users get when the part is full. The rest of the share {@code groups} holds the
- * members, topologies and problems of Streams applications.
+ * The memory budgets of the monitor's components. Each constant is a percentage of a heap share (a bounded part of the
+ * heap), or of another constant in this class. Some constants also hold the warning that users see when the budget is
+ * used up.
+ *
+ * <p>The members, topologies and problems of Streams applications have no budget of their own. They use the free space
+ * of the heap share named {@code groups}.
  */
 public final class MonitorHeapParts {
 

@@ -2,20 +2,23 @@ package dev.topoxy.monitor.observe.activity;
 
 /** What a stream thread or a consumer is doing, as inferred from the Kafka requests that it sends through the proxy. */
 public enum Activity {
-    /** It asks for records, and there are none. */
+    /** The thread asks for records, and there are none. */
     IDLE,
-    /** It has records, and waits for no broker. Its code may work, wait for another system, or have paused. */
+    /**
+     * The thread has records, and is not waiting for a broker. Its code may be working, waiting for another system, or
+     * paused.
+     */
     PROCESSING,
-    /** A broker owes it a response, or cannot be reached. The wait that a fetch asks for does not count. */
+    /** A broker's response is overdue, or the broker is unreachable. The long poll of a fetch does not count. */
     WAITING_FOR_BROKER,
-    /** A quota of a broker holds it back. */
+    /** A broker throttles the thread because of a quota. */
     THROTTLED,
-    /** It reads the changelog of an active task. */
+    /** The thread reads the changelog of an active task. */
     RESTORING,
     LOADING_GLOBAL_TABLE,
     REBALANCING,
-    /** It fetches records that it has already received. */
+    /** The thread fetches records that it has already received. */
     REFETCHING,
-    /** Its requests do not tell, or have not been seen. */
+    /** The thread's requests do not show what it is doing, or no requests have been seen. */
     UNKNOWN
 }

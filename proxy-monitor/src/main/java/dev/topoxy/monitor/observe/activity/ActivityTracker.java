@@ -26,27 +26,30 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Measures what the threads of each application wait for, such as new records, a broker or a quota. It times the
- * requests on their connections to this proxy, and sums them up by thread and by broker every five seconds. Only
- * {@link #waits} is thread-safe.
+ * Measures what the threads of each application wait for, such as new records, a broker or a quota. This class times
+ * the requests on the application's connections to this proxy. Every five seconds, it takes a sample, which sums up
+ * these times by thread and by broker. Only {@link #waits} is thread-safe.
  */
 public final class ActivityTracker implements ObservingFeature {
 
     /** The samples of about a minute make up a {@link BrokerTime}. */
     private static final int SAMPLES_PER_BROKER = 12;
 
-    /** Clients that need a broker try again after a second, and a failing attempt may take ten. */
+    /**
+     * A client that needs a broker reconnects within this time: it retries after a second, and an attempt may take ten
+     * seconds to fail.
+     */
     private static final Duration RECONNECT = Duration.ofSeconds(15);
 
     private static final Pattern PRODUCER = Pattern.compile("(-\\d{1,9}_\\d{1,9})?-producer$");
 
-    /** A connection that has ended. Its client may be waiting to get it back. */
+    /** A closed connection. Its client may be waiting to reconnect. */
     private record Lost(Owner owner, long at) {}
 
     /**
      * What is known about an application.
      *
-     * @param samples the times of its brokers in each of the last samples, oldest first
+     * @param samples the response times of the application's brokers in each of the last samples, oldest first
      */
     private record Measured(GroupWaits waits, List<List<BrokerTime>> samples) {}
 
@@ -55,7 +58,7 @@ public final class ActivityTracker implements ObservingFeature {
     private final SilentBrokers silentBrokers;
     private final LongSupplier nanoTime;
 
-    /** As many as there are connections, whose share of the heap pays for them. */
+    /** Has one entry for each connection. The memory budget for connections covers these entries. */
     private final Map<ConnectionMeter, Owner> open = new LinkedHashMap<>();
 
     private final BoundedMap<ConnectionMeter, Lost> lost;
@@ -65,7 +68,7 @@ public final class ActivityTracker implements ObservingFeature {
     /**
      * Creates a tracker that knows no connections.
      *
-     * @param telemetry the share for live metrics, of which this object fills a part
+     * @param telemetry the memory budget for client metrics, of which this tracker uses a part
      */
     public ActivityTracker(
             ClientAttribution attribution, BrokerTracker brokers, HeapShare telemetry, LongSupplier nanoTime) {
@@ -102,7 +105,10 @@ public final class ActivityTracker implements ObservingFeature {
         }
     }
 
-    /** Reads all meters. Call it every five seconds, while no observer runs. */
+    /**
+     * Takes a sample from the meters of all connections. Call it every five seconds, while no traffic is being
+     * observed.
+     */
     public void sample() {
         long now = nanoTime();
         long period = Math.max(1, now - sampledAt);

@@ -7,9 +7,9 @@ import java.time.Duration;
  * a Fetch request allows, the wait for a rebalance, and throttling by a quota.
  *
  * @param broker its node id
- * @param address its own host and port, which are not those that the client connects to
+ * @param address the broker's real host and port, not the proxy address that the client connects to
  * @param responses the number of responses that were measured
- * @param usual the median
- * @param oldestOpen how long the oldest request without a response is overdue; zero if there is none
+ * @param usual the median response time
+ * @param oldestOpen for how long the oldest unanswered request has been overdue; zero if there is none
  */
 public record BrokerTime(int broker, String address, long responses, Duration usual, Duration oldestOpen) {}

@@ -9,30 +9,35 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * Divides the time of one client connection into the causes in {@link WaitCause}, such as a long poll or an overdue
+ * Measures how much time one client connection spends on each {@link WaitCause}, such as a long poll or an overdue
  * response. A broker serves the requests of a connection in order, so the oldest unanswered request decides the cause.
  * All times are those of {@code nanoTime}. Not thread-safe.
  *
- * <p>A response is due when the wait that the client has allowed is over. Each moment is counted for one cause only,
- * and throttling comes first. The exception is {@link WaitCause#REFETCH}, which overlaps with the other causes.
+ * <p>A response is due once the wait that the request allows, such as {@code fetch.max.wait.ms}, is over. Each moment
+ * is counted for one cause only, and throttling takes precedence. The exception is {@link WaitCause#REFETCH}, which
+ * overlaps with the other causes.
  *
  * <p>For example, a Fetch allows 500 ms and is answered after 800 ms, and the next Fetch follows 200 ms later. That
  * second is 50 % {@code POLL}, 30 % {@code FETCH} and 20 % {@code BETWEEN_FETCHES}.
  */
 @SuppressWarnings("EnumOrdinal") // Times are in an array, because an EnumMap would box one for each request.
 final class ConnectionMeter {
-    /** Further requests are not measured. Java clients have five at most. */
+    /** The most unanswered requests that are measured at a time. Java clients have at most five. */
     private static final int MAX_OPEN = 8;
 
     /**
-     * A producer sends in the background. It only holds up its thread if it may send no more requests, or has stopped sending
-     * to flush. These are {@code max.in.flight.requests.per.connection} and {@code linger.ms} in Kafka Streams.
+     * A producer sends in the background. It only blocks its stream thread if it has reached the limit of requests in
+     * flight, or if it is flushing. A flush is assumed when no request follows within the linger time. This constant
+     * and the next are the values of {@code max.in.flight.requests.per.connection} and {@code linger.ms} in Kafka
+     * Streams.
      */
     private static final int MAX_IN_FLIGHT = 5;
 
     private static final long LINGER = MILLISECONDS.toNanos(100);
 
-    /** The default of {@code retry.backoff.max.ms}. A client that stays away for longer has turned to another broker. */
+    /**
+     * The default of {@code retry.backoff.max.ms}. A client that takes longer to retry has switched to another broker.
+     */
     private static final long MAX_BACKOFF = SECONDS.toNanos(1);
 
     /**
@@ -44,12 +49,12 @@ final class ConnectionMeter {
     private static final WaitCause[] WAITS = WaitCause.values();
 
     /**
-     * What has happened since the last reading.
+     * The measurements since the previous reading.
      *
-     * @param percents the parts of that time
-     * @param responseNanos the sum of the times that the measured responses were due
+     * @param percents the percentage of the period that was spent on each cause
+     * @param responseNanos the total time by which the measured responses came after they were due
      * @param overdue for how long the oldest open request has been due
-     * @param hasFetched whether the connection has had a fetch before that time, so that it covers all of it
+     * @param hasFetched whether the connection had sent a fetch before this period, so that the whole period is covered
      * @param wasAnswered whether there was any response, even one that came before it was due
      */
     record Reading(
@@ -66,7 +71,9 @@ final class ConnectionMeter {
     private final long[] allowed = new long[MAX_OPEN];
     private int open;
 
-    /** The end of the last wait that the client has asked for or caused. Requests behind it are not late. */
+    /**
+     * The end of the last intended wait, such as a long poll or throttling. Queued requests are not late before then.
+     */
     private long excusedUntil;
 
     private long throttledUntil;
@@ -108,7 +115,7 @@ final class ConnectionMeter {
         hasFetched |= kind == RequestKind.FETCH;
     }
 
-    /** Records the start of a response. How long the rest takes depends on the client, too. */
+    /** Records the start of a response. The rest of the response is not timed, because a slow client can delay it. */
     void responded(long now) {
         if (open == 0) {
             // The request was malformed, or its client had asked for no response.
@@ -146,7 +153,7 @@ final class ConnectionMeter {
         excusedUntil = throttledUntil;
     }
 
-    /** Records that the client fetches records again, and is expected to go on for a time. */
+    /** Records that the client is fetching the same records again, and for how long that is expected to continue. */
     void refetched(long lastsNanos, long now) {
         countUntil(now);
         refetchesUntil = now + lastsNanos;
@@ -155,7 +162,7 @@ final class ConnectionMeter {
     /**
      * Returns what has happened since the last call.
      *
-     * @param periodNanos the time since then, of which the connection may have existed for a part only
+     * @param periodNanos the time since the last call. The connection may have existed for only a part of that time.
      */
     Reading read(long periodNanos, long now) {
         countUntil(now);
@@ -193,7 +200,7 @@ final class ConnectionMeter {
         }
     }
 
-    /** Counts the time that is not counted yet, up to the earlier of two moments. */
+    /** Adds the time that has not been counted yet to a cause, up to {@code until} but not beyond {@code now}. */
     private void count(WaitCause wait, long until, long now) {
         long passed = Math.min(until - countedUntil, now - countedUntil);
         if (passed > 0) {

@@ -34,10 +34,15 @@ final class FetchOffsetObserver extends RequestObserver {
 
     static final List<Field> FIELDS = FETCH.fields();
 
-    /** Partitions that share a slot displace each other, which only loses evidence. A prime spreads them best. */
+    /**
+     * The number of partitions whose positions are remembered. Partitions that hash to the same slot replace each
+     * other, which only loses evidence. A prime number spreads them best.
+     */
     private static final int SLOTS = 17;
 
-    /** A loop is over when two of its rounds are missing, and after this time at the latest. */
+    /**
+     * A refetch loop counts as ended after twice the time between its last two repeats, but at most after this time.
+     */
     private static final long MAX_ROUNDS_NANOS = MINUTES.toNanos(1);
 
     private static final class Position {

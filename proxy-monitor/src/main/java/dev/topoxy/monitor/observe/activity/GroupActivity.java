@@ -10,7 +10,8 @@ import java.util.Optional;
  *
  * @param threads sorted by instance and thread
  * @param brokers sorted by node id
- * @param lastOutage the last time in which a broker that it needs was unreachable, whatever its threads did meanwhile
+ * @param lastOutage the last period in which a broker that the application needs was unreachable, regardless of what
+ *     the threads did meanwhile
  * @param connected empty if no member was seen with a connection
  */
 public record GroupActivity(
@@ -25,7 +26,7 @@ public record GroupActivity(
     /**
      * The last time at which a present or former member had a connection.
      *
-     * @param sawClose false while it is open, and if its proxy has vanished
+     * @param sawClose whether a proxy saw the connection close; false if it is still open, or if its proxy has vanished
      */
     public record Connected(Instant until, boolean sawClose) {}
 

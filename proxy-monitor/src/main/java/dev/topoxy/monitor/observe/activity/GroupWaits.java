@@ -39,7 +39,10 @@ public record GroupWaits(List<ThreadWaits> threads, List<BrokerTime> brokers) {
                 .toList();
     }
 
-    /** Each part counts the same, because a broker that has become slow sends fewer responses than before. */
+    /**
+     * Combines the times of one broker. The parts are not weighted by their number of responses, because a broker that
+     * has become slow sends fewer responses than before.
+     */
     private static BrokerTime combine(List<BrokerTime> parts) {
         List<Duration> usual = parts.stream()
                 .filter(part -> part.responses() > 0)

@@ -10,12 +10,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether the requests of one client connection are timed. As soon as the application of the client is known,
- * it creates the connection's {@link ConnectionMeter} and registers that with the {@link ActivityTracker}.
+ * Decides whether the requests of one client connection are timed. Timing starts as soon as the client's application is
+ * known. This class then creates a {@link ConnectionMeter}, and registers the meter with the {@link ActivityTracker}.
  */
 final class MeasuredConnection {
 
-    /** Whose time a meter measures, and at which broker. */
+    /** The application, client and broker of a measured connection. */
     record Owner(String groupId, String clientId, Failure.Source source, Optional<Broker> broker) {}
 
     private final ActivityTracker tracker;
@@ -32,11 +32,13 @@ final class MeasuredConnection {
         this.link = link;
     }
 
-    /** Returns whether to measure a request that starts. Allocates nothing, unless the owner has changed. */
+    /**
+     * Returns whether to time a request that is starting. Allocates nothing, unless the group or broker has changed.
+     */
     boolean measures(RequestKind kind) {
         String groupId = link.groupId();
         ClientRole role = link.role();
-        // Outside of Kafka Streams, a producer with the name of a consumer may be part of another program.
+        // Outside of Kafka Streams, a producer may belong to another program even if it has a consumer's client id.
         if (groupId == null
                 || closed
                 || role == ClientRole.ADMIN
@@ -53,7 +55,7 @@ final class MeasuredConnection {
         return meter.hasRoom();
     }
 
-    /** Returns the meter for a request that it {@link #measures}. */
+    /** Returns the meter. Only call it after {@link #measures} has returned true. */
     ConnectionMeter meter() {
         return Objects.requireNonNull(meter);
     }

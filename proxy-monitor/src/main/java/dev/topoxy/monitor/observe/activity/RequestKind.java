@@ -4,14 +4,14 @@ import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * The kinds of Kafka requests that a consumer or stream thread may wait for. Each kind says which {@link WaitCause} the time
- * counts as before the response is due, while it is overdue, and after it has arrived. Heartbeats are not listed,
- * because clients send them from a separate thread.
+ * The kinds of Kafka requests that a consumer or stream thread may wait for. Each kind names a {@link WaitCause} for
+ * three phases: before the response is due, while the response is overdue, and after the response has arrived.
+ * Heartbeats are not listed, because clients send them from a separate thread.
  */
 enum RequestKind {
     FETCH(WaitCause.POLL, WaitCause.FETCH, WaitCause.BETWEEN_FETCHES, ApiKeys.FETCH, ApiKeys.SHARE_FETCH),
     PRODUCE(WaitCause.OTHER, WaitCause.PRODUCE, WaitCause.OTHER, ApiKeys.PRODUCE),
-    /** Before the next request, the leader computes the assignment. */
+    /** The time after the response also counts as joining, because the group's leader then computes the assignment. */
     JOIN(WaitCause.JOIN, WaitCause.JOIN, WaitCause.JOIN, ApiKeys.JOIN_GROUP),
     SYNC(WaitCause.JOIN, WaitCause.JOIN, WaitCause.OTHER, ApiKeys.SYNC_GROUP),
     OTHER(

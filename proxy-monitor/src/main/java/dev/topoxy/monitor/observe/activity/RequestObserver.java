@@ -17,13 +17,15 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Times the requests of one Kafka API on one client connection. It tells the {@link ConnectionMeter} when a request is
- * sent, when its response starts, and whether the response has an error or a throttle time.
+ * Times the requests of one Kafka API on one client connection. This class tells the {@link ConnectionMeter} when a
+ * request is sent, when its response starts, and whether the response has an error or a throttle time.
  */
 class RequestObserver implements FieldObserver {
     private static final Field ACKS = Field.inRequest(ApiKeys.PRODUCE, "acks");
 
-    /** A coordinator responds to a join when the other members have joined, too. */
+    /**
+     * The allowed wait for a JoinGroup or SyncGroup response, which is never late because it depends on other members.
+     */
     private static final long NEVER_DUE = DAYS.toNanos(365);
 
     /** The fields that are read in one API. */

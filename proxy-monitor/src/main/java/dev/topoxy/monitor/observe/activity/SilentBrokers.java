@@ -11,10 +11,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Detects brokers that have stopped responding although their connections stay open, because they are frozen or their
- * packets are lost. A broker is reported as unreachable if a response is 15 seconds overdue and it has answered on no
- * measured connection since the last sample. Failed connection attempts would show this too late, because clients may
- * wait for minutes before they reconnect. Only the thread that reads the meters uses this class.
+ * Detects brokers that have stopped responding although their connections stay open, for example because a broker is
+ * frozen or its packets are lost. Failed connection attempts would show this too late, because clients may wait for
+ * minutes before they reconnect.
+ *
+ * <p>Every few seconds, {@code ActivityTracker} passes in a sample with the response times of the measured connections.
+ * A broker is reported as unreachable if one of its responses is 15 seconds overdue, and the broker has not responded
+ * on any connection since the previous sample. Only the thread that takes the samples uses this class.
  */
 final class SilentBrokers {
 
@@ -24,7 +27,7 @@ final class SilentBrokers {
     private final BrokerTracker tracker;
     private final Set<Broker> silent = new HashSet<>();
 
-    // The present sample. An empty broker is the bootstrap address.
+    // The current sample. An empty Optional stands for the bootstrap address.
     private final Set<Optional<Broker>> answering = new HashSet<>();
     private final Map<Optional<Broker>, Set<String>> waitingGroups = new HashMap<>();
 
@@ -41,7 +44,7 @@ final class SilentBrokers {
         }
     }
 
-    /** Tells the tracker what the sample has shown, and starts the next one. */
+    /** Reports the silent and the recovered brokers of this sample to the tracker, and starts the next sample. */
     void report() {
         for (Optional<Broker> broker : answering) {
             waitingGroups.remove(broker);

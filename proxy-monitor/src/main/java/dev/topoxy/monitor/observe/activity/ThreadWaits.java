@@ -12,29 +12,30 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How one stream thread or consumer has spent the last few seconds, as percentages of time for each {@link WaitCause} on its
- * connections. {@link #judge} derives the thread's main activity from them. Proxies exchange this record, so do not
- * rename its components.
+ * How one stream thread or consumer has spent the last few seconds, as percentages of time for each {@link WaitCause}
+ * on its connections. {@link #judge} derives the thread's main activity from them. Proxies exchange this record, so do
+ * not rename its components.
  *
- * @param clientId that of the thread's consumer
- * @param instance the name of its process, as in a {@link Failure.Source}
- * @param connected whether its consumer has a connection
- * @param fetches whether it has fetched on one of them. Otherwise its silence means nothing.
+ * @param clientId the client id of the thread's consumer
+ * @param instance the name of the thread's process, as in a {@link Failure.Source}
+ * @param connected whether the thread's consumer has a connection
+ * @param fetches whether the consumer has sent a fetch on any connection. If not, a lack of requests does not show that
+ *     the thread is busy.
  */
 public record ThreadWaits(
         String clientId, String address, String instance, boolean connected, boolean fetches, List<Share> shares) {
 
     private static final int HALF = 50;
 
-    /** The last criteria only make the order total. */
+    /** Orders by percentage. The other criteria only break ties. */
     private static final Comparator<Share> BY_SIZE = Comparator.comparingInt(Share::percent)
             .thenComparing(Share::cause)
             .thenComparingInt(share -> share.broker.orElse(-1));
 
-    /** A part of the time, and the broker that has taken most of it. */
+    /** The percentage of time that was spent on one cause, and the broker that accounts for most of that time. */
     record Share(WaitCause cause, int percent, OptionalInt broker) {}
 
-    /** A main activity, and the broker that it names. */
+    /** A thread's main activity, and the broker that the thread waits for or is throttled by. */
     public record DominantActivity(Activity activity, OptionalInt broker) {
         public static DominantActivity of(Activity activity) {
             return new DominantActivity(activity, OptionalInt.empty());
@@ -77,12 +78,12 @@ public record ThreadWaits(
     /**
      * Returns the activity that has taken most of the time. Time that no wait explains counts as processing.
      *
-     * @param isBehind whether records in its partitions are overdue. It is then not idle, even if its library fetches
-     *     ahead.
+     * @param isBehind whether records have waited too long in the thread's partitions. If so, the thread does not count
+     *     as idle, even if its client library prefetches and then waits in a long poll.
      */
     public DominantActivity judge(boolean isBehind) {
         int held = percent(WaitCause.FETCH, WaitCause.RETRY, WaitCause.QUOTA, WaitCause.JOIN);
-        // A fetch may wait at one broker while the thread works on the records of another, or waits for them.
+        // A fetch may wait at one broker while the thread processes, or waits for, the records of another broker.
         int idle = isBehind ? 0 : Math.min(percent(WaitCause.POLL), 100 - percent(WaitCause.BETWEEN_FETCHES));
         idle = Math.min(idle, 100 - held);
         // A thread that keeps polling does not wait for its writes and commits.
@@ -109,7 +110,7 @@ public record ThreadWaits(
         return DominantActivity.of(idle == most ? Activity.IDLE : Activity.PROCESSING);
     }
 
-    /** Returns whether it has neither asked for records nor got any. */
+    /** Returns whether the thread has neither asked for records nor received any. */
     public boolean isSilent() {
         return percent(WaitCause.POLL, WaitCause.FETCH, WaitCause.BETWEEN_FETCHES) == 0;
     }

@@ -11,21 +11,24 @@ enum WaitCause {
     BETWEEN_FETCHES,
     /** The response to a fetch is overdue. */
     FETCH,
-    /** A producer can only go on when it has a response. */
+    /** A producer is blocked until it gets a response. */
     PRODUCE,
-    /** Any other response is due, such as that to a commit. */
+    /** The response to any other request, such as a commit, is due. */
     REQUEST,
     /** The client backs off after an error that brokers overcome by themselves, such as a missing leader. */
     RETRY,
-    /** It backs off after any other error. */
+    /** The client backs off after any other error. */
     REJECTED,
     QUOTA,
     JOIN,
-    /** The client keeps going back to the same offset. Unlike the others, this overlaps with the rest. */
+    /** The client keeps going back to the same offset. The same time is also counted for one of the other causes. */
     REFETCH,
     OTHER;
 
-    /** Returns whether a thread spends such time on one connection after the other, and not on all at once. */
+    /**
+     * Returns whether the times of a thread's connections are added up for this cause. That is right if the thread
+     * waits on one connection after the other, and not on all of them at once.
+     */
     boolean addsUp() {
         return this == REQUEST || this == RETRY || this == REJECTED;
     }

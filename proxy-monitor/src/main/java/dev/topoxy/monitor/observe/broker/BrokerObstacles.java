@@ -8,12 +8,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The broker outages and proxy stalls that keep one application from reaching its brokers. Proxies exchange this
- * record, so do not rename its components.
+ * The broker outages and proxy stalls that keep one application from reaching its brokers. A stall is a period in which
+ * a proxy relayed nothing, for example for lack of CPU time. Proxies exchange this record, so do not rename its
+ * components.
  *
  * @param outages the brokers that are down, and the unreachable ones that the application needs, sorted by node id
  * @param lastReturn when an outage of any broker last ended
- * @param stalls those of the application's proxy that has stalled most
+ * @param stalls the stalls of one of the application's proxies: the proxy that has stalled most
  */
 public record BrokerObstacles(List<Outage> outages, Optional<Instant> lastReturn, ProxyStalls stalls) {
 
@@ -23,7 +24,7 @@ public record BrokerObstacles(List<Outage> outages, Optional<Instant> lastReturn
         outages = List.copyOf(outages);
     }
 
-    /** Returns whether all brokers are back, and the last one has returned after a time. */
+    /** Returns whether all brokers are back, and the last outage has ended after the given time. */
     public boolean haveEndedSince(Instant time) {
         return outages.isEmpty() && lastReturn.filter(time::isBefore).isPresent();
     }

@@ -22,22 +22,28 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Tracks which brokers of one cluster are unreachable or down, and which applications need them. It also records the
- * stalls of this proxy's event loops, which look the same to a client. Thread-safe; no method blocks.
+ * Tracks which brokers of one cluster are unreachable or down, and which applications need these brokers. This class
+ * also records when an event loop of this proxy stalls, because a client cannot tell such a stall from a broker outage.
+ * Thread-safe; no method blocks.
  *
  * <ol>
- *   <li>A broker is unreachable after this proxy has failed to connect to it, or a request has stayed unanswered. That
- *       ends when the broker responds, or when no attempt has failed for a minute.
- *   <li>A broker is down if Metadata responses no longer list it, and it is unreachable or holds offline replicas. That
- *       ends when it is listed again.
+ *   <li>A broker is unreachable after this proxy has failed to connect to it, or a request has stayed unanswered. The
+ *       broker counts as reachable again when it responds, or when no attempt has failed for a minute.
+ *   <li>A broker is down if Metadata responses no longer list it, and it is unreachable or holds offline replicas. The
+ *       broker counts as up when it is listed again.
  * </ol>
  */
 public final class BrokerTracker implements ObservingFeature {
 
-    /** Clients that need a broker try to connect more often, and ask for their leaders each time. */
+    /**
+     * A client that needs a broker retries within this time, and asks for its partition leaders before each attempt.
+     */
     private static final Duration RETRY = Duration.ofMinutes(1);
 
-    /** Clients refresh their metadata more often. A broker that none of it names any more has left the cluster. */
+    /**
+     * A broker that no metadata has mentioned for this time has been removed from the cluster. Clients refresh their
+     * metadata more often than this.
+     */
     private static final Duration REMOVAL = Duration.ofMinutes(15);
 
     private record Referral(String groupId, int broker) {}
@@ -46,7 +52,7 @@ public final class BrokerTracker implements ObservingFeature {
     private final ModelClock clock;
     private final StallLog stalls;
 
-    /** When an application was last referred to an unreachable broker. */
+    /** When an application was last told to use an unreachable broker, as a partition leader or a coordinator. */
     private final BoundedMap<Referral, Instant> referrals;
 
     // Clients cannot add to these, because all node ids come from the brokers.
@@ -56,15 +62,19 @@ public final class BrokerTracker implements ObservingFeature {
     private Optional<Instant> lastReturn = Optional.empty();
 
     /**
-     * Since when all attempts have failed, so that nobody refers clients to their leaders and coordinators. In such a
-     * blackout, each client tries the brokers in turn, or only its bootstrap address (KIP-899).
+     * The start of the current blackout, a period in which all attempts to reach a broker fail. During a blackout, no
+     * broker tells clients their leaders and coordinators. Each client tries the brokers in turn, or only tries its
+     * bootstrap address (KIP-899).
      */
     private Optional<Instant> blackoutSince = Optional.empty();
 
-    /** The brokers to which a connection has ended since any broker last responded to a new one, or with metadata. */
+    /**
+     * The brokers that have lost a connection since the last sign of life from any broker. A sign of life is a Metadata
+     * response, or the first response on a new connection.
+     */
     private final Set<Broker> disconnected = new HashSet<>();
 
-    /** The outages of brokers that are not down, for observers that take no lock. */
+    /** The ids of the brokers that are unreachable but not down. Can be read without the lock. */
     private volatile Set<Integer> unreachable = Set.of();
 
     public BrokerTracker(TrafficTracker traffic, HeapShare share, ModelClock clock) {
@@ -74,7 +84,10 @@ public final class BrokerTracker implements ObservingFeature {
         referrals = new BoundedMap<>(share, REMOVAL, clock::nanoTime);
     }
 
-    /** A connection only gets observers after the broker has responded to its client. */
+    /**
+     * Returns the observers of a new connection. Also records that the broker is reachable, because this method is only
+     * called after the broker has responded to the client.
+     */
     @Override
     public List<Observer> observers(ClientConnection connection) {
         connection.broker().ifPresentOrElse(this::responded, this::endBlackout);
@@ -87,7 +100,7 @@ public final class BrokerTracker implements ObservingFeature {
 
     private synchronized void endBlackout() {
         if (blackoutSince.isPresent() && outages.isEmpty()) {
-            // This proxy has started during the blackout, so it has known no broker.
+            // This proxy was started during the blackout, so it knew no broker for which it could record an outage.
             lastReturn = Optional.of(clock.instant());
         }
         blackoutSince = Optional.empty();
@@ -143,7 +156,7 @@ public final class BrokerTracker implements ObservingFeature {
     /**
      * Learns which brokers the cluster lists.
      *
-     * @param offline brokers that hold offline replicas; a listed one has lost a disk
+     * @param offline brokers that hold offline replicas. If such a broker is also running, it has only lost a disk.
      */
     public synchronized void listed(Set<Integer> running, Set<Integer> offline) {
         if (running.isEmpty()) {
@@ -197,12 +210,15 @@ public final class BrokerTracker implements ObservingFeature {
         }
     }
 
-    /** Returns whether the cluster misses a broker, as far as this proxy knows. */
+    /** Returns whether any broker is down, as far as this proxy knows. */
     public synchronized boolean hasDown() {
         return outages.values().stream().anyMatch(Outage::down);
     }
 
-    /** Returns how long ago the last attempt has failed, if a broker is unreachable and an application needs it. */
+    /**
+     * Returns the time since the last failed attempt to reach a broker. Empty unless the broker is unreachable and the
+     * application needs it.
+     */
     public Optional<Duration> sinceLastFailure(String groupId, int broker) {
         if (!unreachable.contains(broker)) {
             return Optional.empty();
@@ -214,7 +230,7 @@ public final class BrokerTracker implements ObservingFeature {
                 .map(outage -> Duration.between(outage.last(), clock.instant()));
     }
 
-    /** Returns what keeps an application from its brokers at this proxy, or empty if there has been nothing. */
+    /** Returns the outages and stalls that affect an application at this proxy, or empty if there have been none. */
     public Optional<BrokerObstacles> obstacles(String groupId) {
         Instant now = clock.instant();
         Instant active = traffic.lastActive(groupId).orElse(Instant.EPOCH);
@@ -230,8 +246,9 @@ public final class BrokerTracker implements ObservingFeature {
     }
 
     /**
-     * An application needs a broker that it was recently referred to. While no broker responds, nobody refers clients,
-     * so every application counts that was active until then.
+     * Returns whether an application needs the broker of an outage, which is the case if it was recently told to use
+     * that broker. During a blackout, no broker can tell it so. Then every application that was active until the
+     * blackout counts as needing the broker.
      */
     private boolean needs(String groupId, Instant active, Outage outage) {
         Instant referred = referrals.get(new Referral(groupId, outage.broker()));

@@ -11,7 +11,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Reads from the Metadata responses on one connection which brokers the cluster lists, and which brokers hold offline
- * replicas. It passes both to the {@link BrokerTracker}, and also tells it when the connection closes.
+ * replicas. This class passes both sets to the {@link BrokerTracker}, and also tells the tracker when the connection
+ * closes.
  */
 final class MetadataObserver implements FieldObserver {
 
@@ -23,7 +24,7 @@ final class MetadataObserver implements FieldObserver {
     private final BrokerTracker tracker;
     private final ClientConnection connection;
 
-    /** Only filled during a response, because there is an observer for each connection. */
+    /** Only filled while a response is being read. That saves memory, because each connection has its own instance. */
     private Set<Integer> listed = Set.of();
 
     private Set<Integer> offline = Set.of();

@@ -8,21 +8,24 @@ import java.util.List;
 /**
  * The outage of one broker: either the cluster no longer lists the broker, or the proxy cannot reach it.
  *
- * @param broker its node id
- * @param address its own host and port; empty if it was down before the proxy had connected to it
- * @param down whether the cluster no longer lists it. Otherwise only the proxy's attempts to reach it fail.
- * @param error why the last such attempt has failed; empty if there was none
- * @param last when a failed attempt or an offline replica last showed this
+ * @param broker the broker's node id
+ * @param address the broker's real host and port; empty if the broker went down before the proxy had connected to it
+ * @param down true if the cluster no longer lists the broker; false if the broker is only unreachable from the proxy
+ * @param error why the last attempt to reach the broker has failed; empty if there was no attempt
+ * @param last when a failed attempt or an offline replica last confirmed the outage
  */
 public record Outage(int broker, String address, boolean down, String error, Instant since, Instant last) {
 
-    /** The other criteria only make the order total. */
+    /** Orders by the last confirmation. The other criteria only break ties. */
     private static final Comparator<Outage> LATEST = Comparator.comparing(Outage::last)
             .thenComparing(Outage::down)
             .thenComparing(Outage::address)
             .thenComparing(Outage::error);
 
-    /** Returns the later of two views of one outage, with the earlier start. A load balancer spreads the attempts. */
+    /**
+     * Merges what two proxies have seen of one outage: the later state, with the earlier start. Behind a load balancer,
+     * each proxy only sees some of the failed attempts.
+     */
     Outage merge(Outage other) {
         Outage later = Collections.max(List.of(this, other), LATEST);
         Instant start = since.isBefore(other.since) ? since : other.since;

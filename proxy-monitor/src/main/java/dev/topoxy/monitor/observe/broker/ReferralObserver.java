@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out which applications need an unreachable broker. A failed connection attempt does not show who the client is,
- * but the client then asks another broker for its partition leaders or its coordinator. So during an outage, this
- * observer reads which brokers the Metadata and FindCoordinator responses refer the client to.
+ * but the client then asks another broker for its partition leaders or its coordinator. So during an outage, this class
+ * reads the Metadata and FindCoordinator responses on a connection, to see which brokers the client is told to use.
  */
 record ReferralObserver(
         Fields fields, BrokerTracker tracker, ClientConnection connection, ClientAttribution.Link client)
@@ -58,8 +58,10 @@ record ReferralObserver(
     }
 
     /**
-     * A proxy that has started during the outage has seen no member. Default client ids contain their group, unlike those
-     * of tools that ask for the same coordinator.
+     * Returns the client's group, or null if it is unknown. A proxy that was started during the outage has seen no
+     * members, so it takes the group from the FindCoordinator response if the client id contains the group id. The
+     * default client id of a member does contain it. The client id of a tool that looks for the same coordinator does
+     * not.
      */
     private @Nullable String groupOf(Exchange exchange) {
         if (client.groupId() != null || apiKey() != ApiKeys.FIND_COORDINATOR) {

@@ -7,8 +7,8 @@ import java.util.LongSummaryStatistics;
 import java.util.function.LongSupplier;
 
 /**
- * Records the stalls of the last minute, in which an event loop of this proxy stood still and relayed nothing. Stalls
- * that overlap count as one. Thread-safe.
+ * Records the stalls of the last minute. A stall is a period in which an event loop of this proxy did not run, and so
+ * relayed nothing. Overlapping stalls count as one stall. Thread-safe.
  */
 final class StallLog {
 

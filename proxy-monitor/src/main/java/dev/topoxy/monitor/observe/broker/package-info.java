@@ -1,6 +1,6 @@
 /**
- * What can fail between an application and its records: brokers that are down or unreachable, and stalls of the proxy. Start
- * with {@link dev.topoxy.monitor.observe.broker.BrokerTracker}.
+ * Tracks what keeps applications from reaching their brokers: brokers that are down or unreachable, and periods in
+ * which the proxy itself relays nothing. Start with {@link dev.topoxy.monitor.observe.broker.BrokerTracker}.
  */
 @NullMarked
 package dev.topoxy.monitor.observe.broker;

@@ -20,8 +20,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Follows how the tasks or partitions of one group move between its members. It records in the {@link RebalanceLog}
- * which members come and go, and since when each moved task or partition is not being processed. Not thread-safe.
+ * Follows how the tasks or partitions of one group move between its members. This class records in the
+ * {@link RebalanceLog} which members come and go, and when the processing of each moved task or partition stopped.
+ * "Work" means tasks for a Streams application, and partitions for plain consumers. Not thread-safe.
  */
 final class AssignmentTracker {
 
@@ -52,7 +53,7 @@ final class AssignmentTracker {
                 old -> rebalances.stopped(exclusive(old.member()), old.session().lastSeen(), now));
     }
 
-    /** Records which work the member loses, and which other members have lost the work that it gets. */
+    /** Records a member's new assignment: the work that it loses, and the work that it takes from other members. */
     TrackedMember assigned(TrackedMember tracked, Assignment assignment, Instant now) {
         Set<String> gained = new HashSet<>(assignment.work().exclusive(kind.get()));
         List<String> before = exclusive(tracked.member());
@@ -69,7 +70,7 @@ final class AssignmentTracker {
         return table.replace(tracked, tracked.member().with(assignment.work(), now));
     }
 
-    /** Returns the members that still have some of the work that another has gained. Allocates no names of partitions. */
+    /** Returns the members that still hold some of the work that the receiver has gained. Builds no partition names. */
     private List<TrackedMember> owners(Set<String> gained, Work assigned, TrackedMember receiver) {
         if (kind.get() == GroupKind.STREAMS) {
             return table.matching(
@@ -81,10 +82,11 @@ final class AssignmentTracker {
                 other -> partitions.overlaps(other.member().partitions().orElse(Partitions.NONE)));
     }
 
-    /** Records the first assignment in a round of the classic protocol. All members have joined by then. */
+    /** Starts a new generation of a classic group. Called for its first assignment, when all members have joined. */
     void startRound(int generation, Instant now) {
         table.matching(any -> true).forEach(each -> each.session().roundStarted(generation, now));
-        // Only static members stay in the group without a join. One that was just seen may use another proxy now.
+        // Only static members stay in the group without joining again. But a member that was seen a moment ago may have
+        // joined through another proxy.
         table.matching(each -> each.session().epoch() != generation
                         && each.member().instanceId().isEmpty()
                         && each.session().lastSeen().plus(MISSED_HEARTBEAT).isBefore(now))
@@ -101,14 +103,14 @@ final class AssignmentTracker {
         List<String> lost = exclusive(member).stream().filter(taken::contains).toList();
         Instant lastSeen = owner.session().lastSeen();
         if (assignment.heartbeatInterval().isEmpty()) {
-            // The owner's assignment of this round is still to come.
+            // In the classic protocol, the old owner has yet to get its own assignment for this generation.
             rebalances.stopped(lost, owner.session().releasedAt().orElse(now), now);
             table.replace(owner, member.with(member.work().without(assignment.work()), member.tasksChanged()));
         } else if (lastSeen.plus(assignment.heartbeatInterval().get()).isBefore(now)) {
-            // Members release their work before others get it. This one did not, so the broker has removed it.
+            // Members release their work before others get it. The old owner did not, so the broker has removed it.
             timedOut(owner, now);
         } else {
-            // Or it now uses another proxy.
+            // The old owner has not missed a heartbeat, so it has probably moved to another proxy.
             rebalances.stopped(lost, lastSeen, now);
             table.remove(owner);
         }

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * Observes the heartbeats of consumer groups with {@code group.protocol=consumer} and of share groups, and reports
  * their members and assignments to the {@link GroupRegistry}.
  *
- * @param topicNames is needed because these protocols only send the ids of topics
+ * @param topicNames looks up the name of a topic, because these protocols only send topic ids
  */
 public record ConsumerGroups(GroupRegistry groups, Function<Uuid, Optional<String>> topicNames)
         implements ObservingFeature {
@@ -180,7 +180,7 @@ public record ConsumerGroups(GroupRegistry groups, Function<Uuid, Optional<Strin
         }
     }
 
-    /** Returns the event of a heartbeat that has failed, or with which its member leaves. */
+    /** Returns the event for a heartbeat that was rejected or that leaves the group; empty for any other heartbeat. */
     private static Optional<MemberEvent> unlessAccepted(Origin origin, int sentEpoch, short error) {
         if (error != Errors.NONE.code()) {
             return Optional.of(new Rejected(origin, Errors.forCode(error)));

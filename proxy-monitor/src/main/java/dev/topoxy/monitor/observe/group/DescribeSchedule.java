@@ -9,8 +9,9 @@ import java.util.OptionalInt;
 
 /**
  * Decides when the proxy asks the broker to describe a group: ten seconds after the group's epoch has changed, or
- * sooner if the assignment of a member is unknown. The answer includes members that use other proxies. This class also
- * keeps the number of processes from the last answer. Not thread-safe.
+ * sooner if the assignment of a member is unknown. The broker's response also includes the members that use other
+ * proxies. This class keeps the number of client processes in the group, as counted in the last response. Not
+ * thread-safe.
  */
 final class DescribeSchedule {
 
@@ -26,13 +27,13 @@ final class DescribeSchedule {
     private int describedEpoch;
     private int processes;
 
-    /** Whether something is unknown about a member at this proxy. */
+    /** Whether the assignment of a member at this proxy is unknown. */
     private boolean hasGap;
 
     private Instant dueAt = Instant.MAX;
     private Instant askedAt = Instant.MIN;
 
-    /** Records the epoch of a member. A join may lower it, because the group may have been created again. */
+    /** Records the epoch of a member. A join may lower the group's epoch, because the group may have been recreated. */
     void seen(int memberEpoch, boolean joins, Instant now) {
         if (memberEpoch > epoch || joins) {
             epoch = memberEpoch;
@@ -42,18 +43,18 @@ final class DescribeSchedule {
         }
     }
 
-    /** Forgets the last description, although the epoch may be the same. */
+    /** Marks the broker's last response as outdated, even if the epoch has not changed. */
     void invalidate() {
         describedEpoch = -1;
     }
 
-    /** Records that something is unknown about a member, so that the broker is asked soon. */
+    /** Records that the assignment of a member is unknown, so that the broker is asked soon. */
     void gapFound(Instant now) {
         hasGap = true;
         dueAt = Collections.max(List.of(now, askedAt.plus(DELAY)));
     }
 
-    /** Keeps the delays when the clock has jumped. */
+    /** Shifts the scheduled times after a jump of the clock, so that the delays stay the same. */
     void shift(long millis) {
         dueAt = dueAt.equals(Instant.MAX) ? dueAt : dueAt.plusMillis(millis);
         askedAt = askedAt.equals(Instant.MIN) ? askedAt : askedAt.plusMillis(millis);
@@ -76,7 +77,7 @@ final class DescribeSchedule {
     void described(Roster roster) {
         describedEpoch = roster.epoch();
         processes = roster.processes();
-        // The roster of a leader's requests does not list the members.
+        // A roster that was built from the group leader's JoinGroup and SyncGroup lists no members, so it fills no gap.
         hasGap &= roster.members().isEmpty();
     }
 

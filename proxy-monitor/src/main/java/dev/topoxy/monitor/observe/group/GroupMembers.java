@@ -28,26 +28,30 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The live state of one group at this proxy: its members, their tasks or partitions, and its recent rebalances. It is
- * learned from the joins, heartbeats and assignments that pass. Clients and brokers only send what has changed, so the
- * assignment of a member may be unknown for a while after the proxy has started. Thread-safe.
+ * The live state of one group at this proxy: its members, their tasks or partitions, and its recent rebalances. The
+ * state is learned from the joins, heartbeats and assignments that the proxy relays. Clients and brokers only send what
+ * has changed, so the assignment of a member may be unknown for a while after the proxy has started. Thread-safe.
  *
- * <p>Only a member that the broker's group coordinator has accepted is tracked. The broker does not announce that it
- * has removed a member, so that is inferred: the member's session timeout has passed, the broker rejects it, it joins
- * as a new member, or its work goes to another member although it has not released it.
+ * <p>A member is only tracked once the broker's group coordinator has accepted it. The broker does not announce that it
+ * has removed a member. A removal is therefore inferred in four cases: the member's session timeout has passed; the
+ * broker rejects the member; the member joins again as a new member; or another member gets tasks or partitions that
+ * this member has not released.
  *
  * <p>For example, a member with a session timeout of 45 s sends its last heartbeat at 12:00:00. The first check after
- * 12:00:45 records that it has timed out, and its tasks count as interrupted since 12:00:00.
+ * 12:00:45 records that the member has timed out. Its tasks count as interrupted since 12:00:00.
  */
 public final class GroupMembers {
 
-    /** Members with a longer id are not tracked. That of a classic member contains its client id. */
+    /** Members with a longer id are not tracked. The id of a classic member includes its client id. */
     private static final int MAX_ID_CHARS = 2 * Member.MAX_CHARS;
 
     /** Heartbeats look for expired members at most this often. */
     private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
-    /** Joins and assignments do so more often, because a timeout may have caused them. All members send them at once. */
+    /**
+     * Joins and assignments look for expired members more often, because an expiry may have caused the rebalance. The
+     * rate is still limited, because all members send these requests at once.
+     */
     private static final Duration SWEEP_INTERVAL_IN_REBALANCE = Duration.ofMillis(100);
 
     private final MemberTable table = new MemberTable();
@@ -58,7 +62,7 @@ public final class GroupMembers {
 
     private volatile @Nullable Protocol protocol;
 
-    /** Null until a join or the broker has shown it, because a classic heartbeat does not. */
+    /** Null until a join or a describe response has shown the kind of group. A classic heartbeat does not show it. */
     private volatile @Nullable GroupKind kind;
 
     private Optional<Instant> nextProbe = Optional.empty();
@@ -149,7 +153,7 @@ public final class GroupMembers {
     }
 
     private TrackedMember withUnknownWork(TrackedMember tracked, Instant now) {
-        // Members of a streams group are described soon enough, with the delay for a new epoch.
+        // A streams group needs no extra request, because it is described anyway shortly after each new epoch.
         if (protocol != Protocol.STREAMS) {
             schedule.gapFound(now);
         }
@@ -206,12 +210,15 @@ public final class GroupMembers {
                 : withUnknownWork(tracked, now);
     }
 
-    /** Returns the group's epoch if the caller must ask the broker to describe it. Only one caller at a time gets it. */
+    /**
+     * Returns the group's epoch if the caller must now ask the broker to describe the group. Of several callers, only
+     * one gets the epoch.
+     */
     public synchronized OptionalInt startDescribing(Instant now) {
         return schedule.start(now);
     }
 
-    /** Records how the broker describes the group. */
+    /** Records the broker's response to a describe request for the group. */
     public synchronized void described(Roster roster, Instant now) {
         kind = roster.kind();
         nextProbe = roster.nextProbe().or(() -> nextProbe);
@@ -261,7 +268,7 @@ public final class GroupMembers {
     /**
      * Records that the broker has removed a member that used another proxy.
      *
-     * @param remaining the members at all proxies, which have taken over its work
+     * @param remaining the members at all proxies, which have taken over the removed member's tasks or partitions
      */
     public synchronized void removedElsewhere(Member member, List<Member> remaining, Instant now) {
         rebalances.changed(Cause.TIMED_OUT, RebalanceTrigger.UNKNOWN, member.id(), member.instance(), now);
@@ -269,7 +276,10 @@ public final class GroupMembers {
         endInterruptions(remaining);
     }
 
-    /** Records members that now send their heartbeats through other proxies. They are still in the group, and work. */
+    /**
+     * Records members that send their heartbeats through other proxies. They have not left the group, so their tasks do
+     * not count as interrupted.
+     */
     public synchronized void seenElsewhere(List<Member> others) {
         for (Member other : others) {
             if (other.joiningSince().isEmpty()) {
@@ -299,13 +309,15 @@ public final class GroupMembers {
         rebalances.restoring(tasks, now);
     }
 
-    /** Records a jump of the clock, which makes no member more or less silent. */
+    /**
+     * Shifts all times after a jump of the clock, so that the time since each member's last heartbeat stays the same.
+     */
     synchronized void clockJumped(long millis) {
         table.matching(any -> true).forEach(tracked -> tracked.session().shift(millis));
         schedule.shift(millis);
     }
 
-    /** Records the end of a pause of this proxy, which could see no heartbeats meanwhile. */
+    /** Restarts all session timeouts after this proxy was paused, because it could not see heartbeats meanwhile. */
     synchronized void resumed(Instant time) {
         table.matching(any -> true).forEach(tracked -> tracked.session().restartSession(time));
     }
@@ -339,8 +351,8 @@ public final class GroupMembers {
     }
 
     /**
-     * Returns whether a client can be a member, as far as heartbeats show. Returns true if there were none recently, or
-     * if there are too many members to know all of them.
+     * Returns whether a client can be a member, as far as heartbeats show. Returns true if there were no recent
+     * heartbeats, or if the group has too many members to track them all.
      */
     public synchronized boolean mayContain(String memberId, Instant now) {
         return count(now) == 0 || table.isFull() || contains(memberId);

@@ -32,17 +32,18 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Knows the members and rebalances of all groups that use this proxy to reach one cluster, with any group protocol. It
- * learns them from {@link MemberEvent}s. {@link Memberships} decides how long a group is kept. When memory is low,
- * groups that have stopped give way, and are learned again when they return.
+ * Holds the members and rebalances of all groups that use this proxy to reach one cluster, with any group protocol. The
+ * registry is updated by {@link MemberEvent}s, which describe the relayed joins, heartbeats and leaves.
+ * {@link Memberships} decides how long a group is kept. When memory is low, stopped groups are evicted. An evicted
+ * group is added again when its members return.
  *
  * <p>Thread-safe; no method blocks.
  */
 public final class GroupRegistry implements ObservingFeature {
 
     /**
-     * A partial topology may use at most the heap share divided by this number. A larger one would evict too many
-     * groups.
+     * Limits the size of a {@code ClassicLayout}, the part of a topology that classic assignments reveal, to the memory
+     * budget divided by this divisor. A larger layout would evict too many groups.
      */
     private static final int PARTIAL_TOPOLOGY_SHARE_DIVISOR = 64;
 
@@ -58,7 +59,7 @@ public final class GroupRegistry implements ObservingFeature {
     /**
      * Creates an empty registry.
      *
-     * @param share the heap share that is charged for the groups
+     * @param share the memory budget for the groups
      * @param nanoTime a clock like {@link System#nanoTime}
      * @param clock the clock for members and rebalances
      */
@@ -97,39 +98,43 @@ public final class GroupRegistry implements ObservingFeature {
     }
 
     /**
-     * Records that a new member of a classic group waits for the answer to its join. The coordinator must have given it its
-     * id, which proves that it may read the group.
+     * Records that a new member of a classic group is waiting for its JoinGroup response. Only call this after the
+     * group coordinator has given the member an id, which proves that the client may read the group.
      */
     public void joining(MemberEvent.Origin origin, MemberEvent.Join join) {
         memberships.joining(origin, join, now());
     }
 
-    /** Adds a listener. It gets each event after this registry has recorded it, and must return at once. */
+    /** Adds a listener. The listener gets each event after this registry has recorded the event, and must not block. */
     public void subscribe(Consumer<MemberEvent> listener) {
         listeners.add(listener);
     }
 
-    /** Returns what assignments show of the topology of a Streams application with the classic protocol. */
+    /** Returns the part of a classic Streams application's topology that its assignments reveal. */
     public Optional<ClassicLayout> layout(String groupId) {
         return memberships.peek(groupId).flatMap(Memberships.Entry::layout);
     }
 
-    /** Changes the layout of a known group, unless the new one is too large. */
+    /** Changes the layout of a known group, unless the new layout is too large. */
     public void updateLayout(String groupId, Function<Optional<ClassicLayout>, ClassicLayout> change) {
         memberships.changeLayout(groupId, change, maxPartialTopologyBytes);
     }
 
-    /** Records that the members of a classic group are no consumers. They are not tracked. */
+    /**
+     * Records that the members of a classic group are not consumers, such as Connect workers, and stops tracking them.
+     */
     public void ignore(String groupId) {
         memberships.markForeign(groupId);
     }
 
-    /** Returns whether a tool or an interactive query has made up the id for one run. */
+    /**
+     * Returns whether a group id was generated for a single run, for example by a console consumer or a ksqlDB query.
+     */
     public static boolean isSingleUse(String groupId) {
         return Memberships.SINGLE_USE.matcher(groupId).matches();
     }
 
-    /** Returns what the members of a group are, if that is known. */
+    /** Returns whether a group is a Streams application or a group of plain consumers, if that is known. */
     public Optional<GroupKind> kind(String groupId) {
         return members(groupId).flatMap(GroupMembers::knownKind);
     }
@@ -152,12 +157,18 @@ public final class GroupRegistry implements ObservingFeature {
         return gaps;
     }
 
-    /** Returns the group's epoch if the caller must ask the broker for its members. Only one caller at a time gets it. */
+    /**
+     * Returns the group's epoch if the caller must now ask the broker to describe the group. Of several callers, only
+     * one gets the epoch.
+     */
     OptionalInt startDescribing(String groupId) {
         return members(groupId).map(members -> members.startDescribing(now())).orElse(OptionalInt.empty());
     }
 
-    /** Records the whole group, to count members that use other proxies and to complete those that use this one. */
+    /**
+     * Records the full list of a group's members. The list is used to count the processes that use other proxies, and
+     * to fill in what is unknown about the members at this proxy.
+     */
     public void described(String groupId, Roster roster) {
         memberships.changeMembers(groupId, members -> members.described(roster, now()));
     }
@@ -172,7 +183,9 @@ public final class GroupRegistry implements ObservingFeature {
                 .orElse(true);
     }
 
-    /** Returns whether members of the group have sent heartbeats of the streams protocol through this proxy recently. */
+    /**
+     * Returns whether members of the group have sent heartbeats of the streams protocol through this proxy recently.
+     */
     public boolean hasMembers(String groupId) {
         return streamsMembers(groupId).map(members -> members.count(now())).orElse(0) > 0;
     }
@@ -183,8 +196,9 @@ public final class GroupRegistry implements ObservingFeature {
     }
 
     /**
-     * Like {@link #membership}, but takes no lock of the group. It has no rebalances, first joins or times of heartbeats,
-     * and an expired member stays until the next diagnosis.
+     * Like {@link #membership}, but takes no lock of the group. The result lacks the rebalances, the members that are
+     * still in their first join, and the times of heartbeats. It may include an expired member until the application is
+     * next diagnosed.
      */
     public Optional<Membership> peek(String groupId) {
         return memberships
@@ -201,7 +215,7 @@ public final class GroupRegistry implements ObservingFeature {
                 .map(group -> group.members().view(now()));
     }
 
-    /** Records that the broker has removed a member of another proxy, and that the remaining ones have its tasks. */
+    /** Records that the broker has removed a member that used another proxy, and that other members have its tasks. */
     public void removedElsewhere(String groupId, Member member, List<Member> remaining) {
         memberships.changeMembers(groupId, members -> members.removedElsewhere(member, remaining, now()));
     }
@@ -220,12 +234,15 @@ public final class GroupRegistry implements ObservingFeature {
         members(groupId).ifPresent(members -> members.restoring(tasks, now()));
     }
 
-    /** Removes a streams group that was deleted. A classic group with its id stays. */
+    /** Removes a streams group that was deleted. A classic group with the same id is kept. */
     public void forget(String groupId) {
         streamsMembers(groupId).ifPresent(any -> memberships.remove(groupId));
     }
 
-    /** Returns the members of a group without marking it as used. The caller must not let them grow. */
+    /**
+     * Returns the members of a group without marking the group as used. The caller must not add data to them, because
+     * their heap size is not measured again.
+     */
     private Optional<GroupMembers> members(String groupId) {
         return memberships.find(groupId).map(Memberships.Entry::members);
     }

@@ -23,8 +23,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * Samples the heartbeats of the classic, consumer or share protocol on one connection, and tells a listener that their
- * member is alive. After the broker has accepted a heartbeat, the following ones are not decoded for an interval.
+ * Samples the heartbeats of the classic, consumer or share protocol on one connection, and tells a listener that the
+ * sending member is alive. To save work, heartbeats are not decoded for a configured interval after the broker has
+ * accepted a sampled heartbeat.
  */
 public final class HeartbeatSampler implements MessageObserver<ApiMessage, ApiMessage> {
     /** The APIs that this class can observe. */
@@ -86,7 +87,8 @@ public final class HeartbeatSampler implements MessageObserver<ApiMessage, ApiMe
 
     private static Heartbeat read(ApiMessage request, ApiMessage response) {
         if (request instanceof HeartbeatRequestData sent) {
-            // Coordinators check the member before they report a rebalance.
+            // The coordinator validates the member before it returns REBALANCE_IN_PROGRESS, so that error proves
+            // membership.
             Errors error = Errors.forCode(((HeartbeatResponseData) response).errorCode());
             boolean isMember = error == Errors.NONE || error == Errors.REBALANCE_IN_PROGRESS;
             return new Heartbeat(Protocol.CLASSIC, sent.groupId(), sent.memberId(), sent.generationId(), isMember);

@@ -8,9 +8,10 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The proxy's view of the session of one group member: when its last heartbeat passed, its timeouts, and whether it
- * waits for a JoinGroup response. From these, it tells when the member has expired. All fields are primitive, so that a
- * heartbeat does not change the object's size in the heap. Times are epoch milliseconds. Not thread-safe.
+ * The proxy's view of the session of one group member: the time of its last heartbeat, its timeouts, and whether it is
+ * waiting for a JoinGroup response. This class uses these values to decide whether the session has expired. All fields
+ * are primitive, so that a heartbeat does not change the object's size in the heap. Times are epoch milliseconds. Not
+ * thread-safe.
  */
 final class MemberSession {
 
@@ -30,7 +31,7 @@ final class MemberSession {
 
     private long joinSent;
 
-    /** Whether the member has given up its work for the current rebalance. */
+    /** Whether the member has given up its tasks or partitions for the current rebalance. */
     private boolean released;
 
     /**
@@ -45,7 +46,10 @@ final class MemberSession {
         sessionStart = lastSeen;
     }
 
-    /** Measures the heartbeat interval. Call it before {@link #seen}, for a heartbeat that no event has brought forward. */
+    /**
+     * Measures the heartbeat interval. Call it before {@link #seen}, and only for a regular heartbeat. A heartbeat that
+     * reports a change may have been sent early.
+     */
     void measureInterval(Instant now) {
         if (!isIntervalSetByBroker && !waiting && lastSeen != 0) {
             heartbeatInterval = Math.max(0, now.toEpochMilli() - lastSeen);
@@ -67,7 +71,10 @@ final class MemberSession {
         rebalanceTimeout = join.rebalanceTimeout().map(Duration::toMillis).orElse(rebalanceTimeout);
     }
 
-    /** Records that all joins have been answered. If the member has died while it waited, its session runs out now. */
+    /**
+     * Records that all joins have been answered. The session timeout of a member that still seems to be waiting starts
+     * now, so the member expires if it has died meanwhile.
+     */
     void roundStarted(int generation, Instant now) {
         if (waiting) {
             waiting = false;
@@ -80,7 +87,7 @@ final class MemberSession {
         sessionStart = time.toEpochMilli();
     }
 
-    /** Keeps the age of all times when the clock has jumped. */
+    /** Shifts all times after a jump of the clock, so that their ages stay the same. */
     void shift(long millis) {
         lastSeen += millis;
         sessionStart += millis;
@@ -108,7 +115,7 @@ final class MemberSession {
         return end + session < now.toEpochMilli();
     }
 
-    /** Returns a member with these times. */
+    /** Returns a copy of the member with the times and timeouts of this session. */
     Member addTo(Member member) {
         return member.toBuilder()
                 .lastSeen(lastSeen())

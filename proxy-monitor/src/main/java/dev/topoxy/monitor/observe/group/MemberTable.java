@@ -18,7 +18,7 @@ final class MemberTable {
 
     private static final int MAX_MEMBERS = 1_000;
 
-    /** A member. The time of its last heartbeat is that of its session. */
+    /** A member and its session. The session, not the member, has the current time of the last heartbeat. */
     record TrackedMember(Member member, MemberSession session) {
         String id() {
             return member.id();

@@ -28,8 +28,9 @@ import java.util.stream.Stream;
  * @param processes number of processes that all members of the group belong to, including those that use other proxies;
  *     empty if it is unknown. Each plain consumer counts as a process.
  * @param protocol the group's protocol; empty if no member was seen
- * @param kind what the members are; empty if no member was seen
- * @param nextProbe when a classic application checks its warm-up tasks, if it has any. They look like standby tasks.
+ * @param kind whether the members are stream threads or plain consumers; empty if no member was seen
+ * @param nextProbe the time of the next probing rebalance, if a classic Streams application has warm-up tasks. Its
+ *     assignments list warm-up tasks as standby tasks.
  */
 public record Membership(
         List<Member> members,
@@ -42,13 +43,13 @@ public record Membership(
     /** No members and no rebalances. */
     public static final Membership NONE = new Membership(List.of(), List.of(), OptionalInt.empty());
 
-    /** The times of other proxies are corrected by whole seconds. */
+    /** The tolerance for times from other proxies, whose clock differences are only corrected to whole seconds. */
     private static final Duration CLOCK_ERROR = Duration.ofSeconds(1);
 
-    /** Time in which the remaining members get the tasks of one that the broker has removed. */
+    /** Time within which the remaining members get the tasks of a member that the broker has removed. */
     private static final Duration TAKEOVER = Duration.ofSeconds(30);
 
-    // The last criterion of each order only makes it total.
+    // The last criterion of each comparator only breaks ties.
     private static final Comparator<Member> BY_LAST_HEARTBEAT = Comparator.comparing(Member::lastSeen)
             .thenComparing(Member::id)
             .thenComparing(Member::tasksChanged)
@@ -78,24 +79,24 @@ public record Membership(
     }
 
     /**
-     * Returns this membership with the members of proxies that have vanished. Such a member stays until its session ends,
-     * unless it is known to have left or to have a successor.
+     * Returns this snapshot with the members that were last seen at proxies that have vanished. Each of these members
+     * is included until its session ends, unless it is known to have left or to have been replaced.
      */
     public Membership withUnobserved(List<Member> unobserved, Instant now) {
-        // Otherwise, its tasks would be missing from the total until another member has them.
+        // Keep an expired member a little longer. Otherwise, its tasks would be missing until another member has them.
         Duration takeover = members.isEmpty() ? Duration.ZERO : TAKEOVER;
         List<Member> all = latest(Stream.concat(members.stream(), unobserved.stream()));
         Set<String> observed = members.stream().map(Member::id).collect(Collectors.toSet());
         Map<Boolean, List<Member>> bySession = all.stream()
                 .filter(member -> !observed.contains(member.id()) && !hasDeparted(member))
-                // Its join has ended with its connection.
+                // A pending join has ended, because the member lost its connection when the proxy vanished.
                 .map(member -> member.toBuilder().joiningSince(Optional.empty()).build())
                 .collect(Collectors.partitioningBy(
                         member -> member.sessionEnd().plus(takeover).isAfter(now)));
         List<Member> remaining = bySession.getOrDefault(true, List.of()).stream()
                 .filter(member -> all.stream().noneMatch(other -> succeeds(other, member)))
                 .toList();
-        // Beside other members, the proxy that sees one of them take over records the removal.
+        // If other members remain, the removal is recorded by the proxy that sees one of them take over the tasks.
         List<Rebalance> withRemoval =
                 members.isEmpty() ? withTimedOut(bySession.getOrDefault(false, List.of())) : rebalances;
         return new Membership(
@@ -114,7 +115,9 @@ public record Membership(
                         && !rebalance.time().plus(CLOCK_ERROR).isBefore(member.lastSeen()));
     }
 
-    /** Returns whether a member has taken the static id or some work of another, after that one was last seen. */
+    /**
+     * Returns whether the successor has since taken over the member's static id, or some of its tasks or partitions.
+     */
     private boolean succeeds(Member successor, Member member) {
         GroupKind known = kind.orElse(GroupKind.STREAMS);
         return successor.lastSeen().isAfter(member.lastSeen())
@@ -126,8 +129,8 @@ public record Membership(
     }
 
     /**
-     * Returns the rebalances with the removal of members that nobody has seen. Ignores those after whose last heartbeat
-     * members have come or gone, because later rebalances tell more.
+     * Returns the rebalances, plus a rebalance for the removal of the expired members. An expired member is left out if
+     * any member has joined or left after its last heartbeat, because that later rebalance is more informative.
      */
     private List<Rebalance> withTimedOut(List<Member> expired) {
         List<Member> lost = expired.stream()
@@ -198,7 +201,10 @@ public record Membership(
                 .toList();
     }
 
-    /** Returns a field of the part that knows it and has seen the latest change. Parts with members count first. */
+    /**
+     * Returns a field from the most recently changed snapshot that has a value for it. Snapshots with members take
+     * precedence.
+     */
     private static <T extends Comparable<T>> Optional<T> newest(
             List<Membership> parts, Function<Membership, Optional<T>> field) {
         return parts.stream()

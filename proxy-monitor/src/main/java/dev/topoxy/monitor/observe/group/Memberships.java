@@ -27,26 +27,30 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Holds the {@link GroupMembers} of each group of a cluster, and decides how long a group is kept. A group stays for a
- * week after its last heartbeat, as its offsets do at the broker by default. Short-lived groups, such as those of
- * console consumers, are removed sooner. Thread-safe.
+ * Holds the {@link GroupMembers} of each group of a cluster, and decides how long a group is kept. A group is kept for
+ * a week after its last heartbeat, which matches the broker's default retention of offsets. Short-lived groups, such as
+ * those of console consumers, are removed sooner. Thread-safe.
  *
- * <p>Members must not seem to time out because of the proxy. So each access first shifts their times if the wall clock
- * has jumped, and restarts their session timeouts if the proxy's process was paused.
+ * <p>A clock jump or a pause at the proxy must not make members appear to time out. So whenever a group is accessed,
+ * the members' heartbeat times are first corrected for any jump of the wall clock. If the proxy's process was paused,
+ * their session timeouts are restarted.
  */
 final class Memberships {
 
-    /** A group that was active for less time is short-lived. Unless it is an application, it only stays this long. */
+    /**
+     * A group that was active for less than this time is short-lived. A short-lived group is removed this long after
+     * its last heartbeat, unless it is a Streams application.
+     */
     private static final Duration SHORT = Duration.ofMinutes(10);
 
-    /** The most short-lived groups of one kind that stay after they have stopped. */
+    /** The maximum number of stopped short-lived groups that are kept. Streams applications are counted separately. */
     private static final int MAX_SHORT_LIVED = 50;
 
     /** The ids of groups that are never used again. */
     static final Pattern SINGLE_USE = Pattern.compile(
             "(console|perf)-consumer-\\d+|anonymous\\.[\\p{XDigit}-]{36}|_confluent-ksql-.*transient_.*");
 
-    /** A smaller difference between the two clocks is no jump. */
+    /** The wall clock counts as having jumped if it has shifted this much against the monotonic clock. */
     private static final long MIN_JUMP_MS = 1_000;
 
     /** One group. */
@@ -56,12 +60,15 @@ final class Memberships {
         private final boolean isSingleUse;
         private volatile long lastSeen;
 
-        /** Whether its members are no consumers, such as the workers of Kafka Connect. */
+        /** Whether the members are something other than consumers, such as the workers of Kafka Connect. */
         private volatile boolean isForeign;
 
         private volatile Optional<Measured<ClassicLayout>> layout = Optional.empty();
 
-        /** By how many milliseconds the wall clock was ahead of the steady one, for the times of the members. */
+        /**
+         * The difference between the wall clock and the monotonic clock, in milliseconds, when the members' times were
+         * last corrected.
+         */
         private long clockOffset;
 
         private Instant resumedAt = Instant.EPOCH;
@@ -146,7 +153,10 @@ final class Memberships {
         }
     }
 
-    /** Returns false for workers of Kafka Connect and the like, and for classic heartbeats until their group is identified. */
+    /**
+     * Returns false for workers of Kafka Connect and the like, and for classic heartbeats until their group is
+     * identified.
+     */
     boolean isFromConsumer(MemberEvent event) {
         return event.origin().protocol() != Protocol.CLASSIC
                 || peek(event.origin().groupId()).map(Entry::isListed).orElse(event instanceof MemberEvent.Rejected);
@@ -181,23 +191,25 @@ final class Memberships {
         });
     }
 
-    /** Records that the members of a group are no consumers, so that their heartbeats are ignored. */
+    /** Records that the members of a group are not consumers, so that their heartbeats are ignored. */
     synchronized void markForeign(String groupId) {
         remove(groupId);
         change(groupId, entry -> entry.isForeign = true);
     }
 
-    /** Returns a group without marking it as used. The caller must not let it grow. */
+    /**
+     * Returns a group without marking it as used. The caller must not add data, because the size is not measured again.
+     */
     Optional<Entry> find(String groupId) {
         return peek(groupId).map(this::upToDate);
     }
 
-    /** Like {@link #find}, but takes no lock of the group, so its times may be wrong. */
+    /** Like {@link #find}, but takes no lock of the group. Its times are not corrected for clock jumps and pauses. */
     Optional<Entry> peek(String groupId) {
         return Optional.ofNullable(applications.get(groupId)).or(() -> Optional.ofNullable(others.get(groupId)));
     }
 
-    /** Changes the layout of a known group, unless the new one is too large. */
+    /** Changes the layout of a known group, unless the new layout is too large. */
     synchronized void changeLayout(
             String groupId, Function<Optional<ClassicLayout>, ClassicLayout> change, long maxBytes) {
         find(groupId)
@@ -220,7 +232,7 @@ final class Memberships {
         Entry entry = find(groupId).orElseGet(() -> new Entry(groupId, nanoTime.getAsLong(), clockOffset()));
         change.accept(entry);
         boolean isApplication = entry.isApplication();
-        // Console consumers must not keep out the groups that are meant to last.
+        // If memory is short, evict a single-use group, such as that of a console consumer, in favor of lasting groups.
         shortage(groupId).ifPresent(full -> others.removeEldestIf(eldest -> eldest.isSingleUse));
         (isApplication ? applications : others).put(groupId, entry);
         (isApplication ? others : applications).remove(groupId);
@@ -231,12 +243,12 @@ final class Memberships {
         others.remove(groupId);
     }
 
-    /** Returns why a group that is no Streams application may have been dropped. */
+    /** Returns why a group that is not a Streams application may have been dropped. */
     Optional<String> shortage(String groupId) {
         return others.shortage(groupId);
     }
 
-    /** Returns the ids of the listed groups. */
+    /** Returns the ids of the groups whose members are known to be consumers or stream threads. */
     Set<String> groupIds() {
         return Stream.concat(applications.entries().stream(), others.entries().stream())
                 .filter(group -> group.getValue().isListed())

@@ -9,9 +9,9 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Remembers for which groups this proxy has relayed requests without observing them, because its backlog was full or it
- * could not read their API version. For a minute after such a gap, the observations of those groups count as
- * incomplete. Thread-safe.
+ * Remembers for which groups this proxy has relayed requests without inspecting them. Such a gap occurs if the backlog
+ * of traffic that waits for inspection is full, or if the proxy cannot read a request's API version. For a minute after
+ * a gap, the data about the affected groups counts as incomplete. Thread-safe.
  */
 public final class ObservationGaps {
     /** Within this time, heartbeats, commits and queries make up for what was missed. */
@@ -53,7 +53,7 @@ public final class ObservationGaps {
         groupIds.forEach(id -> lastByGroup.put(id, gap));
     }
 
-    /** Adds a gap that may affect any group, also one that is not known. */
+    /** Adds a gap that may affect any group, including groups that this proxy does not know yet. */
     public void addForAll(Gap gap) {
         lastForAll = gap;
     }

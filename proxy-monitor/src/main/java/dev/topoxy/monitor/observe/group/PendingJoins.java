@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The new members of a classic group that wait for the response to their first JoinGroup request. That can take as long
- * as the session timeout, if the broker waits for a former member that has crashed without leaving. Not thread-safe.
+ * The new members of a classic group that wait for the response to their first JoinGroup request. The response can take
+ * as long as a session timeout, if the broker is waiting for a former member that has crashed without leaving. Not
+ * thread-safe.
  */
 final class PendingJoins {
 

@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProcessPauseDetector {
 
-    /** More time between two signs of life is a pause. */
+    /** A longer time between two ticks counts as a pause. */
     private static final Duration MAX_GAP = Duration.ofSeconds(20);
 
     private final InstantSource clock;
 
-    /** Null until the first tick, because a proxy without ticks may just be idle. */
+    /** Null until the first tick. If nothing calls {@code tick}, the absence of ticks does not show a pause. */
     private volatile @Nullable Instant lastAwake;
 
     private volatile Instant resumedAt = Instant.EPOCH;
@@ -26,7 +26,7 @@ public final class ProcessPauseDetector {
         this.clock = clock;
     }
 
-    /** Notes that the process runs. After the first call, others must follow every few seconds. */
+    /** Notes that the process is running. Once you have called this method, keep calling it every few seconds. */
     public synchronized void tick() {
         Instant now = clock.instant();
         Instant before = lastAwake;
@@ -36,18 +36,24 @@ public final class ProcessPauseDetector {
         lastAwake = now;
     }
 
-    /** Notes that an event loop has stood still until now. Its clients and their brokers then look silent, as in a pause. */
+    /**
+     * Notes that an event loop did not run for the given time. A long stall counts as a pause, because the clients and
+     * brokers on that event loop seemed silent.
+     */
     public void stalled(Duration length) {
         if (length.compareTo(MAX_GAP) >= 0) {
             resumedAt = clock.instant();
         }
     }
 
-    /** Returns the end of the last pause, even if no tick has followed it yet, or the epoch if there was none. */
+    /**
+     * Returns the end of the last pause, even if no tick has followed it yet. Returns {@code Instant.EPOCH} if there
+     * was no pause.
+     */
     public Instant resumedAt() {
         Instant before = lastAwake;
-        // While an observer runs, the clock shows the time of its frame, which is slightly in the past. So a small step
-        // back is not a jump here.
+        // While recorded traffic is being processed, the clock shows the time of the current Kafka message, which is
+        // slightly in the past. So a small step back is not a jump here.
         if (before != null && Duration.between(before, clock.instant()).abs().compareTo(MAX_GAP) > 0) {
             tick();
         }

@@ -24,22 +24,24 @@ import org.jspecify.annotations.Nullable;
  * The last 20 rebalances of one group: what caused each, which members were involved, and for how long which tasks were
  * interrupted. Not thread-safe.
  *
- * <p>A rebalance here is what a user would call one, not one generation or epoch. Members that join or leave for the
- * same reason, each within 10 seconds of the last, share an entry. Tasks that move within 30 seconds of the entry's
- * last change belong to it too. A task is not added while it has an open interruption.
+ * <p>One entry of this log is what a user would call one rebalance, so it may span several generations or epochs.
+ * Members that join or leave for the same reason share an entry, if each follows the previous member within 10 seconds.
+ * Tasks that move within 30 seconds of the entry's last change also belong to that entry. A task that is still
+ * interrupted is not added again.
  *
  * <p>For example, the four threads of a new instance join within two seconds, and three tasks are revoked for them five
  * seconds later. That is one rebalance with four members and three interrupted tasks.
  *
- * <p>The heap size of the log is measured after each join and assignment, so members and tasks are in maps that know
- * their size.
+ * <p>The heap size of the log is measured after each join and assignment. To make that cheap, members and tasks are
+ * kept in maps that track their own size.
  */
 final class RebalanceLog {
 
     private static final int MAX_REBALANCES = 20;
 
     /**
-     * Maximum number of members in a rebalance, and of interrupted tasks in the whole log. Further ones are ignored.
+     * The maximum number of members in one rebalance. Further members are ignored. The next constant limits the
+     * interrupted tasks in the whole log.
      */
     private static final int MAX_MEMBERS = 100;
 
@@ -51,7 +53,7 @@ final class RebalanceLog {
     /** Tasks that move more than this long after the last change of a rebalance start a new one. */
     private static final Duration SETTLED = Duration.ofSeconds(30);
 
-    /** Time until clients have reported that a task is being restored. */
+    /** Time within which the metrics of a client show that a task is being restored. */
     private static final Duration RESTORE_REPORTED = Duration.ofMinutes(1);
 
     private static final int COOPERATIVE_ROUNDS = 2;
@@ -92,7 +94,9 @@ final class RebalanceLog {
         private final MeasuredMap<String, Stop> stops = new MeasuredMap<>();
         private Instant changed;
 
-        /** The rounds of the classic protocol since the last of its members was added. */
+        /**
+         * The number of join rounds (generations) of the classic protocol since a member was last added to this entry.
+         */
         private int rounds;
 
         private Entry(int number, Cause cause, RebalanceTrigger trigger, Instant time) {
@@ -151,8 +155,9 @@ final class RebalanceLog {
     }
 
     /**
-     * Records a round of the classic protocol. It belongs to the newest rebalance if that has had no round yet, or if it
-     * hands over the tasks that an earlier round has revoked. Otherwise, this proxy has not seen what started it.
+     * Records a join round (a generation) of the classic protocol. The round belongs to the newest rebalance if that
+     * rebalance has had no round yet, or if the round hands over tasks that an earlier round has revoked. Otherwise,
+     * the round starts a new rebalance with an unknown trigger.
      *
      * @param since time of the first join for this round
      */
@@ -186,7 +191,7 @@ final class RebalanceLog {
     /**
      * Records that a member no longer processes its tasks.
      *
-     * @param from last time when it did
+     * @param from the last time at which the member processed the tasks
      */
     void stopped(List<String> tasks, Instant from, Instant now) {
         if (tasks.isEmpty()) {
@@ -271,8 +276,8 @@ final class RebalanceLog {
     }
 
     /**
-     * Merges the rebalances in the logs of several proxies. Only one of them notices that an instance joins or leaves.
-     * Others notice that their members lose tasks because of it.
+     * Merges the rebalances in the logs of several proxies. The proxies see different parts of one rebalance: one proxy
+     * sees an instance join or leave, while the other proxies see their members lose tasks as a result.
      *
      * @return merged rebalances, newest first
      */

@@ -8,14 +8,14 @@ import java.util.function.IntFunction;
 import org.slf4j.Logger;
 
 /**
- * Asks the broker to describe a group, on the connection of one of its members. The answer is the roster: the list of
- * all members, including those that use other proxies. The query is sent after the group has changed, or if something
- * about a member at this proxy is unknown.
+ * Asks the broker to describe a group, using the connection of one of the group's members. The response provides the
+ * roster, which is the list of all members, including the members that use other proxies. The query is sent after the
+ * group has changed, or if the assignment of a member at this proxy is unknown.
  */
 public final class RosterQuery {
     private static final Logger log = FeatureLoggers.of(RosterQuery.class);
 
-    /** The shortest time between two descriptions on one connection. */
+    /** The shortest time between two describe requests on one connection. */
     private static final Duration PAUSE = Duration.ofSeconds(10);
 
     private final GroupRegistry groups;
@@ -32,7 +32,7 @@ public final class RosterQuery {
     }
 
     /**
-     * Asks if that is due. Call it after the coordinator has accepted a heartbeat.
+     * Sends the query if it is due. Call this method after the group coordinator has accepted a heartbeat.
      *
      * @param describe gets the group's epoch, asks the broker, and records its answer
      */

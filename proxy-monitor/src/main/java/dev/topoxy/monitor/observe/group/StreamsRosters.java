@@ -14,9 +14,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Sends StreamsGroupDescribe on the connection of a member of a streams group, whenever its {@link RosterQuery} says
- * that the list of all members is due. Its observers must run after those of the {@link GroupRegistry}, which record
- * the heartbeat first.
+ * Gets the list of all members (the roster) of a streams group, by sending StreamsGroupDescribe on the connection of
+ * one member. {@link RosterQuery} decides after each accepted heartbeat whether the request is due. That decision needs
+ * the heartbeat to be recorded already, so register this feature after the {@link GroupRegistry}.
  */
 public record StreamsRosters(GroupRegistry groups) implements ObservingFeature {
 

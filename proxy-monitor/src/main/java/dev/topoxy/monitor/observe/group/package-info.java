@@ -1,7 +1,7 @@
 /**
- * Who is in a group, and what happens to it. Observers turn the messages of each group protocol into {@code
- * MemberEvent}s for {@code GroupRegistry}. {@code GroupMembers} follows one group, and {@code Membership} is its
- * snapshot.
+ * Tracks the members and rebalances of groups. The relayed messages of each group protocol are turned into
+ * {@code MemberEvent}s for the {@code GroupRegistry}. {@code GroupMembers} holds the live state of one group, and
+ * {@code Membership} is a snapshot of that state.
  */
 @NullMarked
 package dev.topoxy.monitor.observe.group;

@@ -21,7 +21,8 @@ import org.slf4j.event.Level;
 
 /**
  * Manages the Kafka admin client that sends Topoxy's own {@link BrokerQueries}. The client is created when it is first
- * needed. It is closed when it is idle or has failed, because an open admin client keeps reconnecting. Thread-safe.
+ * needed. The client is closed when it is idle or has failed, because an open admin client keeps reconnecting.
+ * Thread-safe.
  */
 public final class AdminConnection implements AutoCloseable {
 
@@ -30,7 +31,7 @@ public final class AdminConnection implements AutoCloseable {
 
     private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-    /** The time that a query has beyond that for one response, to connect and to retry. */
+    /** The extra time that a query gets for connecting and retrying, on top of the timeout for one response. */
     private static final Duration RETRIES = Duration.ofSeconds(3);
 
     private static final Map<String, Object> SETTINGS = Map.of(
@@ -40,10 +41,13 @@ public final class AdminConnection implements AutoCloseable {
             AdminClientConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG, 10_000,
             AdminClientConfig.METRIC_REPORTER_CLASSES_CONFIG, "");
 
-    /** For brokers that have answered before, and are probably restarting. */
+    /** The backoff for brokers that have answered before, and are probably restarting. */
     private static final Backoff OUTAGE = Backoff.of(5_000, 30_000, 0.2);
 
-    /** For brokers that have never let Topoxy in. Each attempt leaves a line in their log. */
+    /**
+     * The backoff for brokers that have never answered, or that reject the login. It is longer, because each attempt
+     * leaves a line in the broker's log.
+     */
     private static final Backoff REJECTION = Backoff.of(15_000, 600_000, 0.2);
 
     private static final String OFF = "Topoxy does not ask the brokers. Set `broker.queries: true`.";
@@ -66,12 +70,16 @@ public final class AdminConnection implements AutoCloseable {
 
     private record Failure(KafkaAccess access, String reason, int attempt, long retryAt) {}
 
-    /** Creates a connection for a proxy, which asks again soon. */
+    /**
+     * Creates a connection with the short timeout that suits a running proxy, which repeats its queries soon anyway.
+     */
     public AdminConnection(String cluster, LongSupplier nanoTime) {
         this(cluster, Duration.ofSeconds(5), nanoTime);
     }
 
-    /** Creates a connection that is off until it is configured, and that waits for each response until a timeout. */
+    /**
+     * Creates a connection that waits for each response up to the timeout. It is off until {@code configure} is called.
+     */
     public AdminConnection(String cluster, Duration timeout, LongSupplier nanoTime) {
         this.cluster = cluster;
         this.nanoTime = nanoTime;
@@ -86,7 +94,10 @@ public final class AdminConnection implements AutoCloseable {
         access = next;
     }
 
-    /** Learns from a relayed client whether the brokers ask for a SASL login, so that an attempt without one is pointless. */
+    /**
+     * Learns from a relayed client whether the brokers require a SASL login. If they do, this class does not try to
+     * connect without credentials.
+     */
     void sawClient(SecurityProtocol protocol) {
         loginRequired = protocol == SecurityProtocol.SASL_PLAINTEXT || protocol == SecurityProtocol.SASL_SSL;
     }
@@ -139,7 +150,7 @@ public final class AdminConnection implements AutoCloseable {
         }
     }
 
-    /** Checks whether the brokers answer at all. Closes the client for a while if they do not. */
+    /** Checks whether the brokers answer at all. If they do not, closes the client, and delays the next attempt. */
     synchronized void check() {
         Open checked = open;
         if (checked == null) {

@@ -40,7 +40,10 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 /** Implements Topoxy's own queries about offsets, groups and transactions with Kafka's admin client. */
 public final class AdminQueries implements BrokerQueries {
 
-    /** A broker searches its logs for a time one partition after another, and must answer within the time limit. */
+    /**
+     * Limits the partitions in one ListOffsets request by timestamp. A broker searches them one after another, and must
+     * finish before the request times out.
+     */
     private static final int SEARCHES_PER_REQUEST = 1_000;
 
     private final AdminConnection connection;
@@ -145,7 +148,10 @@ public final class AdminQueries implements BrokerQueries {
         });
     }
 
-    /** Consumers that assign their partitions themselves are never members, so their groups are empty while they run. */
+    /**
+     * Returns the groups in the state {@code EMPTY}, except share groups. Also leaves out the groups of consumers that
+     * call {@code assign()}, because such a group is empty even while its consumers run.
+     */
     @Override
     public Optional<Set<String>> emptyGroups() {
         var options = new ListGroupsOptions().inGroupStates(Set.of(GroupState.EMPTY));
@@ -171,7 +177,10 @@ public final class AdminQueries implements BrokerQueries {
                 .collect(Collectors.toSet());
     }
 
-    /** Each kind of group has its own request. The others fail as if the group did not exist. */
+    /**
+     * Returns whether each group has members. Tries the describe request of each group type in turn, because a request
+     * for the wrong type fails as if the group did not exist.
+     */
     @Override
     public Map<String, Boolean> haveMembers(Set<String> groups) {
         Map<String, Boolean> found = new HashMap<>();
@@ -241,7 +250,7 @@ public final class AdminQueries implements BrokerQueries {
     }
 
     /**
-     * Sends a batch, and waits for the answer to each of its questions.
+     * Sends one query for a batch of keys, and waits for the answer for each key.
      *
      * @param send sends the request, and returns a function that finds the answer for a key
      */
@@ -273,7 +282,7 @@ public final class AdminQueries implements BrokerQueries {
         return new Answers<>(values, errors);
     }
 
-    /** Like {@link #ask}, with one request for each batch of a size. */
+    /** Like {@link #ask}, but splits the keys into batches of the given size, and sends one query for each batch. */
     <K, V> Answers<K, V> inBatches(
             Set<K> keys, int size, BiFunction<Admin, List<K>, Function<K, KafkaFuture<V>>> send) {
         List<K> all = List.copyOf(keys);
@@ -283,7 +292,8 @@ public final class AdminQueries implements BrokerQueries {
             List<K> asked = all.subList(from, Math.min(all.size(), from + size));
             Answers<K, V> batch = ask(asked, admin -> send.apply(admin, asked));
             if (batch.equals(Answers.none())) {
-                // The brokers cannot be asked any more. A part of the answers would pass for all.
+                // The brokers can no longer be asked. Drop the earlier answers too, or they would look like a complete
+                // result.
                 return batch;
             }
             values.putAll(batch.values());

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 record AdminTopicQueries(AdminQueries queries) implements TopicQueries {
 
-    /** Keeps responses small. That for the settings of one topic takes about 10 kB when it is decoded. */
+    /** Keeps responses small. The settings of one topic take about 10 kB when they are decoded. */
     private static final int NAMES_PER_REQUEST = 100;
 
     private static final String OFFSETS_RETENTION = "offsets.retention.minutes";
@@ -70,7 +70,7 @@ record AdminTopicQueries(AdminQueries queries) implements TopicQueries {
         return setting != null && setting.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG;
     }
 
-    /** Fails the answer if a managed service hides the setting. */
+    /** Returns a setting, or throws if the brokers do not show it, as some managed services do. */
     private static ConfigEntry required(Config config, String name) {
         return Optional.ofNullable(config.get(name))
                 .filter(entry -> entry.value() != null)

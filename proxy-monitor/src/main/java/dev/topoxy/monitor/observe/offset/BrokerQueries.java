@@ -10,8 +10,8 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
  * The read-only requests that Topoxy itself sends to the brokers, to learn offsets, group states and open transactions
- * that the relayed traffic does not show. Each call is one batch, blocks for a few seconds at most, and returns no
- * answers while the brokers cannot be asked.
+ * that the relayed traffic does not show. Each call asks about a batch of groups or partitions, and blocks for a few
+ * seconds at most. While the brokers cannot be asked, the results are empty.
  */
 public interface BrokerQueries {
 
@@ -22,7 +22,7 @@ public interface BrokerQueries {
         END
     }
 
-    /** The answers to a batch, and the errors of the other questions. */
+    /** The result of a batch: a value for each key that was answered, and an error for each key that failed. */
     record Answers<K, V>(Map<K, V> values, Map<K, Throwable> errors) {
 
         public static <K, V> Answers<K, V> none() {
@@ -30,14 +30,14 @@ public interface BrokerQueries {
         }
     }
 
-    /** The place and the timestamp of a record. */
+    /** The offset and the timestamp of a record. */
     record Stamp(long offset, Instant time) {}
 
     /**
      * How far a share group has got in a partition.
      *
      * @param start all records before this offset are done
-     * @param lag the later records that are not
+     * @param lag the number of records from {@code start} on that are not done yet
      */
     record ShareOffset(long start, long lag) {}
 
@@ -60,10 +60,16 @@ public interface BrokerQueries {
     /** Returns one bound of each partition. Needs DESCRIBE on the topics. */
     Answers<TopicPartition, Long> offsets(Set<TopicPartition> partitions, Bound bound);
 
-    /** Returns the first record in each partition whose timestamp is not before a time, without reading it. Needs DESCRIBE on the topics. */
+    /**
+     * Returns, for each partition, the offset and timestamp of the first record at or after the given time. Does not
+     * read the record. Needs DESCRIBE on the topics.
+     */
     Answers<TopicPartition, Optional<Stamp>> firstRecords(Map<TopicPartition, Instant> times);
 
-    /** Returns the groups that all their members have left, or empty without an answer. Only lists those that Topoxy may describe. */
+    /**
+     * Returns the groups that have no members left, or an empty optional if the brokers do not answer. Only lists the
+     * groups that Topoxy may describe.
+     */
     Optional<Set<String>> emptyGroups();
 
     /** Returns whether groups have members. Needs DESCRIBE on the groups. */
@@ -75,10 +81,12 @@ public interface BrokerQueries {
      */
     Map<TopicPartition, String> transactions(Map<TopicPartition, Long> firstOffsets);
 
-    /** Returns the node ids of the brokers that the cluster lists, or none without an answer. Needs no right. */
+    /**
+     * Returns the node ids of the brokers that the cluster lists, or an empty set if there is no answer. Needs no ACL.
+     */
     Set<Integer> runningBrokers();
 
-    /** Returns the questions about the settings and sizes of topics, which use the same connection. */
+    /** Returns the queries about the settings and sizes of topics, which use the same connection. */
     TopicQueries topics();
 
     /** Returns the budget to which these queries are charged. */

@@ -6,13 +6,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the group to which the fetches or writes of one connection belong. There are several candidates if consumers of
- * different groups on one host share a client id, as those of librdkafka do by default; then the fetched topic decides.
- * Takes no shared lock and allocates nothing, except every few seconds. Not thread-safe.
+ * Finds the group to which the fetches or writes of one connection belong. Several groups can match if their consumers
+ * run on one host and share a client id, as librdkafka consumers do by default. In that case, the fetched topic decides
+ * which group it is.
+ *
+ * <p>The matching groups are cached, and looked up again every few seconds. Between these lookups, this class takes no
+ * global lock and allocates nothing. Not thread-safe.
  */
 final class CandidateGroups {
 
-    /** A group that may have been evicted since. An idle connection must not keep it in memory. */
+    /** A weak reference to a matching group, so that an idle connection does not keep an evicted group in memory. */
     static final class Candidate extends WeakReference<TrackedOffsets> {
         private final String id;
 
@@ -85,7 +88,7 @@ final class CandidateGroups {
         }
     }
 
-    /** Charges the heap share for what the groups have added. */
+    /** Measures the heap size of the groups again if they have grown, and charges it to their memory budget. */
     void measure() {
         for (Candidate candidate : candidates) {
             TrackedOffsets group = candidate.get();

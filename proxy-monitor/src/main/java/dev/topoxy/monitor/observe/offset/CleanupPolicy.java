@@ -19,10 +19,12 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public record CleanupPolicy(boolean compacts, Optional<Duration> retention, OptionalLong retentionBytes) {
 
-    /** Older releases of Kafka Streams ask for the largest number instead of -1. */
+    /**
+     * A retention of this length or more is unlimited. Older releases of Kafka Streams set the largest number, not -1.
+     */
     private static final Duration FOREVER = Duration.ofDays(36_500);
 
-    /** Reads the settings of a topic. One that is missing or no number sets no limit. */
+    /** Reads the settings of a topic. A retention setting that is missing or not a number counts as unlimited. */
     public static CleanupPolicy of(Map<String, String> settings) {
         List<String> policy = Arrays.stream(
                         settings.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE)

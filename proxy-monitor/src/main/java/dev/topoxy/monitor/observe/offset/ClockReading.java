@@ -4,15 +4,17 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * One moment, read from both the monotonic clock and the wall clock, which converts times between them. Offsets are
- * tracked with milliseconds of the monotonic clock, and converted only for a snapshot. So a change of the wall clock
- * changes no duration.
+ * The same moment on the monotonic clock and on the wall clock. This pair is used to convert times between the two
+ * clocks. Offsets are tracked with times in milliseconds of the monotonic clock, and these times are only converted for
+ * a snapshot. So a jump of the wall clock does not change any duration.
  *
- * @param millis the time on the steady clock
+ * @param millis the time on the monotonic clock
  */
 public record ClockReading(long millis, Instant wall) {
 
-    /** The time of what has not happened. It is far enough in the past to be old by any measure. */
+    /**
+     * Stands for the time of an event that has not happened. It is so far in the past that every timeout has expired.
+     */
     public static final long NEVER = -1_000_000_000_000L;
 
     public Instant toInstant(long time) {
@@ -24,7 +26,7 @@ public record ClockReading(long millis, Instant wall) {
         return time == NEVER ? Optional.empty() : Optional.of(toInstant(time));
     }
 
-    /** Returns a time on the steady clock, or {@link #NEVER} if there is none. */
+    /** Returns a time on the monotonic clock, or {@link #NEVER} if there is none. */
     public long toMillis(Optional<Instant> time) {
         return time.isPresent() ? toMillis(time.get()) : NEVER;
     }

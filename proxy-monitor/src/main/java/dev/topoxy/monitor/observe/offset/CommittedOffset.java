@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The committed offset of one partition.
  *
  * @param offset negative if there is none
- * @param streamTime see {@link StreamTime}
+ * @param streamTime the Kafka Streams timestamp in the commit's metadata, or -1; see {@link StreamTime}
  */
 record CommittedOffset(String topic, int partition, long offset, long streamTime) implements PartitionScoped {
 

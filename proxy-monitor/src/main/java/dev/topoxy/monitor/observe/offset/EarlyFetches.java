@@ -9,13 +9,17 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the fetch offsets and partition ends of a connection until its consumer's group and topic names are known. That
- * is needed after a restart of the proxy, when a consumer fetches before its first heartbeat, and behind a load
- * balancer, where another proxy gets the heartbeats. The data would not come again, because an incremental fetch
- * session does not repeat a partition without new records. Only observers use this class.
+ * Keeps the fetch offsets and partition end offsets of a connection until the consumer's group and the topic names are
+ * known. They can be unknown for two reasons. After a restart of the proxy, a consumer may fetch before its first
+ * heartbeat. Behind a load balancer, another proxy may get the heartbeats.
+ *
+ * <p>The offsets must be kept, because an incremental fetch session does not repeat a partition that has no new
+ * records. Only the code that observes relayed traffic uses this class.
  */
 final class EarlyFetches {
-    /** Time from the first fetch of a connection within which its member is known, also from another proxy. */
+    /**
+     * Time after a connection's first fetch within which its group becomes known, even if another proxy must report it.
+     */
     static final long WINDOW_MS = 45_000;
 
     private static final int MAX_PER_CONNECTION = 100;
@@ -26,7 +30,9 @@ final class EarlyFetches {
         connections = new BoundedMap<>(share, Duration.ofMillis(WINDOW_MS), nanoTime);
     }
 
-    /** Returns what stands in for the group of a connection. Callers call {@link #measure} afterwards. */
+    /**
+     * Returns the offsets that a connection uses in place of its group's offsets. Call {@link #measure} after a change.
+     */
     @Nullable
     TrackedOffsets of(ConnectionId connection) {
         TrackedOffsets known = connections.use(connection);
@@ -37,7 +43,9 @@ final class EarlyFetches {
         connections.remove(connection);
     }
 
-    /** Charges the heap share for what a connection has added. */
+    /**
+     * Measures the heap size of a connection's offsets again if they have grown, and charges it to the memory budget.
+     */
     void measure(ConnectionId connection) {
         TrackedOffsets known = connections.get(connection);
         if (known != null && known.takeGrowth()) {
@@ -45,7 +53,10 @@ final class EarlyFetches {
         }
     }
 
-    /** Offers the partitions of a connection, and drops those that are taken. Returns whether any are left. */
+    /**
+     * Passes each partition of a connection to {@code take}, and drops the partition if {@code take} returns true.
+     * Returns whether any partitions are left.
+     */
     boolean handOver(ConnectionId connection, BiPredicate<TrackedPartition, Boolean> take) {
         TrackedOffsets known = connections.get(connection);
         if (known == null) {

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a consumer's position in each partition from its Fetch requests, and the log start offset, last stable offset
- * and high watermark from the responses. It records them in the {@link OffsetTracker}, and allocates nothing for
- * partitions that are known.
+ * and high watermark from the responses. These offsets are recorded in the {@link OffsetTracker}. Nothing is allocated
+ * for a partition that is already known.
  */
 final class FetchObserver implements FieldObserver {
 
@@ -60,12 +60,12 @@ final class FetchObserver implements FieldObserver {
     private long firstFetchAt = ClockReading.NEVER;
     private boolean hasEarlyFetches;
 
-    /** Whether the topics of the early fetches are ids instead of names. */
+    /** Whether the fetches that were seen before the group was known identify their topics by id instead of by name. */
     private boolean usesTopicIds;
 
     private long now;
 
-    // The current topic of the request and of the response, which may pass at the same time.
+    // The current topic of the request and of the response. A request and a response may be read at the same time.
     private final Topic requested = new Topic();
     private final Topic returned = new Topic();
 
@@ -133,7 +133,8 @@ final class FetchObserver implements FieldObserver {
         if (topic.group == null && isEarly()) {
             hasEarlyFetches = true;
             if (usesTopicIds != exchange.has(idField)) {
-                // The change needs a new fetch session, which lists all partitions again.
+                // To switch between ids and names, a client starts a new fetch session, which lists all partitions
+                // again.
                 usesTopicIds = !usesTopicIds;
                 early.forget(connection.id());
             }
@@ -159,7 +160,7 @@ final class FetchObserver implements FieldObserver {
         }
     }
 
-    /** Records the offset from which a partition is fetched, or with -1 that it is no longer fetched. */
+    /** Records the offset from which a partition is fetched. An offset of -1 means that it is no longer fetched. */
     private void request(int number, long offset) {
         TrackedOffsets group = requested.group;
         if (group == null) {
@@ -220,16 +221,20 @@ final class FetchObserver implements FieldObserver {
 
     private void fetched(TrackedOffsets group, TrackedPartition partition, FetchedBatchSummary batches) {
         if (!partition.fetch().hasOffset()) {
-            // The request has been missed. A response without batches is for a fetch at the end.
+            // The request for this partition was not seen. If the response has no batches, it asked for the end offset.
             long from = batches.from() < 0 ? partition.readableEnd() : batches.from();
             group.fetch(partition, from, connection.client().id(), session, now);
-            // That is no beginning, because the missed offset may lie anywhere in the batch.
+            // Do not record this offset as the place where reading began. The real offset may lie anywhere in the
+            // batch.
             partition.fetch().served();
         }
         partition.fetch().received(batches, partition.readableEnd());
     }
 
-    /** Gives its group a partition that was fetched before that was known. Returns false if it still is not. */
+    /**
+     * Moves a partition that was fetched before its group was known to that group. Returns false if the group or the
+     * topic name is still unknown.
+     */
     private boolean handOver(TrackedPartition fetched, boolean readsCommitted) {
         String key = fetched.name().topic();
         String topic = usesTopicIds ? names.nameOf(Uuid.fromString(key)).orElse(null) : key;

@@ -14,8 +14,9 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Asks the brokers for the committed offsets of groups, and derives an equivalent for share groups. A share group
- * commits nothing, so the end of a partition minus the group's lag takes the place of its committed offset. The group's
- * start offset would not do: the brokers store it one acknowledgement late, so an idle group would never reach the end.
+ * commits no offsets, so the partition's end offset minus the group's lag is used instead. The share group's start
+ * offset is not suitable. Brokers store the start offset one acknowledgement late, so an idle group would never seem to
+ * reach the end.
  */
 record GroupOffsetQueries(OffsetTracker tracker, BrokerQueries brokers) {
 
@@ -34,7 +35,10 @@ record GroupOffsetQueries(OffsetTracker tracker, BrokerQueries brokers) {
         return all;
     }
 
-    /** No response has both the lag and the end. They belong together if the lag is the same before and after the end. */
+    /**
+     * Adds the positions of share groups. No response has both the lag and the end offset, so this method asks for the
+     * lag, then for the end offset, and then for the lag again. If the lag has not changed, it matches the end offset.
+     */
     private void addShareGroups(
             Map<String, Set<TopicPartition>> partitions,
             Answers<String, Map<TopicPartition, Optional<OffsetAndMetadata>>> all) {
@@ -69,7 +73,10 @@ record GroupOffsetQueries(OffsetTracker tracker, BrokerQueries brokers) {
         });
     }
 
-    /** Keeps the last position while it may still be true, so that arriving records never look like progress. */
+    /**
+     * Returns a share group's position. Keeps the last position as long as it is consistent with the answers, so that
+     * newly arriving records never look like progress.
+     */
     private static long position(ShareOffset before, long end, ShareOffset after, long last) {
         long most = end - before.lag();
         long least = before.equals(after) ? Math.max(after.start(), most) : after.start();

@@ -14,28 +14,34 @@ import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 
 /**
- * Chooses which stopped groups the proxy monitors, among those that it only knows from ListGroups. A cluster may have
- * thousands of such groups that never used the proxy, so together they get a budget of at most 2,000 partitions. Half
- * of the budget is reserved for groups that stopped shortly before the proxy started. Not thread-safe.
+ * Chooses which stopped groups to monitor, among the groups that the proxy only knows from a ListGroups response. A
+ * cluster may have thousands of stopped groups that never used the proxy. So the chosen groups may have at most 2,000
+ * partitions in total. Half of this limit is reserved for groups that stopped shortly before the proxy started. Not
+ * thread-safe.
  */
 final class ListedGroups {
     private static final Logger log = FeatureLoggers.of(ListedGroups.class);
 
     private static final int MAX_PARTITIONS = 2_000;
 
-    /** A group takes as much memory as this many partitions, with its problem and its timeline. */
+    /**
+     * Each group counts as this many extra partitions, for the memory that its diagnosed problem and its timeline take.
+     */
     private static final int GROUP_WEIGHT = 5;
 
-    /** The partitions of a group in which the age of records is looked up. */
+    /** The number of partitions per group in which the age of unread records is looked up. */
     private static final int SAMPLES = 2;
 
-    /** The age of older records is not searched for, because brokers may have to read remote storage for that. */
+    /**
+     * The exact age of records that are older than this is not looked up, because brokers may have to read remote
+     * storage to answer.
+     */
     private static final Duration RECENT = Duration.ofHours(1);
 
     /**
      * A stopped group.
      *
-     * @param waiting where records wait for it, the longest backlog first
+     * @param waiting the committed offsets of the partitions with unread records, the highest lag first
      */
     record Group(String id, int partitions, List<Place> waiting) {
         Group {
@@ -47,15 +53,15 @@ final class ListedGroups {
     private int used;
     private boolean hasLeftOut;
 
-    /** Creates a choice for a quarter of the partitions that fit into the heap. */
+    /** Limits the chosen groups to a quarter of the partitions that fit into the heap. */
     ListedGroups(int partitionsInHeap) {
         capacity = Math.min(MAX_PARTITIONS, partitionsInHeap / 4);
     }
 
     /**
-     * Returns the groups to follow, with the latest times at which their records can have arrived. Blocks.
+     * Returns the groups to monitor, each with the times by which its first unread records had been written. Blocks.
      *
-     * @param start when this proxy started. A group only counts if records have waited since before then.
+     * @param start when this proxy started. A group is only chosen if it has unread records from before that time.
      */
     Map<String, List<Arrival>> choose(BrokerQueries brokers, List<Group> groups, Instant start, Instant now) {
         List<Group> fitting = groups.stream()
@@ -81,7 +87,7 @@ final class ListedGroups {
         return chosen;
     }
 
-    /** Returns whether a group stays within a limit. Logs the first one that does not. */
+    /** Returns whether a group fits within a limit. Logs a message the first time that a group does not fit. */
     private boolean fits(Group group, int limit) {
         boolean fits = used + group.partitions + GROUP_WEIGHT <= limit;
         if (!fits && !hasLeftOut) {
@@ -93,7 +99,7 @@ final class ListedGroups {
         return fits;
     }
 
-    /** Returns the groups whose first waiting records are older than a time. One query serves them all. */
+    /** Returns the groups whose first unread records are older than the given time. Sends one query for all groups. */
     private static Map<Group, List<Arrival>> olderThan(Instant time, Collection<Group> groups, BrokerQueries brokers) {
         Map<TopicPartition, Instant> questions = new HashMap<>();
         groups.forEach(group -> group.waiting.forEach(place -> questions.put(place.partition(), time)));

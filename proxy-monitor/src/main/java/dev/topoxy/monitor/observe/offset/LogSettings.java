@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
  * The effective configuration of a topic, as DescribeConfigs returns it. Managed services hide some settings.
  *
  * @param hasOwnRetention whether {@code retention.ms} is set on the topic, and is not the default of the brokers
- * @param hasOwnTimestampType likewise for {@code message.timestamp.type}; only for older proxies, which expect it
+ * @param hasOwnTimestampType whether {@code message.timestamp.type} is set on the topic. Only older proxies need this.
  * @param isTiered whether older records are in remote storage
  * @param maxBatchBytes {@code max.message.bytes}, the size of the largest record batch that the topic accepts
  */

@@ -17,11 +17,11 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param proxy a random number that identifies the proxy
  * @param outputs the partitions that the group has written to recently
- * @param trails where it has recently begun to read or restore, and how far it has got
- * @param readsCommitted whether its consumers skip open and aborted transactions
+ * @param trails the offsets at which the group has recently begun to read or restore, and how far it has got
+ * @param readsCommitted whether the group's consumers use {@code read_committed}
  * @param hasHadMembers false for consumers that assign their partitions themselves
- * @param members what the brokers last said about its members
- * @param incomplete whether partitions are missing for lack of memory or rights
+ * @param members whether the group had members when the brokers were last asked
+ * @param incomplete whether partitions are missing for lack of memory or permissions
  * @param whyUnknown why the proxy cannot ask the brokers for missing values, and how to change that
  */
 public record ObservedOffsets(
@@ -103,8 +103,9 @@ public record ObservedOffsets(
     }
 
     /**
-     * Returns what remains true when the proxy is gone. The next proxy only recognizes a consumer without a member at its
-     * next commit, so the end of its fetches here says nothing.
+     * Returns the part of this snapshot that stays valid after its proxy has stopped. For consumers that assign their
+     * partitions themselves, the fetches are dropped. The next proxy only recognizes these consumers at their next
+     * commit, so the lack of newer fetches does not show that they have stopped.
      */
     public ObservedOffsets withoutProxy() {
         return new ObservedOffsets(

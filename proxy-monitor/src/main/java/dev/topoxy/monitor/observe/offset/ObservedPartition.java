@@ -16,11 +16,11 @@ import org.apache.kafka.common.TopicPartition;
  * A snapshot of the offsets that proxies have observed for one group in one partition: its commit, its last fetch and
  * the bounds of the log, each with its time. Proxies exchange this record, so do not rename its components.
  *
- * @param commit empty until a broker has accepted or named the committed offset
- * @param committer the last commit that passed a proxy
- * @param offeredAt when a transaction last included an offset, unless it was seen to end
+ * @param commit the committed offset; empty until a broker has accepted a commit, or has returned the offset
+ * @param committer the sender and the time of the last commit that passed through a proxy
+ * @param offeredAt when an offset was last sent in a transaction; empty if that transaction was seen to end
  * @param lookup the last request for the committed offset, which a consumer sends when it gets the partition
- * @param loss what was skipped when a broker last rejected a fetch as out of range
+ * @param loss the offsets that were skipped when a broker last rejected a fetch as out of range
  * @param transaction the last open transaction whose producer Topoxy has looked for
  */
 public record ObservedPartition(
@@ -37,12 +37,15 @@ public record ObservedPartition(
         implements PartitionScoped {
 
     /**
-     * Offsets that were seen this close together may have been seen in either order. Summaries take seconds to arrive,
-     * and the offsets of a transaction become visible a moment after its end.
+     * If two offsets were observed within this time, their order is uncertain. Reports from other proxies take seconds
+     * to arrive, and the offsets of a transaction only become visible a moment after the transaction ends.
      */
     public static final Duration SAME_TIME = Duration.ofSeconds(5);
 
-    /** A partition can end with a marker for each of its producers. Only a fetch tells them from records. */
+    /**
+     * The number of offsets at the end of a partition that may be transaction markers rather than records. Each
+     * producer can leave a marker there, and only a fetch shows the difference.
+     */
     public static final int LIKELY_MARKERS = 2;
 
     public ObservedPartition {
@@ -53,9 +56,9 @@ public record ObservedPartition(
      * A committed offset.
      *
      * @param offset negative if the group has none
-     * @param streamTime the partition's time in Kafka Streams, or a negative number
+     * @param streamTime the timestamp that Kafka Streams has put into the commit's metadata, or a negative number
      * @param since when a proxy first saw this offset
-     * @param confirmedAt when a broker last accepted or named it
+     * @param confirmedAt when a broker last accepted or returned this offset
      */
     public record Commit(long offset, long streamTime, Instant since, Instant confirmedAt) {}
 
@@ -69,11 +72,13 @@ public record ObservedPartition(
     /**
      * The latest fetch of a consumer.
      *
-     * @param order the time of the fetch on the clock of its proxy. Unlike {@code at}, it is the same at all proxies.
-     * @param recordsTo the offset after the last record that was seen, or a negative number. Later offsets up to that of
-     *     the fetch hold markers and aborted records, or were fetched before the proxy started.
-     * @param recordShare the part of the recent offsets that held records
-     * @param expectsMarker whether it has got records of a transaction, and no marker since
+     * @param order the time of the fetch on the clock of the proxy that relayed it. Unlike {@code at}, this value is
+     *     not converted to the receiver's clock, so all proxies have the same value.
+     * @param recordsTo the offset after the last record that was seen, or a negative number. The offsets between this
+     *     one and the fetch offset hold transaction markers or aborted records, or were fetched before the proxy
+     *     started.
+     * @param recordShare the fraction of the recently fetched offsets that held records
+     * @param expectsMarker whether the consumer has received records of a transaction, but not yet its marker
      * @param abortedTo the offset after the last aborted record that was seen, or 0
      */
     public record Fetch(
@@ -90,7 +95,7 @@ public record ObservedPartition(
     /**
      * Where a consumer began to fetch.
      *
-     * @param afterError whether it jumped there because its offset was out of range
+     * @param afterError whether the consumer jumped there because its previous offset was out of range
      */
     public record Seek(long offset, Instant at, boolean afterError) {}
 
@@ -156,7 +161,10 @@ public record ObservedPartition(
                                         Collections.max(List.of(one.confirmedAt, other.confirmedAt)))));
     }
 
-    /** Takes the latest fetch, with the latest known records. A proxy that has just started has seen none yet. */
+    /**
+     * Returns the latest fetch, combined with the latest information about records. That information may come from
+     * another proxy, because a proxy that has just started has seen no records yet.
+     */
     private static Optional<Fetch> mergeFetches(List<Fetch> fetches) {
         return latest(fetches, Fetch::at).map(last -> {
             Fetch withRecords = latest(
@@ -176,8 +184,8 @@ public record ObservedPartition(
     }
 
     /**
-     * Takes the latest end, with the latest known start. They may come from different proxies, because queries do not
-     * always ask for the start.
+     * Returns the latest end offset, combined with the latest known log start offset. The two may come from different
+     * proxies, because queries do not always ask for the log start offset.
      */
     private static Optional<Log> mergeLogs(List<Log> logs) {
         return furthest(logs, Log::knownAt, Log::end).map(last -> {
@@ -207,7 +215,9 @@ public record ObservedPartition(
         return facts.stream().max(byTime(time));
     }
 
-    /** Returns the latest observation, or one with a higher offset that was seen at the same time. */
+    /**
+     * Returns the observation with the highest offset, among those within {@code SAME_TIME} of the latest observation.
+     */
     private static <T> Optional<T> furthest(List<T> facts, Function<T, Instant> time, ToLongFunction<T> offset) {
         return latest(facts, time)
                 .flatMap(last -> facts.stream()
@@ -220,7 +230,10 @@ public record ObservedPartition(
         return Comparator.comparing(time).thenComparing(String::valueOf);
     }
 
-    /** Returns the committed offset, or -1 if there is none, it is unknown, or it is from an earlier topic of this name. */
+    /**
+     * Returns the committed offset. Returns -1 if there is none, if it is unknown, or if it belongs to a deleted topic
+     * that had the same name.
+     */
     public long committed() {
         return commit.filter(each -> log.filter(later ->
                                 later.end < each.offset && later.knownAt.isAfter(each.confirmedAt.plus(SAME_TIME)))

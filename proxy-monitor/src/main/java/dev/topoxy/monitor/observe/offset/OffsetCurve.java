@@ -5,13 +5,13 @@ import java.util.OptionalDouble;
 import java.util.stream.IntStream;
 
 /**
- * The growth of an offset over time, approximated by a line through a fixed number of points. When all points are used,
- * the one that changes the shape least is dropped, so the line keeps the corners of bursts and can cover any length of
- * time. Times are in milliseconds. Not thread-safe.
+ * The growth of an offset over time, approximated by straight segments between a fixed number of points. When all
+ * points are in use, the point that affects the shape least is dropped. So the curve can cover any length of time, and
+ * still shows where bursts began and ended. Times are in milliseconds. Not thread-safe.
  */
 public final class OffsetCurve {
 
-    /** Rates over a shorter time say more about the moments of measurement than about the flow. */
+    /** No rate is calculated for a shorter period, because it would depend too much on when the points were taken. */
     private static final long MIN_SPAN_MS = 4_000;
 
     private final long[] times;
@@ -27,7 +27,7 @@ public final class OffsetCurve {
         offsets = new long[points];
     }
 
-    /** Adds a point, unless it is older than the last one. A lower offset replaces all higher ones. */
+    /** Adds a point, unless it is older than the last point. Removes all points that have a higher offset. */
     public void add(long time, long offset) {
         if (size > 0 && time < times[size - 1]) {
             return;
@@ -49,7 +49,10 @@ public final class OffsetCurve {
                 .toList();
     }
 
-    /** Extends the line into the past, with those of the points that are earlier than its first one, and not higher. */
+    /**
+     * Extends the line into the past. Only adds points that are earlier than the first point, and have no higher
+     * offset.
+     */
     public void prepend(List<Point> earlier) {
         List<Point> known = points();
         clear();
@@ -98,7 +101,10 @@ public final class OffsetCurve {
         return size == 0 ? ClockReading.NEVER : times[size - 1];
     }
 
-    /** Returns the offset at a time, or 0 without points. The line is level before the first and after the last one. */
+    /**
+     * Returns the offset at a time, or 0 without points. The offset is constant before the first point and after the
+     * last point.
+     */
     public double at(long time) {
         for (int i = 0; i < size; i++) {
             if (times[i] >= time) {
@@ -108,7 +114,10 @@ public final class OffsetCurve {
         return size == 0 ? 0 : offsets[size - 1];
     }
 
-    /** Returns when the line rose above an offset: at its first point at the earliest, and {@code now} if it has not. */
+    /**
+     * Returns when the line rose above an offset, or {@code now} if it has not. The result is never before the first
+     * point.
+     */
     public long timeAbove(long offset, long now) {
         for (int i = 0; i < size; i++) {
             if (offsets[i] > offset) {

@@ -20,8 +20,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Sets up the tracking of offsets for one cluster. It gives each connection the observers of commits, fetches and
- * writes, and regularly starts Topoxy's own queries to the brokers. Both fill the {@link OffsetTracker}. Thread-safe.
+ * Sets up the tracking of offsets for one cluster. Offsets come from two sources, which both fill the
+ * {@link OffsetTracker}. For each connection, this class creates observers that read the relayed commits, fetches and
+ * writes. It also regularly starts Topoxy's own queries to the brokers. Thread-safe.
  */
 public final class OffsetFeature implements ObservingFeature, AutoCloseable {
 
@@ -48,7 +49,7 @@ public final class OffsetFeature implements ObservingFeature, AutoCloseable {
         asker = runner.newQueue("queries-" + cluster);
         ModelClock clock = runner.clock();
         LongSupplier nanoTime = clock::nanoTime;
-        // Stopped groups stay for days, and must not displace members.
+        // Offsets get their own memory budget, because stopped groups are kept for days and must not evict members.
         HeapShare part = share.part(MonitorHeapParts.OFFSETS);
         tracker = new OffsetTracker(part, queries::whyUnavailable, nanoTime, clock);
         pending = new PendingCommits(part.part(MonitorHeapParts.PENDING_COMMITS), nanoTime);
@@ -70,10 +71,12 @@ public final class OffsetFeature implements ObservingFeature, AutoCloseable {
     }
 
     /**
-     * Lets time pass, and starts a round of queries if there are questions. One thread calls this every five seconds.
+     * Does the periodic upkeep of the tracker, and starts a round of queries if any values are missing. One thread
+     * calls this every five seconds.
      *
      * @param hasMembers returns whether a group has members at any proxy
-     * @param questions by group. Those that find no room in the round must be repeated.
+     * @param questions the values to ask the brokers for, by group. Questions that do not fit into this round are not
+     *     remembered, so pass them again.
      */
     public void tick(Predicate<String> hasMembers, Map<String, OffsetQuestions> questions) {
         tracker.tick(hasMembers);

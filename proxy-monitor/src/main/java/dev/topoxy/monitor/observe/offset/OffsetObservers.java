@@ -44,8 +44,8 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
  * Observes the requests of one connection that commit, look up or delete offsets, such as OffsetCommit, OffsetFetch,
- * ListOffsets and DeleteGroups. Their results go to the {@link OffsetTracker}, if the broker has returned no error.
- * Offsets in a transaction only count as committed when the transaction commits.
+ * ListOffsets and DeleteGroups. The offsets in successful requests are recorded in the {@link OffsetTracker}. Offsets
+ * in a transaction only count as committed when the transaction commits.
  *
  * @param protocols gets the security protocol of each answered request
  */
@@ -73,7 +73,10 @@ record OffsetObservers(
             return api;
         }
 
-        /** Tools list the offsets of whole clusters. */
+        /**
+         * Skips ListOffsets unless it is from a group member or for a restore. Tools list the offsets of whole
+         * clusters.
+         */
         @Override
         public boolean isInterested() {
             return api != ApiKeys.LIST_OFFSETS || link.isMainConsumer() || restoresStores();
@@ -88,7 +91,8 @@ record OffsetObservers(
 
     List<Observer> all() {
         return List.of(
-                // Shows whether clients log in before any group is known, and so before the first query.
+                // Only observed for its security protocol. That shows whether a login is needed before Topoxy sends its
+                // first query.
                 new Watch<>(ApiKeys.FIND_COORDINATOR, (request, response) -> {}),
                 new Watch<>(ApiKeys.OFFSET_COMMIT, this::commit),
                 new Watch<>(ApiKeys.TXN_OFFSET_COMMIT, this::commitInTransaction),
@@ -99,7 +103,7 @@ record OffsetObservers(
                 new Watch<>(ApiKeys.DELETE_GROUPS, this::deleteGroups));
     }
 
-    /** Returns the name of a topic, or an empty one, which no partition has. */
+    /** Returns the name of a topic. Returns an empty string for an unknown id, which matches no partition. */
     private String name(String name, Uuid id) {
         return name.isEmpty() ? traffic.names().nameOf(id).orElse("") : name;
     }
@@ -200,7 +204,7 @@ record OffsetObservers(
     }
 
     /**
-     * Records committed offsets. A member asks for those of the partitions that it has just got.
+     * Records the committed offsets in an OffsetFetch response. A member asks for them when it is assigned partitions.
      *
      * @param chosen false if the client has asked for all offsets of the group, as tools do
      */
@@ -244,7 +248,10 @@ record OffsetObservers(
         return link.role() == ClientRole.ADMIN || link.role() == ClientRole.RESTORE_CONSUMER;
     }
 
-    /** Kafka Streams asks for the end of a changelog before each restore, and for its start if it has no local state. */
+    /**
+     * Records the offsets of changelogs. Kafka Streams asks for a changelog's end offset before each restore. It also
+     * asks for the log start offset if the task has no local state.
+     */
     private void listChangelogs(
             String groupId, Set<TopicPartition> starts, Set<TopicPartition> ends, ListOffsetsResponseData response) {
         long now = tracker.millis();

@@ -11,12 +11,12 @@ import org.apache.kafka.common.TopicPartition;
  * shown them.
  *
  * @param allCommits whether to ask for all committed offsets, because no partition is known
- * @param starts partitions whose log start offset is wanted. It is only asked for if the committed offset has not
- *     moved, because only such a partition can lose records.
+ * @param starts partitions whose log start offset is wanted. The log start offset is only requested if the committed
+ *     offset has not moved, because only then can unread records be deleted.
  * @param transactions the first offsets of open transactions whose producers are unknown
  * @param members whether to ask if the group has members
- * @param readsCommitted whether the last stable offsets belong to the ends
- * @param isShareGroup whether its offsets need the requests of share groups
+ * @param readsCommitted whether to ask for the last stable offsets together with the end offsets
+ * @param isShareGroup whether the group is a share group, whose offsets are read with different requests
  */
 public record OffsetQuestions(
         boolean allCommits,
@@ -35,7 +35,7 @@ public record OffsetQuestions(
                 .orElseThrow();
     }
 
-    /** Returns the questions that the brokers have not just refused to answer. */
+    /** Returns these questions without those that have failed recently and must not be repeated yet. */
     OffsetQuestions allowedBy(QueryHistory history, long now) {
         boolean ofGroup = history.mayAsk(QueryHistory.GROUP, now);
         return new OffsetQuestions(

@@ -25,15 +25,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the committed offsets, fetch positions and partition ends of all groups, as this proxy has seen them in the
- * relayed traffic and in the answers to its own queries. It only records them; lag and problems are derived elsewhere.
- * Thread-safe; no method blocks.
+ * relayed traffic and in the answers to its own queries. This class only records these offsets; lag and problems are
+ * derived elsewhere. Thread-safe; no method blocks.
  */
 public final class OffsetTracker {
 
-    /** As long as other proxies remember a group. */
+    /** How long a deletion is remembered. This covers the time for which other proxies remember the deleted group. */
     private static final Duration DELETION_KNOWN = Duration.ofHours(2);
 
-    /** Enough for a partition that is read, and for one that is written. */
+    /**
+     * The memory that is assumed for each partition, to derive how many partitions a group may have. It covers one
+     * input partition and one output partition.
+     */
     private static final int SHARE_BYTES_PER_PARTITION = 1_000;
 
     private static final int MAX_GROUP_ID_CHARS = 320;
@@ -104,7 +107,7 @@ public final class OffsetTracker {
                 id, List.of(), List.of(), List.of(), false, false, false, Optional.empty(), false, whyNoQueries.get());
     }
 
-    /** Returns whether the brokers have accepted a commit of the group's reader through this proxy. */
+    /** Returns whether a consumer of the group, as opposed to a tool, has committed successfully through this proxy. */
     public boolean hasCommittedHere(String groupId) {
         TrackedOffsets group = groups.get(groupId);
         return group != null && group.hasCommittedHere();
@@ -115,7 +118,7 @@ public final class OffsetTracker {
         return read(groupId, group -> !group.hasHadMembers()).orElse(false);
     }
 
-    /** Returns whether a group was found in the brokers' list, and has not been seen to use a proxy. */
+    /** Returns whether a group is only known from a ListGroups response, and has not been seen to use a proxy. */
     public boolean isOnlyListed(String groupId) {
         return read(groupId, TrackedOffsets::isOnlyListed).orElse(false);
     }
@@ -205,7 +208,8 @@ public final class OffsetTracker {
     }
 
     /**
-     * Lets time pass. One thread calls this at regular intervals.
+     * Does the periodic upkeep: expires old data, and removes unused groups. One thread calls this at regular
+     * intervals.
      *
      * @param hasMembers returns whether a group has members at any proxy
      */
@@ -215,7 +219,8 @@ public final class OffsetTracker {
             boolean any = hasMembers.test(groupId);
             changeIfKnown(groupId, group -> group.tick(any, now));
             if (isCrowded() && isOnlyListed(groupId)) {
-                // The mark stays, so that the problem of the group pages nobody while it ends.
+                // Drop the partitions, but keep the group marked as only listed. The mark suppresses alerts for the
+                // group, and is needed until its diagnosed problem has ended.
                 changeIfKnown(groupId, group -> group.removeIf(partition -> true));
             }
             if (any) {
@@ -227,12 +232,16 @@ public final class OffsetTracker {
         }
     }
 
-    /** Returns whether groups that are {@linkplain #isOnlyListed only listed} must leave the heap to the others. */
+    /**
+     * Returns whether memory is so short that groups that are {@linkplain #isOnlyListed only listed} must be dropped.
+     */
     boolean isCrowded() {
         return share.used() > share.capacity() / 2;
     }
 
-    /** Returns a group for callers that lock it themselves, and that call {@link #measure} afterwards. */
+    /**
+     * Returns a group, or null. The caller must synchronize on the group, and call {@link #measure} after changing it.
+     */
     @Nullable
     TrackedOffsets get(String groupId) {
         return groups.get(groupId);
@@ -248,7 +257,7 @@ public final class OffsetTracker {
         return groups.compute(groupId, known -> known == null ? new TrackedOffsets(maxPartitions) : known);
     }
 
-    /** Charges the heap share for what a group has added. */
+    /** Measures the heap size of a group again if it has grown, and charges it to the memory budget. */
     void measure(String groupId, TrackedOffsets group) {
         if (group.takeGrowth()) {
             groups.compute(groupId, known -> known);
@@ -282,12 +291,12 @@ public final class OffsetTracker {
         }
     }
 
-    /** Returns the time on the steady clock. */
+    /** Returns the time on the monotonic clock. */
     long millis() {
         return TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - startNanos);
     }
 
-    /** Returns the present on the steady clock of this tracker, and on the wall clock. */
+    /** Returns the current time on this tracker's monotonic clock, and on the wall clock. */
     public ClockReading now() {
         return new ClockReading(millis(), clock.instant().truncatedTo(ChronoUnit.MILLIS));
     }

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Measures how fast the partitions grow that one group writes to, from the base offsets in Produce responses. Not
+ * Measures the growth rate of each partition that one group writes to, using the base offsets in Produce responses. Not
  * thread-safe.
  */
 final class OutputRates {
 
-    /** Records may be written in one go at each commit. */
+    /** A shorter pause in the writes does not lower the rate, because an application may only write when it commits. */
     private static final long SILENT_MS = 40_000;
 
     private static final long WINDOW_MS = 60_000;
@@ -37,7 +37,7 @@ final class OutputRates {
         return room;
     }
 
-    /** Records the offset of a batch. Returns whether the partition is new, and allocates nothing otherwise. */
+    /** Records the offset of a batch. Returns whether the partition is new. Allocates nothing for a known partition. */
     boolean wrote(String topic, int partition, long offset, long now) {
         IntObjectHashMap<Written> partitions = topics.get(topic);
         Written known = partitions == null ? null : partitions.get(partition);

@@ -5,8 +5,8 @@ import java.util.Comparator;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Implemented by Java records that describe one partition. They have the topic and the partition number as separate
- * components, because records that proxies exchange or store cannot contain a {@link TopicPartition}.
+ * A Java record that describes one partition. The topic and the partition number are separate components, because the
+ * format in which proxies exchange and store Java records does not support {@link TopicPartition}.
  */
 public interface PartitionScoped {
 
@@ -24,7 +24,9 @@ public interface PartitionScoped {
         return new TopicPartition(topic(), partition());
     }
 
-    /** Rejects a partition that cannot exist. Anyone may have written its record. */
+    /**
+     * Throws if the topic name or the partition number is invalid. Values that were received or stored are untrusted.
+     */
     static void check(String topic, int partition) {
         if (!LegalTopicNames.isLegal(topic) || partition < 0) {
             throw new IllegalArgumentException("Invalid partition");

@@ -12,8 +12,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up the {@link TrackedPartition}s of one group by topic and partition number, without allocating. It holds a
- * limited number of partitions, and remembers if one did not fit. Not thread-safe.
+ * Looks up the {@link TrackedPartition}s of one group by topic and partition number, without allocating. The table
+ * holds a limited number of partitions, and remembers whether a partition was left out for lack of room. Not
+ * thread-safe.
  */
 final class PartitionTable implements Iterable<TrackedPartition> {
 
@@ -104,7 +105,7 @@ final class PartitionTable implements Iterable<TrackedPartition> {
         return all.isEmpty();
     }
 
-    /** Returns whether a partition was left out since there last was room. */
+    /** Returns whether a partition was left out for lack of room. Removing any partition resets this flag. */
     boolean hasOverflowed() {
         return overflowed;
     }

@@ -10,8 +10,8 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The committed offsets and partition bounds of one group that uses no proxy, as {@link PolledOffsets} has last queried
- * them from the brokers. Thread-safe.
+ * The committed offsets and the log start and end offsets of one group whose clients do not connect through a proxy.
+ * {@link PolledOffsets} queries these offsets from the brokers. Thread-safe.
  */
 final class PolledGroup {
     private final Map<TopicPartition, TrackedPartition> partitions = new HashMap<>();
@@ -31,7 +31,8 @@ final class PolledGroup {
     /**
      * Records the answers of a poll.
      *
-     * @return the partitions whose start matters, because records seem to wait while the offset stands
+     * @return the partitions whose log start offset is needed, because they have lag and their committed offset has not
+     *     moved
      */
     synchronized Set<TopicPartition> update(
             PolledOffsets.Reading reading,
@@ -62,7 +63,7 @@ final class PolledGroup {
         return standing;
     }
 
-    /** Ends a poll with the starts of some partitions. */
+    /** Ends a poll, and records the log start offsets that it has returned. */
     synchronized void finish(Map<TopicPartition, Long> starts, ClockReading now) {
         polledAt = now.millis();
         partitions.forEach((name, partition) -> partition.startsAt(starts.getOrDefault(name, -1L)));

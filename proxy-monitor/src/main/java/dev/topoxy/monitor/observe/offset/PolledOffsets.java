@@ -25,8 +25,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 
 /**
- * Polls the brokers for the committed offsets and partition ends of groups that use no proxy, so that their lag is
- * known although their traffic is not seen. One thread polls; {@link #find} is thread-safe and does not block.
+ * Polls the brokers for the committed offsets and partition end offsets of groups whose clients do not connect through
+ * a proxy. This gives Topoxy the lag of these groups, although it does not see their traffic. One thread polls;
+ * {@link #find} is thread-safe and does not block.
  */
 public final class PolledOffsets {
 
@@ -41,8 +42,8 @@ public final class PolledOffsets {
     /**
      * What a group reads.
      *
-     * @param partitions its partitions, with the id of the member that has each; an empty id if there is none
-     * @param isDenied whether it has further topics, which Topoxy may not describe
+     * @param partitions the group's partitions, each with the id of its assigned member, or an empty id if it has none
+     * @param isDenied whether the group has further topics, which Topoxy is not allowed to describe
      */
     public record Reading(String groupId, Map<TopicPartition, String> partitions, boolean isDenied) {}
 
@@ -76,8 +77,8 @@ public final class PolledOffsets {
     }
 
     /**
-     * Returns the topics of which groups have offsets, or empty for a group whose commits are not those of Kafka Streams.
-     * Groups for which the brokers do not answer are missing. Blocks.
+     * Returns the topics in which each group has committed offsets. The value is empty if the group's commits do not
+     * come from Kafka Streams. Groups for which the brokers do not answer are left out. Blocks.
      */
     public Map<String, Optional<Set<String>>> topicsOfApplications(Set<String> groupIds) {
         Map<String, Optional<Set<String>>> topics = new HashMap<>();
@@ -99,9 +100,10 @@ public final class PolledOffsets {
     }
 
     /**
-     * Asks for the offsets of those groups that have waited longest. Blocks.
+     * Asks for the offsets of the groups whose last poll is the longest ago. Blocks.
      *
-     * @param readingOf is only called for these groups, because the partitions of all may not fit into the heap
+     * @param readingOf returns the partitions of a group. It is only called for the chosen groups, because the
+     *     partitions of all groups may not fit into the heap.
      */
     public void poll(Collection<String> due, Function<String, Reading> readingOf) {
         poll(choose(due, readingOf));
@@ -109,7 +111,7 @@ public final class PolledOffsets {
 
     /** Asks for the offsets of these groups, in three batches. Blocks. */
     public void poll(List<Reading> readings) {
-        // Commits come first, because an end that is older than a commit would hide waiting records.
+        // Ask for the commits first. An end offset that is older than the commit would make the lag look too small.
         var commits = brokers.commits(readings.stream()
                 .filter(reading -> !reading.partitions.isEmpty())
                 .collect(Collectors.toMap(Reading::groupId, reading -> reading.partitions.keySet())));

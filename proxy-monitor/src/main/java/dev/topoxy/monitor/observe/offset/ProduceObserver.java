@@ -12,8 +12,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Reads the base offsets in the Produce responses of a Streams application. They show how fast its output topics grow,
- * and how far it has written its changelogs.
+ * Reads the base offsets in the Produce responses of a Streams application. These offsets show how fast the output
+ * topics grow, and how far the application has written its changelogs.
  */
 final class ProduceObserver implements FieldObserver {
 
@@ -45,8 +45,8 @@ final class ProduceObserver implements FieldObserver {
     }
 
     /**
-     * Only the producers of Kafka Streams count. Any other producer may match a consumer only because both have the
-     * same default client id.
+     * Returns true only for the producers of Kafka Streams. Any other producer may seem to belong to a group just
+     * because it has the same default client id as one of the group's consumers.
      */
     @Override
     public boolean isInterested() {

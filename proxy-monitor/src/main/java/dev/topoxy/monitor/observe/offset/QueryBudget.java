@@ -3,23 +3,25 @@ package dev.topoxy.monitor.observe.offset;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the rate of Topoxy's own queries to a cluster, as a token bucket. A query is one batch of questions to the
- * brokers that it concerns. Every query is charged, but only work that can wait checks the budget before it starts.
- * Queries for the lag of the proxy's applications are never delayed, because a {@link QueryRound} uses less than the
- * budget grows between two rounds. Thread-safe.
+ * Limits the rate of Topoxy's own queries to a cluster, as a token bucket. One query is one admin client call, which
+ * may send requests to several brokers. Every query takes a token, but only work that can wait checks for tokens before
+ * it starts.
+ *
+ * <p>The queries for the lag of the proxy's applications are never delayed. One {@link QueryRound} of these queries
+ * takes fewer tokens than the bucket gains between two rounds. Thread-safe.
  */
 public final class QueryBudget {
-    /** The average number of queries. */
+    /** The average number of queries per second. */
     public static final int PER_SECOND = 5;
 
     private static final int MAX_SAVED = 200;
     private static final double NANOS_PER_SECOND = 1e9;
 
-    /** Whom work is for. */
+    /** The kind of group that a query is for. */
     public enum Priority {
         /** Applications that use a proxy. */
         PROXIED(0),
-        /** All other groups. They leave half of the savings to the former. */
+        /** All other groups. Their queries only start while the bucket is more than half full. */
         OTHER(MAX_SAVED / 2);
 
         private final int reserve;

@@ -7,20 +7,21 @@ import org.apache.kafka.common.errors.AuthorizationException;
 
 /**
  * Remembers this proxy's own queries about one group: when the brokers were last asked, whether they reported members,
- * and which queries were denied or have failed. Those are only repeated after a pause. Not thread-safe.
+ * and which queries were denied or have failed. A denied or failed query is only repeated after a pause. Not
+ * thread-safe.
  */
 final class QueryHistory {
-    /** Brokers log each request that they deny. */
+    /** The pause after a denied query. It is long, because brokers log each request that they deny. */
     private static final long AFTER_DENIAL_MS = 300_000;
 
     private static final long AFTER_ERROR_MS = 15_000;
 
-    /** The key for questions about the group itself. No topic has this name. */
+    /** The key that is used instead of a topic name for queries about the group itself. No topic has this name. */
     static final String GROUP = "";
 
     private record Refusal(String reason, long retryAt) {}
 
-    /** By topic, until the question is repeated. */
+    /** The failed queries by topic. An entry is removed when its query may be repeated. */
     private final Map<String, Refusal> refusals = new TreeMap<>();
 
     private long askedAt = ClockReading.NEVER;
@@ -32,7 +33,7 @@ final class QueryHistory {
         return askedAt;
     }
 
-    /** Records the start of a round, which repeats the questions whose time has come. */
+    /** Records the start of a round of queries, and forgets the failures whose pause is over. */
     void asked(long now) {
         askedAt = now;
         refusals.values().removeIf(each -> now >= each.retryAt);
@@ -62,7 +63,7 @@ final class QueryHistory {
         return last == null || now >= last.retryAt;
     }
 
-    /** Returns whether any question must not be repeated yet. */
+    /** Returns whether the pause after any failed query is still running. */
     boolean isWaiting(long now) {
         return refusals.values().stream().anyMatch(each -> now < each.retryAt);
     }

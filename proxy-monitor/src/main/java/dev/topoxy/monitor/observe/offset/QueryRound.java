@@ -18,9 +18,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 
 /**
- * One round of Topoxy's own queries for the commits, partition bounds, open transactions and members that the relayed
- * traffic has not shown. It sends each broker a few batches at most. If there is more to ask than fits into a round,
- * groups take turns, and groups that have not used a proxy come last.
+ * One round of Topoxy's own queries to the brokers. The queries ask for the committed offsets, log start and end
+ * offsets, open transactions and members that the relayed traffic has not shown. A round sends each broker a few
+ * batched requests at most. If there is more to ask than fits into a round, the groups take turns. Groups that have not
+ * used a proxy come last.
  */
 final class QueryRound {
     private static final int MAX_GROUPS = 500;
@@ -34,10 +35,16 @@ final class QueryRound {
     /** The partitions whose committed offset this round has found unchanged, by group. */
     private final Map<String, Set<TopicPartition>> unchanged = new HashMap<>();
 
-    /** The topics whose committed offsets have just vanished. Brokers let a question about a deleted topic time out. */
+    /**
+     * The topics whose committed offsets have just vanished. They are left out of further queries, because they may
+     * have been deleted, and a query about a deleted topic only ends with a timeout.
+     */
     private final Set<String> vanished = new HashSet<>();
 
-    /** Creates a round. The brokers are not asked about transactions that have been {@code seen} to pass this proxy. */
+    /**
+     * Creates a round. The brokers are not asked about transactions in {@code seen}, which have passed through this
+     * proxy.
+     */
     QueryRound(OffsetTracker tracker, BrokerQueries brokers, OpenTransactions seen) {
         this.seen = seen;
         this.tracker = tracker;
@@ -79,7 +86,7 @@ final class QueryRound {
 
     /** Asks the brokers about the chosen groups, and gives the answers to the tracker. Blocks. */
     void ask() {
-        // Commits come first, because an end that is older than a commit would hide waiting records.
+        // Ask for the commits first. An end offset that is older than the commit would make the lag look too small.
         askForCommits();
         askForEnds();
         askForStarts();
@@ -203,7 +210,8 @@ final class QueryRound {
                 .orElse(false));
         brokers.haveMembers(asked)
                 .forEach((id, any) -> tracker.changeIfKnown(id, group -> {
-                    // The summary that has shown its members will expire.
+                    // Remember that the group has had members, because the report of the proxy that saw them will
+                    // expire.
                     group.expectMembers();
                     group.queries().brokerHasMembers(any, now);
                 }));

@@ -8,13 +8,14 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The offsets at which a group has recently begun to read a partition, and how far it has got. Comparing them with its
- * earlier position shows whether records were skipped or read again. The partition is an input, or the changelog of a
- * state store. Proxies exchange this record, so do not rename its components.
+ * The offsets at which a group has recently begun to read a partition, and how far it has got. Comparing these offsets
+ * with the group's earlier position shows whether records were skipped or read again. The partition belongs to an input
+ * topic, or the changelog of a state store. Proxies exchange this record, so do not rename its components.
  *
- * @param reached how far an input was fetched since its last commit, or how far a changelog was written at least
+ * @param reached for an input, the offset up to which it was fetched since its last commit; for a changelog, an offset
+ *     up to which it is known to have been written
  * @param noCommitAt when a broker last told a member that the group has no committed offset
- * @param beginnings oldest first
+ * @param beginnings the places at which reading or restoring began, oldest first
  */
 public record RecentReads(
         String topic, int partition, Point reached, Optional<Instant> noCommitAt, List<Beginning> beginnings)
@@ -43,12 +44,13 @@ public record RecentReads(
     }
 
     /**
-     * The first fetch of a consumer that a broker has served, or a bound between which a store is about to be restored.
+     * A place at which reading began. For an input, this is the offset of a consumer's first successful fetch. For a
+     * changelog, it is the log start offset or the end offset that Kafka Streams looked up before a restore.
      *
-     * @param id a random number. Unlike {@code at}, it is the same at all proxies.
-     * @param rejected the offset that the consumer had tried first, and that was out of range; or a negative
-     *     number. In a changelog, it is 0 for the start and negative for the end.
-     * @param previous what had been reached through the same proxy until then
+     * @param id a random number that identifies this beginning. Unlike {@code at}, it is the same at all proxies.
+     * @param rejected for an input, the out-of-range offset that the consumer had tried first, or a negative number.
+     *     For a changelog, 0 if {@code offset} is the log start offset, and negative if it is the end offset.
+     * @param previous the offset that the group had reached through the same proxy before this beginning
      */
     public record Beginning(long id, long offset, Instant at, long rejected, Point previous) {}
 

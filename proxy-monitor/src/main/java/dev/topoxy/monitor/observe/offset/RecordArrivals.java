@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Looks up when unprocessed records were written, if they were already waiting when this proxy started, so that it has
- * not seen them arrive. Any thread may request the timestamps at some offsets of a group, and collect them later. One
- * thread asks the brokers.
+ * Looks up the timestamps of unprocessed records that were written before this proxy started. The proxy has not seen
+ * these records arrive, so it must ask the brokers how old they are. Any thread may request the timestamps at some
+ * offsets of a group, and collect the results later. One thread asks the brokers.
  */
 public final class RecordArrivals {
 
@@ -34,7 +34,7 @@ public final class RecordArrivals {
         answers = new BoundedMap<>(share, EXPIRY, nanoTime);
     }
 
-    /** Asks once, in the next round of queries, for the records of a group at these offsets. */
+    /** Requests the timestamps of the records at these offsets. The next round of queries looks them up once. */
     public void request(String group, Map<TopicPartition, Long> offsets) {
         if (!offsets.isEmpty()) {
             List<Place> places = offsets.entrySet().stream()
@@ -53,7 +53,7 @@ public final class RecordArrivals {
         return questions.size() > 0;
     }
 
-    /** Asks the brokers what has been requested. Blocks. */
+    /** Looks up the requested timestamps at the brokers. Blocks. */
     void ask(BrokerQueries brokers, Instant now) {
         Map<String, List<Place>> asked = new HashMap<>();
         questions.keys().forEach(group -> asked.put(group, remove(questions, group)));

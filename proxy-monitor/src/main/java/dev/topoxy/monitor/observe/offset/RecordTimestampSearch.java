@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the timestamp of the record at an offset, without reading the record. ListOffsets only answers the opposite
- * question: which is the first offset at or after a time? So the search asks for ever earlier times until it gets an
- * earlier offset, and then halves the interval. That takes fewer than twenty requests. If the result is not exact, it
- * is slightly too late, so that the age of the record is not overstated.
+ * question: which is the first offset at or after a time? So the search goes back in growing steps until it gets an
+ * earlier offset, and then does a binary search. That takes fewer than twenty requests. An inexact result is slightly
+ * later than the real timestamp, so that the age of the record is not overstated.
  *
- * <p>For example, for a record that is ten minutes old, the search goes back 30 seconds, 4 minutes and 32 minutes. It
- * then halves the interval between the last two, until the broker returns the very offset or the interval is at most
- * 0.5 % of the age, here 3 seconds.
+ * <p>For example, for a record that is ten minutes old, the search goes back 30 seconds, 4 minutes and 32 minutes. The
+ * binary search then runs between 4 and 32 minutes. It ends when the broker returns exactly the wanted offset, or when
+ * the interval is at most 0.5 % of the record's age, here 3 seconds.
  */
 final class RecordTimestampSearch {
 
@@ -30,10 +30,10 @@ final class RecordTimestampSearch {
     private static final Duration FIRST_STEP = Duration.ofSeconds(30);
     private static final int GROWTH = 8;
 
-    /** Questions about earlier times may make a broker read from remote storage. */
+    /** The search goes back no further, because a query for an earlier time may make a broker read remote storage. */
     private static final Duration MAX_AGE = Duration.ofDays(30);
 
-    /** The result may be late by this part of its age. */
+    /** The result may be too late by the record's age divided by this divisor. */
     private static final int PRECISION = 200;
 
     /** Searches must not hold up the other queries for long. */
@@ -42,10 +42,10 @@ final class RecordTimestampSearch {
     private final Place place;
     private final Instant now;
 
-    /** The record is not older than this, if a record before it has been seen. */
+    /** The lower bound of the record's timestamp. Null until the search has found an earlier record. */
     private @Nullable Instant from;
 
-    /** The record is older than this. */
+    /** The upper bound of the record's timestamp. */
     private Instant before;
 
     /** The timestamp of the closest later record. */
@@ -60,8 +60,8 @@ final class RecordTimestampSearch {
     }
 
     /**
-     * Returns the timestamps at those of the places about which the brokers answer within the budget. Searches in the same
-     * partition take turns. Blocks.
+     * Returns the timestamp of the record at each place. A place is left out if the brokers do not answer, or if the
+     * rate limit for queries is reached first. Searches in the same partition take turns. Blocks.
      */
     static Map<Place, Instant> find(
             BrokerQueries brokers, Collection<Place> places, QueryBudget.Priority priority, Instant now) {
@@ -118,7 +118,10 @@ final class RecordTimestampSearch {
         return isExact || age().isZero() || Duration.between(from, before).compareTo(age().dividedBy(PRECISION)) <= 0;
     }
 
-    /** Without an earlier record, the one that was looked for may have been deleted. */
+    /**
+     * Returns the timestamp that was found. If there is no earlier record, the wanted record may have been deleted, so
+     * the timestamp of the closest later record is used.
+     */
     private Optional<Instant> result() {
         return (isExact || from == null ? next : Optional.of(before)).filter(now::isAfter);
     }

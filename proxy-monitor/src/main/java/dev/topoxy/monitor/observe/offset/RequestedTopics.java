@@ -8,7 +8,8 @@ import org.jspecify.annotations.NullMarked;
  * The changelog and repartition topics that the topology of a streams group declares, as StreamsGroupDescribe returns
  * them.
  *
- * @param changelogs with the settings that the application has asked for. A source topic may serve as a changelog.
+ * @param changelogs the changelog topics, with the settings that the application has asked for. A source topic may
+ *     serve as a changelog.
  */
 @NullMarked
 public record RequestedTopics(Map<String, CleanupPolicy> changelogs, Set<String> repartitionTopics) {

@@ -24,30 +24,40 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the groups that had stopped before this proxy started, so that their lag is monitored although they send no
- * traffic. Candidates that still have committed offsets but no members are added to the {@link OffsetTracker}. Any
- * thread may add candidates, and one thread asks the brokers.
+ * traffic. Candidates come from the state that the monitor saved before the restart, or from a ListGroups response. A
+ * candidate is added to the {@link OffsetTracker} if it still has committed offsets but no members. Any thread may add
+ * candidates, and one thread asks the brokers.
  */
 public final class StoppedGroups {
 
-    /** The number of listed groups that one proxy looks at. */
+    /** The maximum number of groups that are taken from a ListGroups response. */
     private static final int MAX_GROUPS = 2_000;
 
-    /** Ten minutes of rounds. An outage of the brokers does not count. */
+    /**
+     * The number of query rounds, ten minutes in all, after which the remaining candidates are given up. Rounds during
+     * an outage of the brokers do not count.
+     */
     private static final int MAX_ATTEMPTS = 120;
 
-    /** The groups from the brokers' list that one round looks at. */
+    /** The number of groups from the ListGroups response that one round of queries checks. */
     private static final int LISTED_PER_ROUND = 100;
 
     /** How this proxy knows of a group. */
     public enum Source {
-        /** Its checkpoint has committed offsets. If the brokers have none, they have deleted the group. */
+        /**
+         * The monitor's saved state says that the group had committed offsets. If the brokers have no offsets for it,
+         * they have deleted the group.
+         */
         CHECKPOINT,
 
-        /** The same, for a share group. */
+        /** Like {@code CHECKPOINT}, for a share group. */
         CHECKPOINT_OF_SHARE_GROUP,
-        /** It has used a proxy, and may never have committed. */
+        /** The group has used a proxy, but may never have committed. */
         SEEN,
-        /** The brokers list it. It may never have used a proxy, so {@link ListedGroups} decides. */
+        /**
+         * The group is in a ListGroups response. It may never have used a proxy, so {@link ListedGroups} decides
+         * whether it is monitored.
+         */
         BROKERS;
 
         boolean isCheckpoint() {
@@ -58,7 +68,7 @@ public final class StoppedGroups {
     /**
      * A group that may have stopped.
      *
-     * @param lastSeen a time before the start, and not before the group was last seen
+     * @param lastSeen when the group was last seen, or a later time before this proxy started
      */
     public record Candidate(Source source, Instant lastSeen) {}
 
@@ -80,7 +90,8 @@ public final class StoppedGroups {
     }
 
     /**
-     * Adds all groups that the brokers list as empty, for a proxy without a store that tells its own.
+     * Adds all groups that the brokers list as empty. This is for a proxy without persistent storage, which cannot
+     * remember which groups have used it.
      *
      * @param start when this proxy started
      */
@@ -106,7 +117,7 @@ public final class StoppedGroups {
             if (candidate != null && !runs) {
                 stopped.put(id, candidate);
             } else if (candidate != null && candidate.source.isCheckpoint() && tracker.get(id) == null) {
-                // Brokers that have restarted list a dead member for another session.
+                // After a restart, a broker lists a dead member for another session timeout. So check again later.
                 pending.put(id, candidate);
             }
         });
@@ -133,7 +144,9 @@ public final class StoppedGroups {
         }
     }
 
-    /** Returns the offsets of those pending groups that have any, and whose turn it is. */
+    /**
+     * Returns the committed offsets of the candidates that this round checks. Leaves out candidates without offsets.
+     */
     private Map<String, Map<TopicPartition, OffsetAndMetadata>> askForCommits(BrokerQueries brokers) {
         Map<String, Set<TopicPartition>> everything = new HashMap<>();
         int room = brokers.budget().allows(QueryBudget.Priority.OTHER) ? LISTED_PER_ROUND : 0;
@@ -171,7 +184,7 @@ public final class StoppedGroups {
         }
     }
 
-    /** Returns the groups to follow, with the times at which their first waiting records arrived. */
+    /** Returns the groups to monitor, each with the timestamps of its first unread records. */
     private Map<String, List<Arrival>> choose(
             BrokerQueries brokers,
             Map<String, Candidate> stopped,
@@ -196,7 +209,7 @@ public final class StoppedGroups {
         return chosen;
     }
 
-    /** Returns where records wait, the longest backlog first. */
+    /** Returns the committed offsets of the partitions with unread records, the highest lag first. */
     private static List<Place> waiting(Map<TopicPartition, OffsetAndMetadata> offsets, Map<TopicPartition, Long> ends) {
         ToLongFunction<Place> lag = place -> ends.getOrDefault(place.partition(), -1L) - place.offset();
         return offsets.entrySet().stream()

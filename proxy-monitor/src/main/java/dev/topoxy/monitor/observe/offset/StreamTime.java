@@ -7,7 +7,9 @@ import org.jspecify.annotations.Nullable;
 /** Reads the timestamp of the newest processed record, which Kafka Streams puts into the metadata of each commit. */
 final class StreamTime {
 
-    /** The characters of Base64 that hold the version and the timestamp. The metadata of processors may follow. */
+    /**
+     * The number of Base64 characters that hold the version and the timestamp. The metadata of processors may follow.
+     */
     private static final int CHARS = 12;
 
     private StreamTime() {}

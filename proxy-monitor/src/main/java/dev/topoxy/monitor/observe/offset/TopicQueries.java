@@ -17,7 +17,7 @@ public interface TopicQueries {
     /** The key of an answer that is about all of the cluster. */
     String CLUSTER = "";
 
-    /** Needs DESCRIBE_CONFIGS on the topics. */
+    /** Returns the configuration of each topic. Needs DESCRIBE_CONFIGS on the topics. */
     Answers<String, LogSettings> settings(Set<String> topics);
 
     /** Returns the lowest number of replicas that a partition of each topic has. Needs DESCRIBE on the topics. */

@@ -10,8 +10,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks, for each changelog partition that one group has recently used, how far it was written and between which
- * offsets a state store was restored from it. It holds a limited number of partitions. Not thread-safe.
+ * Tracks the changelog partitions that one group has recently used. For each partition, this class records how far the
+ * group has written it, and the range of offsets from which a state store was restored. The number of partitions is
+ * limited. Not thread-safe.
  */
 final class TrackedChangelogs {
     private final Map<String, IntObjectHashMap<TrackedReads>> topics = new HashMap<>();
@@ -26,7 +27,10 @@ final class TrackedChangelogs {
         return size;
     }
 
-    /** Returns a partition, which is added if necessary and possible. Allocates nothing for one that is known. */
+    /**
+     * Returns a partition, and adds it if it is new. Returns null if it cannot be added. Allocates nothing for a known
+     * partition.
+     */
     @Nullable
     TrackedReads add(String topic, int partition) {
         IntObjectHashMap<TrackedReads> partitions = topics.get(topic);
@@ -39,7 +43,7 @@ final class TrackedChangelogs {
         return reads;
     }
 
-    /** Forgets what is old. Returns whether that has freed memory. */
+    /** Removes expired entries. Returns whether any memory was freed. */
     boolean tick(long now) {
         boolean freed = false;
         int before = size;

@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The committed offset of one group in one partition as this proxy knows it, with the member that committed it and the
- * times at which it was seen. Not thread-safe.
+ * The committed offset of one group in one partition, as far as this proxy knows. Also holds the member that made the
+ * commit, and when the offset was first and last seen. Not thread-safe.
  */
 final class TrackedCommit {
     private long offset = -1;
@@ -20,7 +20,7 @@ final class TrackedCommit {
         return offset;
     }
 
-    /** Records a commit that has passed this proxy. Returns whether it is from another member than the last one. */
+    /** Records a commit that this proxy has relayed. Returns whether a different member made the previous commit. */
     boolean accepted(CommittedOffset commit, String member, long now) {
         confirm(commit, now);
         passedAt = now;
@@ -33,8 +33,8 @@ final class TrackedCommit {
     }
 
     /**
-     * Records the offset from an OffsetFetch response. A lower offset than the known one is ignored if a commit has
-     * passed at about the time of the request, because the response may be older than that commit.
+     * Records the offset from an OffsetFetch response. An offset below the known offset is ignored if a commit was
+     * relayed at about the time of the request, because the response may be older than that commit.
      */
     void named(CommittedOffset commit, long askedAt) {
         if (commit.offset() >= offset || askedAt - passedAt >= ObservedPartition.SAME_TIME.toMillis()) {

@@ -5,21 +5,23 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fetch position of one group in one partition as this proxy has seen it: which client fetches from which offset,
- * where it began, and whether the returned batches held records or only transaction markers and aborted records.
- * Recording a fetch allocates nothing. Not thread-safe.
+ * The fetch position of one group in one partition, as this proxy has seen it. This class records which client fetches
+ * from which offset, and at which offset that client began. It also records whether the returned batches held records,
+ * or only transaction markers and aborted records. Recording a fetch allocates nothing. Not thread-safe.
  */
 final class TrackedFetch {
-    /** Weight that the counts of offsets keep from one tick to the next. */
+    /** The factor by which each tick reduces the counts of offsets with and without records. */
     private static final float DECAY = 0.9f;
 
     private String clientId = "";
     private transient @Nullable FetchSession session;
 
-    /** The session of the last request, also if the partition has left it since. */
+    /** The fetch session of the last request, even if the partition has been removed from that session since. */
     private transient @Nullable FetchSession lastSession;
 
-    /** Whether the last request does not continue the one before, and has not been served yet. */
+    /**
+     * Whether the consumer has started or jumped to a new position, and the broker has not served a fetch there yet.
+     */
     private boolean isBeginning;
 
     private long offset = -1;
@@ -29,7 +31,7 @@ final class TrackedFetch {
     private long seekAt = ClockReading.NEVER;
     private boolean seekAfterError;
 
-    /** The offset that the broker has rejected as out of range, until it serves a fetch. */
+    /** The offset that the broker has rejected as out of range. Reset to -1 when the broker serves a fetch. */
     private long rejected = -1;
 
     private long recordsTo = -1;
@@ -42,7 +44,7 @@ final class TrackedFetch {
         return offset >= 0;
     }
 
-    /** Records a request for records. Returns whether it is from another client than the last one. */
+    /** Records a Fetch request. Returns whether a different client sent the previous request. */
     boolean requested(long from, String client, FetchSession in, long now) {
         boolean jumped = rejected >= 0 && from != offset && from != rejected;
         isBeginning |= jumped || in != lastSession || from < offset;
@@ -72,12 +74,15 @@ final class TrackedFetch {
         return isBeginning;
     }
 
-    /** Records that a consumer has asked where to begin. One that is fetching only wants to know. */
+    /**
+     * Records that a consumer has looked up its committed offset. Its next fetch then counts as a new start, unless the
+     * partition is still in a fetch session.
+     */
     void lookedUp() {
         lastSession = session;
     }
 
-    /** Records an error. The next fetch may reach another log of the same name, so it is a beginning. */
+    /** Records an error. The next fetch counts as a new start, because the topic may have been recreated. */
     void failed(boolean outOfRange) {
         lastSession = null;
         rejected = outOfRange ? offset : rejected;
@@ -104,7 +109,7 @@ final class TrackedFetch {
         expectsMarker = batches.expectsMarker() || (expectsMarker && batches.emptyOffsets() == 0);
     }
 
-    /** Returns the last time at which a response would have reported a change of the partition. */
+    /** Returns when the fetch session last got a response, which would have reported any change of the partition. */
     long confirmedAt() {
         return session == null ? ClockReading.NEVER : session.answeredAt();
     }
@@ -122,7 +127,7 @@ final class TrackedFetch {
         }
     }
 
-    /** Lets older batches count less. */
+    /** Reduces the weight of older batches in the fraction of offsets that hold records. */
     void tick() {
         if (recordOffsets + emptyOffsets > 10) {
             recordOffsets *= DECAY;

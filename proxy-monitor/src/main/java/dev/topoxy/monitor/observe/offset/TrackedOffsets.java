@@ -11,15 +11,20 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The mutable offsets of one group at this proxy: the partitions that it reads, the partitions that it writes, and its
- * changelogs. Callers synchronize on this object, also while they use its partitions, and must not use the map of
- * groups in {@link OffsetTracker} meanwhile.
+ * The mutable offsets of one group at this proxy: the partitions that the group reads, the partitions that it writes,
+ * and its changelogs.
+ *
+ * <p>Callers must synchronize on this object while they use it or any of its partitions. While they hold that lock,
+ * they must not look up or change groups in the {@link OffsetTracker}.
  */
 final class TrackedOffsets {
-    /** Measuring visits every partition, so a larger group waits for the next tick unless it has grown by an eighth. */
+    /**
+     * A group with up to this many partitions has its heap size measured after every change. Measuring visits every
+     * partition, so a larger group is only measured once per tick, or when it has grown by an eighth.
+     */
     private static final int ALWAYS_MEASURED = 100;
 
-    /** Longer client and member ids are not kept. */
+    /** Longer client and member ids are truncated. */
     private static final int MAX_ID_CHARS = 200;
 
     private final PartitionTable partitions;
@@ -30,7 +35,9 @@ final class TrackedOffsets {
 
     private boolean grown = true;
 
-    /** The number of read and written partitions at the last measurement, or 0 if there was none since the last tick. */
+    /**
+     * The number of read and written partitions at the last measurement, or 0 if there was none since the last tick.
+     */
     private int measured;
 
     private boolean readsCommitted;
@@ -96,7 +103,9 @@ final class TrackedOffsets {
         return partitions.isEmpty();
     }
 
-    /** Returns whether forgetting the group loses nothing, and repeats no question. */
+    /**
+     * Returns whether the group can be forgotten without losing offsets, and without causing a query to be repeated.
+     */
     boolean isUnused(long now) {
         return isEmpty() && !queries.isListed() && !queries.isWaiting(now);
     }
@@ -135,7 +144,7 @@ final class TrackedOffsets {
         grown |= changelogs.size() > before;
     }
 
-    /** Records the start or the end of a changelog, between which the group restores its store. */
+    /** Records the log start offset or the end offset of a changelog from which the group restores a state store. */
     void restores(String changelog, int partition, long offset, boolean isStart, long now) {
         TrackedReads reads = changelogs.add(changelog, partition);
         if (reads != null && (offset > 0 || !isStart)) {
@@ -144,7 +153,10 @@ final class TrackedOffsets {
         }
     }
 
-    /** Returns whether the brokers have accepted a commit of the group's reader through this proxy. Needs no lock. */
+    /**
+     * Returns whether a consumer of the group, as opposed to a tool, has committed successfully through this proxy.
+     * Needs no lock.
+     */
     boolean hasCommittedHere() {
         return hasCommittedHere;
     }
@@ -158,7 +170,7 @@ final class TrackedOffsets {
         hadMembers = true;
     }
 
-    /** Records that this proxy only knows the group from the brokers' list. */
+    /** Records that this proxy only knows the group from a ListGroups response. */
     void markOnlyListed() {
         isOnlyListed = true;
     }
@@ -211,7 +223,7 @@ final class TrackedOffsets {
         }
     }
 
-    /** Lets time pass. The members may use any proxy. */
+    /** Does the periodic upkeep, and records whether the group has members at any proxy. */
     void tick(boolean anyMembers, long now) {
         hasMembers = anyMembers;
         hadMembers |= anyMembers;

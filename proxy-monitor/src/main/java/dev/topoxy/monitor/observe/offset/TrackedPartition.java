@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The mutable offsets of one group in one partition at this proxy: its commit, its fetch position, and the start and
- * end of the log. Unknown offsets are negative. Guarded by the lock of its {@link TrackedOffsets}.
+ * end of the log. Unknown offsets are negative. Callers must synchronize on the {@link TrackedOffsets} that holds this
+ * object.
  */
 final class TrackedPartition {
     private static final int MAX_ID_CHARS = 320;
@@ -64,7 +65,7 @@ final class TrackedPartition {
         fetch.lookedUp();
     }
 
-    /** Records a request for records. Returns whether it is from another client than the last one. */
+    /** Records a Fetch request. Returns whether a different client sent the previous request. */
     boolean requested(long offset, String clientId, FetchSession session, long now) {
         long before = fetch.offset();
         boolean isOtherClient = fetch.requested(offset, clientId, session, now);
@@ -74,7 +75,10 @@ final class TrackedPartition {
         return isOtherClient;
     }
 
-    /** Records that the broker has served a fetch, from a log with this start. Returns whether it was a beginning. */
+    /**
+     * Records that the broker has served a fetch, and the log start offset in the response. Returns whether this was
+     * the consumer's first successful fetch after a start or a jump.
+     */
     boolean served(long logStart, long now) {
         startsAt(logStart);
         boolean isBeginning = fetch.isBeginning();
@@ -88,7 +92,10 @@ final class TrackedPartition {
         return isBeginning;
     }
 
-    /** Takes over what a consumer has fetched before its group was known, unless later fetches are. */
+    /**
+     * Takes over the data that was recorded before the consumer's group was known. The fetch position and the log's
+     * bounds are only taken over if no later fetch is known.
+     */
     void adopt(TrackedPartition early) {
         gap = early.gap == null ? gap : early.gap;
         reads.adopt(early.reads);
@@ -105,7 +112,7 @@ final class TrackedPartition {
         fetch.failed(outOfRange);
     }
 
-    /** Records that a session has stopped to report this partition. */
+    /** Records that this partition has been removed from a fetch session. */
     void leave(FetchSession session) {
         endKnownAt = endKnownAt();
         fetch.leave(session);
@@ -120,13 +127,13 @@ final class TrackedPartition {
     }
 
     /**
-     * Records the end of the log, unless a later one is known.
+     * Records the end offset of the log, unless a more recent observation is known.
      *
      * @param stable the last stable offset, or -1 if the group also reads open transactions
      */
     void endsAt(long offset, long stable, long time) {
         if (offset >= 0 && time >= endKnownAt) {
-            // A lower end belongs to a new topic of the same name.
+            // An end offset below the known log start offset means that the topic was recreated.
             start = offset < start ? -1 : start;
             boolean isOpen = stable >= 0 && stable < offset;
             openSince = !isOpen

@@ -9,11 +9,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Records where a group has begun to read or restore one partition in the last three minutes, and how far it has got.
- * {@link RecentReads} is its immutable snapshot. Recording progress allocates nothing. Not thread-safe.
+ * Records the offsets at which a group has begun to read or restore one partition in the last three minutes, and how
+ * far the group has got. {@link RecentReads} is the immutable snapshot of this class. Recording progress allocates
+ * nothing. Not thread-safe.
  */
 final class TrackedReads {
-    /** Long enough to reach all proxies, also one that is cut off or restarts. */
+    /**
+     * How long entries are kept. That is long enough to reach all proxies, even a proxy that is cut off or restarting.
+     */
     private static final long KEPT_MS = 180_000;
 
     private static final int MAX_BEGINNINGS = 4;
@@ -39,7 +42,7 @@ final class TrackedReads {
     }
 
     /**
-     * Records a beginning.
+     * Records that reading or restoring begins at an offset.
      *
      * @param rejected the offset that was out of range before, or -1
      */
@@ -48,7 +51,9 @@ final class TrackedReads {
         reach(-1, ClockReading.NEVER);
     }
 
-    /** The first beginnings of a series say the most, so the last one gives way. */
+    /**
+     * Adds a beginning. If the list is full, replaces its last entry, because the first entries are more informative.
+     */
     private void add(Start start) {
         List<Start> more = new ArrayList<>(starts.subList(0, Math.min(starts.size(), MAX_BEGINNINGS - 1)));
         more.add(start);
@@ -60,7 +65,7 @@ final class TrackedReads {
         early.starts.forEach(this::add);
     }
 
-    /** Forgets what is old. Returns whether any beginning was. */
+    /** Removes expired data. Returns whether a beginning was removed. */
     boolean tick(long now) {
         if (now - reachedAt > KEPT_MS) {
             reach(-1, ClockReading.NEVER);
@@ -68,7 +73,8 @@ final class TrackedReads {
         if (starts.isEmpty() || now - starts.get(0).at <= KEPT_MS) {
             return false;
         }
-        // A missing commit matters until the consumer begins. Its task may restore for hours before that.
+        // Remember that no committed offset was found until the consumer begins to read. Its task may restore for hours
+        // before that.
         noCommitAt = noCommitAt <= starts.get(0).at ? ClockReading.NEVER : noCommitAt;
         starts = List.copyOf(starts.subList(1, starts.size()));
         return true;

@@ -1,8 +1,8 @@
 /**
- * Tracks how far each group has read. Observers take commits and the ends of partitions from the relayed traffic, and
+ * Tracks how far each group has read. Commits and partition end offsets are taken from the relayed traffic.
  * {@link BrokerQueries} asks the brokers for the values that the traffic does not show. {@link OffsetTracker} keeps the
- * result. Its snapshots are {@link ObservedOffsets}, which can be merged with those of other proxies. Lag and problems are
- * derived in other packages.
+ * result, and returns snapshots as {@link ObservedOffsets}. The snapshots of several proxies can be merged. Lag and
+ * problems are derived in other packages.
  */
 @NullMarked
 package dev.topoxy.monitor.observe.offset;

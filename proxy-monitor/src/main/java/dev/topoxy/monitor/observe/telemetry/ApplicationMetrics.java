@@ -43,7 +43,7 @@ public record ApplicationMetrics(
         PRODUCED
     }
 
-    /** The states that matter to users. Kafka Streams has more. */
+    /** A simplified state of a stream thread or process. Kafka Streams has more states than matter to users. */
     public enum State {
         STARTING,
         REBALANCING,
@@ -59,7 +59,7 @@ public record ApplicationMetrics(
      * @param clientId client id, which for Streams ends with the name of the thread
      * @param reportedAt time of the last report
      * @param state state of the stream thread; empty for plain consumers
-     * @param busy part of the time that the thread spends on processing, from 0 to 1
+     * @param busy fraction of the time that the thread spends on processing, from 0 to 1
      * @param secondsSincePoll time since the thread last polled for records
      */
     public record StreamThread(
@@ -89,7 +89,7 @@ public record ApplicationMetrics(
     /**
      * The records that flowed between one topic and one node of all tasks, since this proxy first received metrics of
      * the group. Never decreases while the group reports metrics, even if members leave. If there are very many topics
-     * and nodes, some of them share a total with an empty topic and node.
+     * and nodes, the excess is added up in one total whose topic and node are empty.
      */
     public record Total(Direction direction, String topic, String node, long records, long bytes) {}
 
@@ -131,7 +131,8 @@ public record ApplicationMetrics(
      *
      * @param processId process id, as in heartbeats
      * @param failedThreads stream threads that ended with an error
-     * @param lastFailure time of the last report in which that number had grown, if this proxy has seen it grow
+     * @param lastFailure time of the last report in which {@code failedThreads} had grown, if this proxy has seen it
+     *     grow
      */
     public record StreamProcess(
             String processId,

@@ -122,8 +122,8 @@ final class ApplicationMetricsBuilder {
     }
 
     /**
-     * Returns whether a member runs a task. Standby tasks report dropped records and store sizes as well, but only active
-     * tasks report how many records are left to restore, even if there are none.
+     * Returns whether a member runs a task. Standby tasks report dropped records and store sizes as well, but only
+     * active tasks report how many records are left to restore, even if there are none.
      */
     private static boolean runs(MemberMetrics member, String task) {
         return member.series().containsKey(SeriesKey.ofTask(ClientMetric.RESTORE_REMAINING, task));

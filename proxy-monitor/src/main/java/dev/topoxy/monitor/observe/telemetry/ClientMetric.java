@@ -17,18 +17,18 @@ public enum ClientMetric {
     BYTES_CONSUMED("stream.topic.bytes.consumed.total"),
     RECORDS_PRODUCED("stream.topic.records.produced.total"),
     BYTES_PRODUCED("stream.topic.bytes.produced.total"),
-    /** As {@link #RECORDS_CONSUMED}, for consumers that do not belong to a Streams application. */
+    /** Like {@link #RECORDS_CONSUMED}, for consumers that do not belong to a Streams application. */
     RECORDS_FETCHED("consumer.fetch.manager.records.consumed.total"),
     BYTES_FETCHED("consumer.fetch.manager.bytes.consumed.total"),
     LAG("consumer.fetch.manager.records.lag"),
-    /** Clients report it even if the thread is blocked. */
+    /** Clients report this metric even if the polling thread is blocked. */
     SECONDS_SINCE_POLL("consumer.last.poll.seconds.ago"),
     LATENCY_AVERAGE("stream.processor.node.record.e2e.latency.avg"),
     LATENCY_MAX("stream.processor.node.record.e2e.latency.max"),
     /** Clients declare this metric as a total, but it is a gauge. */
     RESTORE_REMAINING("stream.task.restore.remaining.records.total"),
     RECORDS_DROPPED("stream.task.dropped.records.total"),
-    /** RocksDB estimates the number. Stores in memory count it, from Kafka Streams 4.3. */
+    /** RocksDB stores report an estimate. In-memory stores report an exact count, from Kafka Streams 4.3 on. */
     STORE_KEYS("stream.state.estimate.num.keys", "stream.state.num.keys"),
     THREAD_STATE("stream.thread.thread.state"),
     THREAD_BUSY("stream.thread.process.ratio"),
@@ -72,7 +72,7 @@ public enum ClientMetric {
         return this == BYTES_CONSUMED || this == BYTES_FETCHED || this == BYTES_PRODUCED;
     }
 
-    /** Returns the metric with this name, or null if it is another one. */
+    /** Returns the metric with this name, or null if this enum has no such metric. */
     public static @Nullable ClientMetric find(String fullName) {
         return BY_NAME.get(fullName);
     }

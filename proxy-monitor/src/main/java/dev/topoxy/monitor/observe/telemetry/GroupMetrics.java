@@ -13,9 +13,11 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The client metrics (KIP-714) of one group: the latest report of each member and process, the totals of all of them,
- * and an hour of history. A report expires if its client pushes no newer one. An expired report is only used to
- * continue the totals if that client reports again. Not thread-safe.
+ * The client metrics (KIP-714) of one group: the latest report of each member and process, the totals of all members,
+ * and an hour of history. A report holds the metrics from one push, which is one PushTelemetry request.
+ *
+ * <p>A report expires if its client sends no newer report in time. An expired report is no longer shown. It is kept for
+ * a while, so that the totals can be continued if the client reports again. Not thread-safe.
  */
 final class GroupMetrics {
 
@@ -27,7 +29,9 @@ final class GroupMetrics {
      */
     private static final Duration MAX_SILENCE = Duration.ofMinutes(10);
 
-    /** The longest time between two pushes that delays the expiry. It is the default of brokers. */
+    /**
+     * A longer push interval makes reports expire later, but only up to this interval, which is the brokers' default.
+     */
     private static final Duration MAX_PERIOD = Duration.ofMinutes(5);
 
     private final long minExpiryNanos;
@@ -38,7 +42,7 @@ final class GroupMetrics {
     private final HistoryBuffer history;
     private final long createdNanos;
 
-    /** Grows if the brokers ask for metrics at longer intervals than Topoxy would. */
+    /** The age at which a report expires. It grows if the brokers ask for metrics less often than Topoxy would. */
     private long expiryNanos;
 
     /** Time of the last value in the history. */
@@ -53,14 +57,14 @@ final class GroupMetrics {
     /** Last time at which reports of other proxies were dropped. */
     private long droppedSharedNanos;
 
-    /** Last time at which any report may have been dropped, including those to this proxy. */
+    /** Last time at which any report may have been dropped, including reports that clients sent to this proxy. */
     private long droppedAnyNanos;
 
     /**
      * Creates a group without members.
      *
      * @param expiry time after which a report is ignored
-     * @param share heap share for the reports
+     * @param share the memory budget for the reports
      */
     GroupMetrics(String groupId, Duration expiry, HeapShare share, ModelClock clock) {
         this.minExpiryNanos = expiry.toNanos();
@@ -78,8 +82,8 @@ final class GroupMetrics {
     }
 
     /**
-     * Replaces the latest report of a member. Ignores a push that a later one has overtaken, because its lower totals
-     * look like those of a restarted member.
+     * Replaces the latest report of a member. Ignores a push that is older than the latest report, because its lower
+     * totals would look as if the member had restarted.
      *
      * @return false if the report does not fit
      */
@@ -123,14 +127,17 @@ final class GroupMetrics {
     }
 
     /**
-     * Returns whether a client that was unknown has just started. An older one has reported its totals before: to
-     * another proxy, or before a restart of this one.
+     * Returns whether a client that was unknown has just started. A client that has run for longer has already reported
+     * its totals, either to another proxy or to this proxy before a restart.
      */
     private boolean isNew(PushedMetrics pushed) {
         return pushed.ageNanos() < expiryNanos;
     }
 
-    /** Returns whether the group has a member whose client id begins like that of the admin client. */
+    /**
+     * Returns whether an admin client belongs to the process of one of the group's stream threads, judging by client
+     * ids.
+     */
     private boolean hasThreadOf(String adminClientId) {
         return members.matching(report -> true).values().stream()
                 .flatMap(member -> ProcessMetrics.adminClientId(member.clientId()).stream())
@@ -138,9 +145,10 @@ final class GroupMetrics {
     }
 
     /**
-     * Replaces the reports that another proxy received. Ignores those that are older than a report to this proxy. Keeps
-     * processes and members that no longer report to the other proxy, because they may continue here. Members whose
-     * report has not expired have left.
+     * Replaces the reports that another proxy has received. Ignores a report if a newer one from the same client is
+     * known. A member that the other proxy no longer lists is removed if its last report has not expired, because that
+     * member has left the group. Processes and members with an expired report are kept, because they may continue to
+     * report to this proxy.
      *
      * @return false if some of the reports do not fit
      */
@@ -184,13 +192,13 @@ final class GroupMetrics {
         removeIf(report -> !report.isFrom(MetricsReport.HERE));
     }
 
-    /** Makes the group incomplete until all other proxies have had time to send their reports again. */
+    /** Marks the group's metrics as incomplete until all other proxies have had time to send their reports again. */
     void markSharedMissing() {
         advanceHistory(clock.nanoTime());
         droppedSharedNanos = clock.nanoTime();
     }
 
-    /** Makes a new group incomplete until all its clients have had time to report. */
+    /** Marks a new group's metrics as incomplete until all its clients have had time to report. */
     void markAnyMissing() {
         droppedAnyNanos = clock.nanoTime();
     }

@@ -15,7 +15,9 @@ import java.util.Optional;
  */
 final class GroupTotals {
 
-    /** Maximum number of flows with separate totals. Further ones share a total without topic and node. */
+    /**
+     * Maximum number of flows with separate totals. Further flows are added up in one total without a topic and a node.
+     */
     private static final int MAX_FLOWS = 500;
 
     private record Flow(Direction direction, String topic, String node) {}

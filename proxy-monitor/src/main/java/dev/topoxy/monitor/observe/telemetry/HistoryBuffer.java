@@ -18,8 +18,8 @@ import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
 /**
- * Records the throughput, lag and latency of one group for the last hour, with one value every ten seconds. It takes
- * its full memory from the start. Not thread-safe.
+ * Records the throughput, lag and latency of one group for the last hour, with one value every ten seconds. All memory
+ * is allocated when the buffer is created. Not thread-safe.
  */
 final class HistoryBuffer {
 
@@ -32,7 +32,8 @@ final class HistoryBuffer {
     private static final int MAX_TOPICS = 4;
 
     /**
-     * A topic replaces another one only if its lag is higher by this factor. Similar topics would alternate otherwise.
+     * The lag is recorded separately for a few topics. A topic only replaces one of them if its lag is higher by this
+     * factor. Otherwise, topics with similar lags would keep replacing each other.
      */
     private static final int REPLACE_FACTOR = 2;
 
@@ -94,7 +95,9 @@ final class HistoryBuffer {
         return values.reduce(Double::sum).orElse(Double.NaN);
     }
 
-    /** Starts a series for a topic, if there is a spare one or one of a topic with far less lag. */
+    /**
+     * Starts to record the lag of a topic. Uses a spare series, or replaces the series of a topic with far less lag.
+     */
     private void follow(String topic, double records) {
         float[] values = spareSeries.poll();
         if (values == null) {

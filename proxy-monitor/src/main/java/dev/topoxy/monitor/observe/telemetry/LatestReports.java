@@ -10,8 +10,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest metrics that each member, or each process, of one group has pushed. The heap size of each report is
- * measured separately, so the cost of a push does not depend on the size of its group.
+ * The latest client metrics (KIP-714) of each member, or of each process, of one group. A report holds the metrics from
+ * one PushTelemetry request. The heap size of each report is measured separately, so the cost of storing a report does
+ * not depend on the size of the group.
  */
 final class LatestReports<R extends MetricsReport> {
 
@@ -30,7 +31,9 @@ final class LatestReports<R extends MetricsReport> {
         return byId.size();
     }
 
-    /** Returns whether there is no later report, which a push may find after it has waited for a broker. */
+    /**
+     * Returns whether no later report is known. A report can be overtaken while it waits for a broker to authorize it.
+     */
     boolean isLatest(String id, long reportedNanos) {
         R known = byId.get(id);
         return known == null || reportedNanos - known.reportedNanos() >= 0;

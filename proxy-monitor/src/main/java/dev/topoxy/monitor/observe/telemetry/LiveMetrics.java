@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The latest metrics that the clients of one cluster have reported to this proxy, or to others that share them, by
- * consumer group. A group has no current metrics while some of them do not fit into the heap. Thread-safe.
+ * The latest metrics that the clients of one cluster have reported, by consumer group. This includes the metrics that
+ * other proxies have received and passed on. If some of a group's metrics do not fit into the heap, none of its current
+ * metrics are returned. Thread-safe.
  */
 public interface LiveMetrics {
 
@@ -18,7 +19,10 @@ public interface LiveMetrics {
         return List.of();
     }
 
-    /** Returns the groups for {@link #receivedHere} and {@link #totals}, which do not need what other proxies know. */
+    /**
+     * Returns the groups to export with {@link #receivedHere} and {@link #totals}. Unlike {@code groupIds}, this
+     * includes groups for which only the reports from other proxies are incomplete.
+     */
     default Collection<String> groupIdsForExport() {
         return groupIds();
     }

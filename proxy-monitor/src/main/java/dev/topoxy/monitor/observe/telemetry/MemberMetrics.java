@@ -9,12 +9,12 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metrics that one group member has last pushed (KIP-714), with the rates and the restore progress that follow from
- * its earlier pushes.
+ * The metrics in the last push (PushTelemetry request, KIP-714) of one group member. Also holds the rates and the
+ * restore progress, which are calculated by comparing that push with earlier pushes.
  *
  * @param restores progress of the tasks that restore their state, by task id
  * @param drops the tasks that have dropped records recently; only known to the proxy that received the reports
- * @param produced the records that sinks have written recently; likewise
+ * @param produced the records that sinks have written recently; only known to the proxy that received the reports
  */
 public record MemberMetrics(
         Uuid proxy,
@@ -50,10 +50,11 @@ public record MemberMetrics(
     public record Series(double value, float rate) {}
 
     /**
-     * The progress of a task that restores its state. Only proxies of earlier releases use more than {@code remaining}.
+     * The progress of a task that restores its state. This release only uses {@code remaining}; the other components
+     * are sent for proxies of earlier releases.
      *
      * @param highest highest number of remaining records during this restore
-     * @param movedNanos time at which the number last changed
+     * @param movedNanos time at which the number of remaining records last changed
      */
     public record Restore(long remaining, long highest, long movedNanos) {
 
@@ -101,8 +102,9 @@ public record MemberMetrics(
     }
 
     private static Map<String, Restore> restores(PushedMetrics pushed, @Nullable MemberMetrics previous, long now) {
-        // Kafka Streams 4.3.1 never counts some changelogs down to 0, but a thread only runs when all tasks are
-        // restored. While it then restores another task, the numbers of the others remain the same.
+        // Kafka Streams 4.3.1 never counts some changelogs down to 0. A thread is only RUNNING when all its tasks are
+        // restored, so ignore the counts in that state. If the thread later restores another task, the leftover counts
+        // do not change, so an unchanged count does not start a restore.
         boolean isRunning =
                 Double.valueOf(RUNNING).equals(pushed.values().get(SeriesKey.of(ClientMetric.THREAD_STATE)));
         Map<String, Restore> restores = new HashMap<>();
@@ -131,7 +133,10 @@ public record MemberMetrics(
         return known == null || Float.isNaN(known.rate) ? OptionalDouble.empty() : OptionalDouble.of(known.rate);
     }
 
-    /** Returns how much a total has grown since this report. One that is new or has decreased is of a new task. */
+    /**
+     * Returns how much a total has grown since this report. If the total is new or has decreased, its task has just
+     * started, so the whole total counts as growth.
+     */
     double increaseUntil(SeriesKey key, double total) {
         double before = value(key).orElse(0);
         return before > total ? total : total - before;

@@ -14,8 +14,9 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
 /**
- * Decodes the metrics that clients push, and passes them to the {@link MetricsTable}. Decoding runs on a separate
- * thread, because a push of a few kilobytes can take milliseconds. Thread-safe.
+ * Decodes the metrics in PushTelemetry requests (KIP-714), called pushes, and passes the metrics to the
+ * {@link MetricsTable}. Decoding runs on a separate thread, because a push of a few kilobytes can take milliseconds.
+ * Thread-safe.
  */
 final class MetricsCollector implements AutoCloseable {
 
@@ -40,7 +41,7 @@ final class MetricsCollector implements AutoCloseable {
     private final TaskQueue decoder;
     private final ModelClock clock;
 
-    /** Bytes that further pushes may use until they are decoded. */
+    /** The number of bytes that are still free for pushes that wait to be decoded. */
     private final Semaphore room;
 
     private volatile Function<String, Set<String>> topicsOfGroup = groupId -> Set.of();
@@ -48,7 +49,7 @@ final class MetricsCollector implements AutoCloseable {
     /**
      * Creates a collector.
      *
-     * @param maxBytes maximum size of all pushes that wait for a broker or for the decoder
+     * @param maxBytes maximum size of all pushes that wait for authorization by a broker, or for the decoder
      */
     MetricsCollector(
             String clusterName, MetricsTable table, int maxBytes, TelemetryListener listener, TaskRunner runner) {
@@ -61,9 +62,10 @@ final class MetricsCollector implements AutoCloseable {
     }
 
     /**
-     * Decodes a push later, if its sender may report. Drops it if too many are waiting.
+     * Queues a push for decoding once its sender is authorized. Drops the push if too many pushes are waiting.
      *
-     * @param allowed may complete late, because a broker handles the requests of a connection in order
+     * @param allowed whether the sender may report. The result may take long, because the check can need a request to a
+     *     broker, which handles the requests of a connection in order.
      * @return whether the push was accepted for decoding
      */
     CompletableFuture<Boolean> submit(Push push, CompletableFuture<Boolean> allowed) {
@@ -82,7 +84,7 @@ final class MetricsCollector implements AutoCloseable {
         });
     }
 
-    /** Returns the steady time, for {@link Push#receivedNanos}. */
+    /** Returns the time on the monotonic clock, for {@link Push#receivedNanos}. */
     long nanoTime() {
         return clock.nanoTime();
     }

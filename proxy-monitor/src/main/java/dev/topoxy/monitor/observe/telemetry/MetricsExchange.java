@@ -1,9 +1,10 @@
 package dev.topoxy.monitor.observe.telemetry;
 
 /**
- * The parts of the client metrics that proxies exchange with each other: the pushed metrics, and the clients that may
- * push them.
+ * The data about client metrics (KIP-714) that proxies exchange with each other: the metrics themselves, and the
+ * clients that are allowed to report metrics.
  *
- * @param clients clients that may report; they can send their heartbeats and metrics through different proxies
+ * @param clients the clients that may report. Proxies exchange them because a client can send its heartbeats through
+ *     one proxy and its metrics through another.
  */
 public record MetricsExchange(MetricsTable table, VerifiedClients clients) {}

@@ -3,8 +3,8 @@ package dev.topoxy.monitor.observe.telemetry;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The latest metrics that one group member or one Streams process has pushed (KIP-714), with the proxy that received
- * them and the time.
+ * The metrics in the last push (PushTelemetry request, KIP-714) of one group member or one Streams process. A report
+ * also says which proxy received the push, and when.
  */
 public sealed interface MetricsReport permits MemberMetrics, ProcessMetrics {
 

@@ -19,31 +19,41 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Holds the metrics that clients have pushed (KIP-714) for all groups of a cluster, within a heap share. Thread-safe.
+ * Holds the client metrics (KIP-714) of all groups of a cluster, within a fixed memory budget. Thread-safe.
  *
- * <p>A sum without some members would be wrong, so a group has all its metrics or none. When the share gets crowded,
- * whole groups are dropped in the order of their {@link Rank}. An established group is only dropped if it grows beyond
- * the share itself. A dropped group returns with the next push. It is not shown until all its members have had time to
- * report, so it stays hidden for as long as it does not fit.
+ * <p>A sum that lacks some members would be wrong, so the table shows either all metrics of a group or none. When the
+ * budget is nearly used up, whole groups are dropped in the order of their {@link Rank}. A group that has been
+ * reporting for a while is never dropped to make room for other groups. It is only dropped if its own growth exceeds
+ * the budget.
+ *
+ * <p>A dropped group is added again when one of its clients next sends metrics. The group is not shown until all its
+ * members have had time to report. So a group that keeps being dropped stays hidden.
  */
 public final class MetricsTable implements LiveMetrics {
 
     /** The number of intervals after which a report expires. */
     private static final int INTERVALS_TO_EXPIRY = 3;
 
-    /** The rest of the share is for the growth of established groups. */
+    /**
+     * Groups are dropped when this percentage of the budget is used. The rest is for the growth of established groups.
+     */
     private static final int CROWDED_PERCENT = 88;
 
-    /** What gives way when the share is crowded, in this order. Within a rank, the newest group is first. */
+    /** The order in which groups are dropped when memory is short. Within a rank, the newest group is dropped first. */
     private enum Rank {
-        /** Has only its history. */
+        /** The group has no recent reports, only its history. */
         IDLE,
-        /** Has only reports of other proxies. */
+        /** The group's clients only report to other proxies. */
         ELSEWHERE,
-        /** Has reports of this proxy and of others. Loses only the latter. */
+        /**
+         * The group's clients report to this proxy and to other proxies. Only the reports from other proxies are
+         * dropped.
+         */
         SHARED,
         NEW,
-        /** Never gives way to others. */
+        /**
+         * The group has been reporting to this proxy for a while. It is never dropped to make room for other groups.
+         */
         ESTABLISHED
     }
 
@@ -103,7 +113,9 @@ public final class MetricsTable implements LiveMetrics {
         makeRoom(group);
     }
 
-    /** Hides a group for a while, because a message with its reports to another proxy was too large for the heap. */
+    /**
+     * Hides a group for a while, because another proxy's message with the group's reports was too large for the heap.
+     */
     public synchronized void markSharedMissing(String groupId, long messageBytes) {
         share.reject(messageBytes);
         droppedNanos = clock.nanoTime();
@@ -174,8 +186,8 @@ public final class MetricsTable implements LiveMetrics {
     }
 
     /**
-     * Returns the groups whose clients have reported to this proxy recently. All of them may have left since, which
-     * other proxies must learn as well.
+     * Returns the groups whose clients have reported to this proxy recently. That includes groups whose clients have
+     * all left since, because other proxies must learn that they have left.
      */
     public synchronized Collection<String> groupIdsUsedHere() {
         return ids(GroupMetrics::isUsedHere);

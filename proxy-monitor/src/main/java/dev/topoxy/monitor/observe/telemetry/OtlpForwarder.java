@@ -26,14 +26,15 @@ import org.apache.kafka.shaded.io.opentelemetry.proto.collector.metrics.v1.Expor
 import org.slf4j.Logger;
 
 /**
- * Forwards the metrics of clients to an OpenTelemetry collector, on a separate thread. Several pushes form one request.
- * The queue has a limited size. If it is full because the collector is slow or unavailable, new metrics are dropped.
+ * Forwards the metrics of clients to an OpenTelemetry collector, on a separate thread. The metrics of several pushes
+ * (PushTelemetry requests) are combined into one HTTP request. Pushes wait in a queue of limited size. If the queue is
+ * full because the collector is slow or unavailable, new pushes are dropped.
  */
 final class OtlpForwarder implements AutoCloseable {
 
     private static final Logger log = FeatureLoggers.of(OtlpForwarder.class);
 
-    /** The size of the pushes and their compressed copies from which no further push is added to a request. */
+    /** A request is full when its pushes and their recompressed copies together have reached this size. */
     private static final int FULL_REQUEST_BYTES = 256 * 1024;
 
     private static final int GZIP_BUFFER_BYTES = 4096;
@@ -59,7 +60,7 @@ final class OtlpForwarder implements AutoCloseable {
     /**
      * Starts forwarding.
      *
-     * @param share the heap for telemetry, of which the queue may use an eighth
+     * @param share the memory budget for client metrics, of which the queue may use an eighth
      */
     OtlpForwarder(
             String clusterName, HttpEndpoint collector, Backoff backoff, HeapShare share, TelemetryListener listener) {
@@ -92,7 +93,10 @@ final class OtlpForwarder implements AutoCloseable {
         }
     }
 
-    /** Sends as many pushes as fit into one request. If the collector cannot decode it, sends them one by one. */
+    /**
+     * Sends as many pushes as fit into one request. If the collector cannot decode the request, sends the pushes one by
+     * one.
+     */
     private void send(Waiting first) throws InterruptedException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         List<Waiting> pushes = new ArrayList<>();
@@ -135,7 +139,7 @@ final class OtlpForwarder implements AutoCloseable {
 
     /**
      * Sends a request, and retries it while the collector is overloaded or unavailable. Returns false if the collector
-     * cannot decode it, and it contains more than one push.
+     * cannot decode a request with several pushes. The caller then sends these pushes separately.
      */
     private boolean deliver(byte[] body, int pushes) throws InterruptedException {
         HttpReply response;
@@ -169,7 +173,9 @@ final class OtlpForwarder implements AutoCloseable {
         return true;
     }
 
-    /** A collector that accepts a request may reject some or all of its points. They must not be sent again. */
+    /**
+     * Logs the data points that a collector has rejected in an accepted request. These points must not be sent again.
+     */
     private void warnAboutRejectedPoints(HttpReply response) {
         ExportMetricsPartialSuccess result;
         try {

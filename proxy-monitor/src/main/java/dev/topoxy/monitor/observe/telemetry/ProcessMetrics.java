@@ -7,12 +7,12 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one Kafka Streams process and its numbers of live and failed threads, from the metrics that its admin
- * client has last pushed (KIP-714).
+ * The state of one Kafka Streams process, and its numbers of live and failed threads. These values come from the latest
+ * client metrics (KIP-714) of the process's admin client.
  *
  * @param failedThreads threads that have failed while a proxy knew the process
- * @param failedBefore difference between this number and that of the client, which counts since its start; negative if
- *     the process has restarted with the same id
+ * @param failedBefore the client's own count of failed threads minus {@code failedThreads}. The client counts from its
+ *     start, so this is negative if the process has restarted with the same id.
  * @param failedNanos time of the last report in which the number of failed threads had grown
  */
 public record ProcessMetrics(
@@ -26,7 +26,7 @@ public record ProcessMetrics(
         implements MetricsReport {
 
     /**
-     * Returns the state of a process after a report, or empty if the report does not contain it.
+     * Returns the state of a process after a report, or empty if the report does not contain the process state.
      *
      * @param known state before the report, or null if the process was unknown
      * @param isNew whether an unknown process has just started
@@ -50,7 +50,7 @@ public record ProcessMetrics(
                 .after(known));
     }
 
-    /** Returns this report with the time of the last failure, which the previous report of the process shows. */
+    /** Returns this report with the time of the last thread failure, which is derived from the previous report. */
     ProcessMetrics after(@Nullable ProcessMetrics previous) {
         if (previous == null) {
             return this;

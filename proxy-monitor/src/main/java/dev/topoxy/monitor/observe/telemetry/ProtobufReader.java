@@ -7,12 +7,13 @@ import java.io.StreamCorruptedException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Reads the fields of protobuf messages from a stream. Uses the same small buffer for messages of any size. The
- * generated classes would create objects for all fields: one megabyte of empty data points becomes 32 MB of heap.
+ * Reads the fields of protobuf messages from a stream, with one small buffer for messages of any size. Protobuf's
+ * generated classes are not used, because they create objects for all fields. With them, one megabyte of empty data
+ * points would take 32 MB of heap.
  */
 final class ProtobufReader {
 
-    /** Receives the fields of a message in their order. Skips a field by not reading its value. */
+    /** Receives the fields of a message in their order. A field whose value the handler does not read is skipped. */
     @FunctionalInterface
     interface FieldHandler {
         void field(int number) throws IOException;
@@ -60,7 +61,7 @@ final class ProtobufReader {
         }
     }
 
-    /** Ends all messages at the current position. */
+    /** Stops reading. The rest of the current message and of all enclosing messages is ignored. */
     void stop() {
         stopped = true;
     }

@@ -14,7 +14,8 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
  * Observes the PushTelemetry requests (KIP-714) of a Java client, and passes their metrics to the
- * {@link ReportReceiver}. It does so whether this proxy answers the request, or a broker that collects metrics itself.
+ * {@link ReportReceiver}. The request may have been answered by this proxy, or by a broker that collects metrics
+ * itself. The metrics are passed on in both cases.
  */
 record PushObserver(ClientConnection connection, ReportReceiver receiver)
         implements MessageObserver<PushTelemetryRequestData, PushTelemetryResponseData> {
@@ -35,12 +36,14 @@ record PushObserver(ClientConnection connection, ReportReceiver receiver)
         if (connection.knownBrokerApis().filter(TelemetryFilter::hasReceiver).isEmpty()) {
             receiver.receive(request, client, group -> GroupQueries.hasReadAccess(connection, group));
         } else if (response.errorCode() == Errors.NONE.code()) {
-            // The accepted heartbeats of the same user have proven READ.
+            // The broker has accepted this user's heartbeats, which proves that the user has READ on the group.
             receiver.receive(request, client, group -> CompletableFuture.completedFuture(isUserKnown(client)));
         }
     }
 
-    /** Returns false after a login that does not reveal the user, because all such clients look the same. */
+    /**
+     * Returns false if the client has logged in but the proxy cannot see its user name. All such clients look the same.
+     */
     private static boolean isUserKnown(AuthorizableRequestContext client) {
         SecurityProtocol protocol = client.securityProtocol();
         boolean hasLoggedIn = protocol == SecurityProtocol.SASL_PLAINTEXT || protocol == SecurityProtocol.SASL_SSL;

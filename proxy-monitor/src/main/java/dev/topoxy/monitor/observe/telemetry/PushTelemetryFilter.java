@@ -13,10 +13,12 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Answers PushTelemetry requests (KIP-714) in place of a broker that does not collect client metrics.
- * {@link PushObserver} reads the metrics. The filter responds immediately, because a client that loses its connection
- * before the response sends no metrics for five minutes. It reports no error for unusable metrics, because most errors
- * stop a client from sending metrics until it restarts.
+ * Answers PushTelemetry requests (KIP-714) in place of a broker that does not collect client metrics. This filter only
+ * responds; {@link PushObserver} reads the metrics.
+ *
+ * <p>The filter responds immediately, because a client that loses its connection before the response sends no metrics
+ * for five minutes. The filter returns no error for unusable metrics, because most errors stop a client from sending
+ * metrics until the client restarts.
  */
 final class PushTelemetryFilter extends TelemetryFilter<PushTelemetryRequestData, PushTelemetryResponseData> {
 
@@ -63,8 +65,9 @@ final class PushTelemetryFilter extends TelemetryFilter<PushTelemetryRequestData
     }
 
     /**
-     * Returns the response to a client with this subscription. If it is outdated, the client requests the current one
-     * at once, and continues. It logs that, so this must not happen after each push.
+     * Returns the response for a client that uses the given subscription id. If the id is outdated, the response has an
+     * error, which makes the client request the current subscription at once. The client logs that error, so it must
+     * not occur after every request.
      */
     private PushTelemetryResponseData response(int subscriptionId) {
         boolean isCurrent = subscriptionId == subscription.get().id();

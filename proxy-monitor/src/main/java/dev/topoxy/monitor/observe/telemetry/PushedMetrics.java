@@ -10,15 +10,16 @@ import java.util.function.ToDoubleFunction;
 /**
  * The decoded metrics of one PushTelemetry request (KIP-714).
  *
- * @param processId process id of a Streams application; empty if the client is not its admin client
- * @param values values that were reported, without those that are not a number
+ * @param processId process id of a Streams application; empty unless the sender is the application's admin client
+ * @param values the reported values, except those that are NaN or infinite
  * @param ageNanos time since the client started to count the records of its first topic, or its failed threads;
  *     {@link Long#MAX_VALUE} if unknown
- * @param hasIncreases whether the client counts from its previous push, as brokers ask it to
+ * @param hasIncreases whether counters hold the increase since the previous request (delta temporality). Brokers that
+ *     collect metrics ask clients for this form.
  */
 record PushedMetrics(String processId, Map<SeriesKey, Double> values, long ageNanos, boolean hasIncreases) {
 
-    /** Returns the time that the increases cover, or 0 if the push has none or does not say. */
+    /** Returns the time that the increases cover, or 0 if the values are not increases or the time is unknown. */
     long periodNanos() {
         return hasIncreases && ageNanos != Long.MAX_VALUE ? ageNanos : 0;
     }
@@ -38,15 +39,15 @@ record PushedMetrics(String processId, Map<SeriesKey, Double> values, long ageNa
             if (metric.isTotal() || metric == ClientMetric.FAILED_THREADS) {
                 return before.applyAsDouble(series) + Math.max(0, value);
             }
-            // The changes of a gauge do not tell its value.
+            // Clients send this gauge as a counter, and its increase does not reveal its value.
             return metric == ClientMetric.RESTORE_REMAINING ? 0 : value;
         });
         return new PushedMetrics(processId, totals, ageNanos, true);
     }
 
     /**
-     * Returns these metrics with the true names of topics. Consumers before 4.0 only report names in which dots are
-     * underscores. Two topics whose names differ only in this cannot exist.
+     * Returns these metrics with the real names of topics. Consumers before 4.0 replace the dots in topic names with
+     * underscores. The real name is unambiguous, because Kafka forbids two topics whose names differ only in this way.
      *
      * @param topics returns the topics that the sender's group uses
      */

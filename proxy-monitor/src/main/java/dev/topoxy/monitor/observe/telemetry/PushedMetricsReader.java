@@ -9,14 +9,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the {@code MetricsData} message of OpenTelemetry that clients push. Keeps only the values of
- * {@link ClientMetric}, so the memory does not depend on the size of the message.
+ * Decodes the OpenTelemetry {@code MetricsData} message in a client's PushTelemetry request (KIP-714). Keeps only the
+ * metrics that are listed in {@link ClientMetric}, so the memory use does not depend on the size of the message.
  */
 final class PushedMetricsReader {
 
     /**
-     * Maximum number of bytes before the name of the sender. Members are named at the beginning. Only one metric of an
-     * admin client names its application. If all metrics are requested, the others include 1.5 KB for each broker.
+     * The maximum number of bytes that are read to find the sender. A group member names itself at the beginning. An
+     * admin client names its application in only one metric. If all metrics are requested, that metric may follow
+     * 1.5 KB of other metrics for each broker.
      */
     private static final int MAX_BYTES_TO_SENDER = 128 * 1024;
 
@@ -63,7 +64,7 @@ final class PushedMetricsReader {
         this.stopAtSender = stopAtSender;
     }
 
-    /** Returns who sent a push. Reads only the beginning, which takes a few microseconds for members. */
+    /** Returns who sent the metrics. Reads only the beginning, which takes a few microseconds for members. */
     static PushedMetrics.Sender readSender(TelemetryPayload payload) throws IOException {
         try (InputStream stream = payload.open()) {
             ProtobufReader in = new ProtobufReader(stream, MAX_BYTES_TO_SENDER, ProtobufReader.MAX_TEXT_BYTES);
@@ -172,7 +173,10 @@ final class PushedMetricsReader {
         }
     }
 
-    /** Reads the value of an attribute. Only the first sender counts, because only that one is checked. */
+    /**
+     * Reads the value of an attribute. If a message names several senders, the first sender counts, because only the
+     * first sender is authorized.
+     */
     private void attributeValue(int field) throws IOException {
         if (field != 1) {
             return;
@@ -192,7 +196,7 @@ final class PushedMetricsReader {
             case "task_id" -> task = in.readText();
             case "processor_node_id" -> name = in.readText();
             default -> {
-                // The kind of the store comes first, as in rocksdb_window_state_id.
+                // The attribute's name starts with the type of the state store, as in rocksdb_window_state_id.
                 if (attribute.endsWith("_state_id")) {
                     name = in.readText();
                 }
@@ -237,9 +241,10 @@ final class PushedMetricsReader {
     }
 
     /**
-     * Removes duplicates. Consumer metrics have underscores for the dots in topic names. Newer clients also send them
-     * with the real name. Two topics whose names differ only in this cannot exist. The consumer's records are also
-     * duplicates if the consumer belongs to a Streams application, which counts them for each node.
+     * Removes two kinds of duplicates. First, consumers report topic names with underscores instead of dots, and newer
+     * consumers also report the same values under the real name. Kafka forbids two topics whose names differ only in
+     * this way. Second, a consumer's counts of records and bytes are redundant in a Streams application, which reports
+     * these counts for each node.
      */
     private PushedMetrics withoutDuplicates() {
         List<String> dotted = values.keySet().stream()

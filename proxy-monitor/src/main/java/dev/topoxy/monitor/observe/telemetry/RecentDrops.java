@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The records that a task has dropped during the last minute. Clients only report a total, so the records count as spread
- * evenly over the time between two reports.
+ * The records that a task has dropped during the last minute. Clients only report a running total, so the drops are
+ * assumed to be spread evenly over the time between two reports.
  *
  * @param periods the periods with dropped records, oldest first
  */

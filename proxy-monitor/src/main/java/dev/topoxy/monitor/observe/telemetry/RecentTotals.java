@@ -4,16 +4,16 @@ import java.time.Duration;
 import java.util.Arrays;
 
 /**
- * The values of a cumulative client metric during the last minute, from which its average rate is calculated. The rate
- * between two pushes would jump, because a Streams application with caches writes most records when it commits.
- * Immutable.
+ * The values of a cumulative client metric during the last minute, from which the metric's average rate is calculated.
+ * A rate between just two consecutive reports would fluctuate, because a Streams application with caches writes most
+ * records when it commits. Immutable.
  */
 final class RecentTotals {
 
-    /** A little less than two default commit intervals, so that the report of a minute ago is the first one. */
+    /** A little less than two default commit intervals, so that the window starts with the report from a minute ago. */
     private static final long WINDOW_NANOS = Duration.ofSeconds(58).toNanos();
 
-    /** Frequent reports must not need more memory. */
+    /** The minimum time between two stored values, so that frequent reports do not need more memory. */
     private static final long RESOLUTION_NANOS = Duration.ofMillis(4_500).toNanos();
 
     /** Pairs of a time and a total, oldest first. */

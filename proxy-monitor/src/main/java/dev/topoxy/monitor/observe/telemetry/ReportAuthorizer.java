@@ -12,24 +12,30 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * Decides whether a client may push metrics (KIP-714) in the name of a group. The client must have READ on the group,
- * and be one of the {@link VerifiedClients} when it first reports.
+ * Decides whether a client may send metrics (KIP-714) in the name of a group. The client must have READ on the group.
+ * When it first reports, the client must also be one of the {@link VerifiedClients}, whose heartbeats the group
+ * coordinator has recently accepted.
  *
- * <p>From then on, it is recognized by its instance id, which is random and which Kafka does not reveal to other
- * clients. So a thread that is blocked and a process whose threads have died can continue to report without heartbeats,
- * and no other client can report for the same member.
+ * <p>After its first report, the client is recognized by its client instance id. That id is random, and Kafka does not
+ * reveal it to other clients. So no other client can report for the same member. The client can also keep reporting
+ * without heartbeats, for example if its thread is blocked, or if all threads of its process have died.
  *
- * <p>This check cannot be stricter than the broker's group coordinator, which accepts any classic heartbeat while it is
- * loading. If the brokers collect metrics themselves, the heartbeats of the same user prove READ. With Amazon's IAM,
- * the user is an access key, so a member that joins while its key is renewed cannot report until all its connections
- * use the new one.
+ * <p>This check has two limits. First, it cannot be stricter than the group coordinator, which accepts any classic
+ * heartbeat while it is loading. Second, if the brokers collect metrics themselves, READ is not checked separately, but
+ * inferred from the accepted heartbeats of the same user. With Amazon's IAM, the user is an access key. So a member
+ * that joins while its key is being renewed cannot report until all its connections use the new key.
  */
 final class ReportAuthorizer {
 
-    /** The time after which permissions are checked again, and after which a silent client loses its member. */
+    /**
+     * The time after which permissions are checked again. If a client sends no metrics for this long, another client
+     * may report for its member id.
+     */
     private static final Duration EXPIRY = Duration.ofMinutes(10);
 
-    /** The user cannot be the key for permissions, because some logins do not reveal its name. */
+    /**
+     * The key for cached permissions. It has no user name, because some logins do not reveal that name to the proxy.
+     */
     private record Reporter(String groupId, Uuid instanceId) {}
 
     /** Finds out whether the client has READ on a group. */
@@ -42,7 +48,10 @@ final class ReportAuthorizer {
     private final BoundedMap<Reporter, Boolean> permissions;
     private final BoundedMap<Sender, Uuid> instanceIds;
 
-    /** A restarted process has the same client id but a new instance id, so processes are not bound like members. */
+    /**
+     * The group of each admin client, by client instance id. Unlike a member, a process is not tied to one instance id,
+     * because a restarted process has the same client id but a new instance id.
+     */
     private final BoundedMap<Uuid, Sender> processes;
 
     ReportAuthorizer(
@@ -57,7 +66,10 @@ final class ReportAuthorizer {
         this.processes = new BoundedMap<>(share, EXPIRY, nanoTime);
     }
 
-    /** Returns the sender of a push. The admin clients of Kafka Streams 4.0 and 4.1 do not name their application. */
+    /**
+     * Returns the sender that the metrics name. If they name none, looks up the application of the client, because the
+     * admin clients of Kafka Streams 4.0 and 4.1 do not name their application.
+     */
     Sender identify(Sender named, Uuid instanceId, AuthorizableRequestContext client) {
         if (!named.equals(Sender.OTHER)) {
             return named;
@@ -99,7 +111,9 @@ final class ReportAuthorizer {
         });
     }
 
-    /** Remembers the client for its later reports. Returns false if another client has just taken the member. */
+    /**
+     * Remembers the client for its later reports. Returns false if another client has just claimed the same member id.
+     */
     private boolean tryBind(Sender sender, Reporter reporter) {
         if (!sender.isMember()) {
             processes.put(reporter.instanceId(), sender);

@@ -12,9 +12,10 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * Handles the metrics in a PushTelemetry request. It finds the group and member that sent them, has the sender
- * authorized, and passes the metrics to the {@link MetricsCollector} for decoding and to the {@link OtlpForwarder}.
- * Metrics of clients without a group are only forwarded.
+ * Handles the metrics in a PushTelemetry request. This class finds the group and member that sent the metrics, and
+ * checks that the sender is authorized. It then passes the metrics to the {@link MetricsCollector} for decoding, and to
+ * the {@link OtlpForwarder}, which sends them to an OpenTelemetry collector. The metrics of a client without a group
+ * are only forwarded.
  */
 record ReportReceiver(
         String clusterName,
@@ -25,7 +26,7 @@ record ReportReceiver(
 
     private static final int MAX_CLIENT_ID_LENGTH = 500;
 
-    /** Takes a push, or counts it as dropped. Never throws. */
+    /** Handles the metrics of one request, or counts them as dropped. Never throws. */
     void receive(PushTelemetryRequestData request, AuthorizableRequestContext client, ReadCheck mayRead) {
         if (request.compressionType() != TelemetryPayload.UNCOMPRESSED
                 && request.compressionType() != TelemetryPayload.GZIP) {

@@ -13,9 +13,9 @@ import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.KeyValue;
 import org.apache.kafka.shaded.io.opentelemetry.proto.resource.v1.Resource;
 
 /**
- * Overwrites the OpenTelemetry resource attributes that identify a client, such as its group, before its metrics are
- * forwarded to a collector. So the client cannot choose their values. Everything else is copied without decoding it, so
- * the memory does not depend on the size of the metrics.
+ * Overwrites the OpenTelemetry resource attributes that identify a client, such as its group, before the client's
+ * metrics are forwarded to a collector. This keeps a client from forging these attributes. Everything else is copied
+ * without being decoded, so the memory use does not depend on the size of the metrics.
  */
 final class ResourceAttributes {
 
@@ -104,8 +104,9 @@ final class ResourceAttributes {
     }
 
     /**
-     * Copies a field that follows the resource. Rejects a second resource, which a collector would merge with the
-     * first, and padded numbers, whose copy would be shorter than the length that has been written.
+     * Copies a field that follows the resource. Rejects a second resource, because a collector would merge it with the
+     * first. Also rejects a tag or length that is encoded with more bytes than necessary. Its copy would be shorter, so
+     * the message length that has already been written would be wrong.
      */
     private static void copyField(CodedInputStream in, CodedOutputStream out) throws IOException {
         int start = in.getTotalBytesRead();

@@ -1,8 +1,8 @@
 package dev.topoxy.monitor.observe.telemetry;
 
 /**
- * Identifies one time series in the metrics that a client pushes: the metric and its labels. Labels that do not apply
- * are empty, or -1 for the partition.
+ * Identifies one time series in the metrics that a client sends (KIP-714): the metric and its labels. Labels that do
+ * not apply are empty, or -1 for the partition.
  *
  * @param name name of the node or the state store
  */

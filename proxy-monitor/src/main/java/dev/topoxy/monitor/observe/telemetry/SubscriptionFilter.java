@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /**
  * Answers GetTelemetrySubscriptions (KIP-714) with the metrics that Topoxy wants the client to push. If the broker
  * collects metrics itself, the broker's subscription applies instead. The filter then only moves gzip to the front of
- * the accepted compression types for Java clients, because Topoxy decodes no other.
+ * the accepted compression types for Java clients, because gzip is the only compression that Topoxy can decode.
  */
 final class SubscriptionFilter
         extends TelemetryFilter<GetTelemetrySubscriptionsRequestData, GetTelemetrySubscriptionsResponseData> {

@@ -9,10 +9,12 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * The base of the filters for the two APIs of client metrics (KIP-714). It advertises the API to clients if the broker
- * does not. Brokers advertise these APIs only if they have a plugin that receives the metrics.
+ * The base class of the filters that handle the two APIs of client metrics (KIP-714): GetTelemetrySubscriptions and
+ * PushTelemetry. Brokers only advertise these APIs if they have a plugin that receives the metrics. If the broker does
+ * not advertise an API, its filter advertises the API to clients instead.
  *
- * <p>Only Java clients are offered the APIs. librdkafka aborts the process if it has none of the requested metrics.
+ * <p>The filters only advertise the APIs to Java clients, because librdkafka aborts its process if it has none of the
+ * requested metrics.
  */
 abstract class TelemetryFilter<Q extends ApiMessage, R extends ApiMessage> implements Filter<Q, R> {
 

@@ -17,12 +17,13 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 
 /**
- * Sets up the collection of client metrics (KIP-714) for one cluster. It creates the filters and observers of each
- * connection, and owns the collected metrics and their forwarding to an OpenTelemetry collector.
+ * Sets up the collection of client metrics (KIP-714) for one cluster. For each connection, this class creates the
+ * filters that answer telemetry requests, and the observers that read metrics and heartbeats from the traffic. It also
+ * owns the collected metrics, and their forwarding to an OpenTelemetry collector.
  */
 public final class TelemetryFilters implements AutoCloseable {
 
-    /** Maximum size of the pushes that wait to be decoded. It is lower with a small heap. */
+    /** Maximum size of the PushTelemetry requests that wait to be decoded. The limit is lower with a small heap. */
     private static final int MAX_WAITING_BYTES = 4 * 1024 * 1024;
 
     private final String clusterName;
@@ -42,8 +43,8 @@ public final class TelemetryFilters implements AutoCloseable {
     /**
      * Creates the filters of a cluster that has no metrics yet.
      *
-     * @param metricsShare heap share for the metrics
-     * @param groupsShare heap share for the clients that may report
+     * @param metricsShare the memory budget for the metrics
+     * @param groupsShare the memory budget for remembering which clients may report
      */
     public TelemetryFilters(
             String clusterName,
@@ -70,7 +71,10 @@ public final class TelemetryFilters implements AutoCloseable {
         collector.nameTopicsWith(topicsOfGroup);
     }
 
-    /** Applies changed settings with the same interval. The metrics are kept. Must be called by one thread at a time. */
+    /**
+     * Applies new settings, whose interval must be unchanged. The metrics are kept. Must be called by one thread at a
+     * time.
+     */
     public void configure(TelemetrySettings changed) {
         subscription = new TelemetrySubscription(changed);
         forwardTo(changed.otlp());
@@ -89,8 +93,8 @@ public final class TelemetryFilters implements AutoCloseable {
     /**
      * Returns the feature that collects the metrics, and observes heartbeats to learn who may report them.
      *
-     * @param mayHaveMember gets a group id and a member id; returns false if all members of the group
-     *     are known, and this one is not among them
+     * @param mayHaveMember gets a group id and a member id; returns false if all members of the group are known, and
+     *     the given member is not among them
      */
     public Feature feature(BiPredicate<String, String> mayHaveMember) {
         ReportAuthorizer authorizer = new ReportAuthorizer(clients, mayHaveMember, groupsShare, clock::nanoTime);
@@ -117,7 +121,7 @@ public final class TelemetryFilters implements AutoCloseable {
         return table;
     }
 
-    /** Returns what this proxy shares with others. */
+    /** Returns the metrics and verified clients that this proxy exchanges with other proxies. */
     public MetricsExchange exchange() {
         return new MetricsExchange(table, clients);
     }

@@ -1,7 +1,8 @@
 package dev.topoxy.monitor.observe.telemetry;
 
 /**
- * Receives events about the metrics that clients push, to count them. Called on any thread; must not block or throw.
+ * Receives events about client metrics (KIP-714), in order to count them. A push is one PushTelemetry request. The
+ * methods are called on any thread, and must not block or throw.
  */
 public interface TelemetryListener {
 

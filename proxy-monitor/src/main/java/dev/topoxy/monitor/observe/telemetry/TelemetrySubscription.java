@@ -8,8 +8,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsResponseData;
 
 /**
- * The KIP-714 subscription that Topoxy gives to all clients of a cluster: which metrics to push, and how often. Its id
- * depends only on the settings, so a client can push through any proxy with the same settings.
+ * The KIP-714 subscription that Topoxy gives to all clients of a cluster: which metrics to push, and how often. The
+ * subscription id depends only on the settings, so a client can send its metrics through any proxy with the same
+ * settings.
  */
 final class TelemetrySubscription {
 

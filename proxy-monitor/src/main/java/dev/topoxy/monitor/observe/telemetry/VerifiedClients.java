@@ -23,15 +23,19 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
  * The clients whose heartbeats a broker's group coordinator has recently accepted, through this proxy or another one.
- * This is how Topoxy checks that pushed metrics come from the member that they name. Clients push their metrics to any
- * broker, and only the group coordinator knows the members, so the broker that gets a push cannot check that.
+ * Topoxy uses this set to check that client metrics (KIP-714) really come from the member that they name. The broker
+ * that receives the metrics cannot do this check, because clients send metrics to any broker, and only the group
+ * coordinator knows the members.
  *
- * <p>Each client is stored as a fingerprint of its group, member id, user and client id. Its address is left out,
- * because a load balancer may use a different one for each connection. Thread-safe.
+ * <p>Each client is stored as a fingerprint of its group, member id, user and client id. The client's address is left
+ * out, because a load balancer may use a different address for each connection. Thread-safe.
  */
 public final class VerifiedClients {
 
-    /** Heartbeats are sampled, shared and needed only once per interval. */
+    /**
+     * An entry is kept for this many reporting intervals beyond a session timeout. Sampling a heartbeat, sending the
+     * entry to other proxies, and the client's next report each happen only once per interval.
+     */
     private static final int INTERVALS_TO_EXPIRY = 3;
 
     private final Duration interval;
@@ -39,7 +43,7 @@ public final class VerifiedClients {
     private final BoundedMap<Long, Boolean> here;
     private final BoundedMap<Long, Boolean> elsewhere;
 
-    /** The group of each admin client of a stream thread, or an empty string if it may belong to several. */
+    /** The group of each Streams admin client, by fingerprint. An empty string if the client matches several groups. */
     private final BoundedMap<Long, String> adminGroups;
 
     VerifiedClients(Duration interval, HeapShare share, LongSupplier nanoTime) {
@@ -66,7 +70,9 @@ public final class VerifiedClients {
         return observers;
     }
 
-    /** Adds a member that was accepted. For a stream thread, also adds the admin client that reports for its process. */
+    /**
+     * Adds a member that was accepted. For a stream thread, also adds the admin client that reports for its process.
+     */
     void record(MemberEvent event) {
         if (event instanceof MemberEvent.Accepted && !event.origin().memberId().isEmpty()) {
             String groupId = event.origin().groupId();

@@ -1,17 +1,18 @@
 /**
- * Client metrics (KIP-714) for clusters whose brokers do not collect them. {@code TelemetryFilters} wires the parts. A
- * push passes {@code PushTelemetryFilter}, {@code ReportAuthorizer} and {@code MetricsCollector}, and ends in the
- * {@code MetricsTable}, which others read as {@code LiveMetrics}.
+ * Collects client metrics (KIP-714), even if the brokers do not. Clients send their metrics in PushTelemetry requests,
+ * called pushes. {@code TelemetryFilters} connects the parts. The metrics end up in the {@code MetricsTable}, which
+ * other packages read through {@code LiveMetrics}. The steps are:
  *
  * <ol>
  *   <li>{@code VerifiedClients} learns from the heartbeats of all group protocols which clients the coordinator has
- *       accepted as members. It gets the clients of other proxies through {@code Fleet}.
- *   <li>{@code PushTelemetryFilter} responds at once. {@code PushObserver} reads which group and member the report names.
- *   <li>If {@code ReportAuthorizer} accepts the sender, {@code MetricsCollector} decodes the report on a separate
- *       thread.
+ *       accepted as members. The clients of other proxies arrive through {@code FleetExchange}.
+ *   <li>{@code PushTelemetryFilter} responds to a push at once. {@code PushObserver} reads which group and member the
+ *       push names.
+ *   <li>If {@code ReportAuthorizer} accepts the sender, {@code MetricsCollector} decodes the push on a separate thread.
  * </ol>
  *
- * <p>The reports of share consumers, and of consumers that call {@code assign()}, are only forwarded to a collector.
+ * <p>The metrics of share consumers, and of consumers that call {@code assign()}, are not decoded. They are only
+ * forwarded to an OpenTelemetry collector.
  */
 @NullMarked
 package dev.topoxy.monitor.observe.telemetry;

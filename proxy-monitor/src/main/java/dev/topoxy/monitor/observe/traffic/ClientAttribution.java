@@ -17,21 +17,24 @@ import org.jspecify.annotations.Nullable;
  * Produce, name no group, so the client is compared with the known members. A member is known once the broker's group
  * coordinator has accepted it. A consumer that assigns its partitions itself is known once its commit was accepted.
  *
- * <p>A client belongs to a member's group if it has the same user, and a client id of the same process. Unless that id
- * contains a random process id, the client must also have the member's address. A client that matches several groups
- * belongs to none.
+ * <p>A client belongs to a member's group if both have the same user, and their client ids name the same process. The
+ * client must also have the same address as the member, unless the client id contains a random process id. A client
+ * that matches several groups belongs to none.
  *
  * <p>For example, {@code shop-StreamThread-1-consumer} at 10.0.0.5 is a member of the group {@code orders}. Then
  * {@code shop-StreamThread-2-producer} of the same user belongs to {@code orders} if it connects from 10.0.0.5, but not
  * from 10.0.0.6.
  *
- * <p>Members are remembered after they have gone, because the errors that matter most end a membership. Thread-safe; no
- * method blocks.
+ * <p>Members are remembered after they have left, because the most important errors make a client leave its group.
+ * Thread-safe; no method blocks.
  */
 public final class ClientAttribution {
     private static final Duration EXPIRY = Duration.ofDays(1);
 
-    /** If another group has taken over a name, the former one gives it up after this time. Longer than a restart takes. */
+    /**
+     * If another group starts to use a client name, the former group loses its claim to that name after this time
+     * without a renewal. The time is longer than a restart takes.
+     */
     private static final long HANDOVER_NANOS = Duration.ofMinutes(10).toNanos();
 
     private static final int MAX_GROUPS_PER_KEY = 32;
@@ -43,11 +46,13 @@ public final class ClientAttribution {
         SAME_HOST,
         /** A process that may have replaced the member on another host. */
         SAME_NAME,
-        /** A consumer without a member whose client id contains its group, on any host. */
+        /**
+         * A consumer that calls {@code assign()}, and whose client id contains its group id. It matches on any host.
+         */
         SAME_READER
     }
 
-    /** What matching clients have in common. Parts that may differ are empty. */
+    /** The properties that matching clients have in common. The address is empty if it may differ. */
     record Key(Match match, String user, boolean streams, String name, String address) {
         static Key of(Match match, ClientName name, Failure.Source source) {
             boolean anyAddress = match == Match.SAME_NAME
@@ -67,7 +72,7 @@ public final class ClientAttribution {
     private final BoundedMap<Key, List<Claim>> claims;
     private final LongSupplier nanoTime;
 
-    /** Changes whenever a client may have got another application. */
+    /** Changes whenever the group of any client may have changed. */
     private final AtomicInteger version = new AtomicInteger();
 
     public ClientAttribution(HeapShare share, LongSupplier nanoTime) {
@@ -81,8 +86,9 @@ public final class ClientAttribution {
     }
 
     /**
-     * Records that a coordinator has accepted the commit of a consumer without a member. Its successor on another host
-     * fetches for minutes before it commits, so the client id alone must tell, if it names the group as Flink's does.
+     * Records that a group coordinator has accepted a commit from a consumer that calls {@code assign()}. If that
+     * consumer moves to another host, it may fetch there for minutes before it commits. So if its client id contains
+     * the group id, as in Flink, the client id is matched on any host.
      */
     void committed(String groupId, ClientName name, Failure.Source reader) {
         accepted(groupId, name, reader);
@@ -133,7 +139,7 @@ public final class ClientAttribution {
 
     /**
      * The application of one connection, which may become known at any time. Its methods take no lock and allocate
-     * nothing, unless members have changed. Only observers may call them.
+     * nothing, unless members have changed. Only the code that observes relayed traffic may call these methods.
      */
     public final class Link {
         private static final ClientName NO_NAME = ClientName.of("");
@@ -155,8 +161,9 @@ public final class ClientAttribution {
         }
 
         /**
-         * Like {@link #groupId}, also for a global consumer whose instance has not joined yet. Then its group is that of
-         * an earlier instance with its name, or the one in its default client id. Allocates in that case.
+         * Like {@link #groupId}, but also guesses the group of a global consumer whose instance has not joined yet. The
+         * guess is the group of an earlier instance with the same name, or else the application id in a default client
+         * id. Guessing allocates memory.
          */
         public @Nullable String presumedGroupId() {
             if (!possibleGroupIds().isEmpty() || name.role() != ClientRole.GLOBAL_CONSUMER) {
@@ -175,7 +182,9 @@ public final class ClientAttribution {
             return name().role();
         }
 
-        /** Returns whether the client is a member of its group, and not one of the other clients of a Streams process. */
+        /**
+         * Returns whether the client is a member of its group, and not one of the other clients of a Streams process.
+         */
         public boolean isMainConsumer() {
             return groupId() != null && (role() == ClientRole.CONSUMER || role() == ClientRole.OTHER);
         }
@@ -185,7 +194,7 @@ public final class ClientAttribution {
             return name;
         }
 
-        /** Allocates. */
+        /** Returns the client's role, user, instance and address. Allocates memory on each call. */
         public Failure.Source source() {
             return name().source(connection.client());
         }

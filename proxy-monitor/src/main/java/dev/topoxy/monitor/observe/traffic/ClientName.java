@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
  * A client id, parsed into the role of the client and the name of its process. Kafka Streams derives the ids of all its
  * clients from one name per process: {@code client.id}, or by default the application id and a random process id.
  *
- * @param process that name, or the whole id of another client
- * @param stem the name without the process id, which may change at a restart
+ * @param process the name of the Streams process, or the whole client id for a client outside of Kafka Streams
+ * @param stem the name without the random process id. Unlike that id, the stem stays the same after a restart.
  */
 record ClientName(ClientRole role, String process, String stem) {
 
@@ -44,7 +44,7 @@ record ClientName(ClientRole role, String process, String stem) {
         return new ClientName(role, process, random ? process.substring(0, end) : process);
     }
 
-    /** Returns whether no other process has this name, unless it has copied it. */
+    /** Returns whether the name ends with a random process id, so that no other process has the name by accident. */
     boolean isUnique() {
         return stem.length() < process.length();
     }
@@ -58,7 +58,7 @@ record ClientName(ClientRole role, String process, String stem) {
         return role != ClientRole.OTHER;
     }
 
-    /** Returns how a client of this name appears in a failure. */
+    /** Returns the role, user, instance and address under which a client's errors are recorded. */
     Failure.Source source(Client client) {
         String address = client.address().getHostAddress();
         return new Failure.Source(role, client.principal().getName(), instance(client), address);

@@ -9,6 +9,6 @@ public enum ClientRole {
     GLOBAL_CONSUMER,
     PRODUCER,
     ADMIN,
-    /** Not a client of Kafka Streams. If it belongs to a group, it is a plain consumer. */
+    /** Not a client of Kafka Streams. If the client belongs to a group, it is a plain consumer. */
     OTHER
 }

@@ -17,12 +17,14 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the errors, used topics, throttling and transactions that the observers of one connection find, for the
- * application of its client. It caches the objects that every Fetch and Produce needs. The references are weak, because
- * an idle connection must not keep objects in memory that were evicted from their heap share. Not thread-safe.
+ * Records the errors, used topics, throttling and transactions that are seen on one connection, and attributes them to
+ * the client's application. This class caches the objects that every Fetch and Produce needs. The cache uses weak
+ * references, so that an idle connection does not keep an evicted object in memory. Not thread-safe.
  */
 final class ConnectionTraffic {
-    /** What a producer gets after the coordinator has aborted its transaction, and when another one has fenced it. */
+    /**
+     * The errors that a producer gets after the coordinator has aborted its transaction, or after it has been fenced.
+     */
     private static final Set<Errors> TRANSACTION_GONE = Set.of(
             Errors.INVALID_PRODUCER_EPOCH,
             Errors.PRODUCER_FENCED,
@@ -66,8 +68,8 @@ final class ConnectionTraffic {
     }
 
     /**
-     * Returns the traffic of the client's application, or the client's own if its application is unknown. Null if there
-     * is none.
+     * Returns the object that collects the traffic of the client's application. If the application is unknown, returns
+     * the object for this client alone, or null if the client has none yet.
      */
     @SuppressWarnings("ReferenceEquality")
     @Nullable
@@ -84,7 +86,10 @@ final class ConnectionTraffic {
         return traffic == null ? null : traffic.get();
     }
 
-    /** Returns the traffic that a request for a group belongs to. The name settles which of several groups it is. */
+    /**
+     * Returns the object that collects the traffic for a request that names a group. If the client matches several
+     * groups, the group id in the request decides between them.
+     */
     @Nullable
     GroupTraffic traffic(String groupId) {
         if (groupId.equals(link.groupId())) {
@@ -115,7 +120,10 @@ final class ConnectionTraffic {
         });
     }
 
-    /** Unrelated programs share the default client id of their library, so only reads of the group's input count. */
+    /**
+     * Returns whether a use of a topic counts for the group. A read by a client outside of Kafka Streams only counts if
+     * the group subscribes to the topic, because unrelated programs share the default client id of their library.
+     */
     static boolean isOwnUse(ClientRole role, String topic, TopicUse.Kind kind, GroupTraffic group) {
         return role != ClientRole.OTHER || kind != TopicUse.Kind.READ || group.isSubscribed(topic);
     }
@@ -124,7 +132,10 @@ final class ConnectionTraffic {
         store.failed(link.name(), Failure.of(target, error.name(), message, link.source(), time()));
     }
 
-    /** Records an error in a topic whose name has to be looked up. The id stands in for a name that remains unknown. */
+    /**
+     * Records an error in a topic whose name has to be looked up. If the lookup fails, the topic id is used as the
+     * name.
+     */
     void failed(Failure.Target target, Uuid topicId, Errors error, String message) {
         if (error == Errors.UNKNOWN_TOPIC_ID) {
             failed(target.inTopic(topicId.toString()), error, message);
@@ -139,9 +150,12 @@ final class ConnectionTraffic {
         });
     }
 
-    /** Unlike the event for a rejected member, the response of the streams protocol says why. */
+    /**
+     * Records the error in a heartbeat response of the streams protocol. The response is read directly, because it has
+     * the broker's error message, which the event for a rejected member lacks.
+     */
     void heartbeatAnswered(StreamsGroupHeartbeatRequestData request, StreamsGroupHeartbeatResponseData response) {
-        // A member that leaves, or whose group was deleted, is not kept out.
+        // An error is not a failure to join if the member is leaving anyway, or if its group was deleted.
         boolean ending = request.memberEpoch() < 0
                 || (request.memberEpoch() > 0 && response.errorCode() == Errors.GROUP_ID_NOT_FOUND.code());
         if (response.errorCode() != Errors.NONE.code() && !ending) {
@@ -200,14 +214,17 @@ final class ConnectionTraffic {
         return new OpenTransactions.Key(id, connection.client().id(), key());
     }
 
-    /** Records that the coordinator of a group has accepted offsets from a producer other than that of Kafka Streams. */
+    /** Records that a group coordinator has accepted offsets from a transactional producer outside of Kafka Streams. */
     void offsetsAccepted(String id, String groupId) {
         if (producer(id).commitsFor(groupId)) {
             activeGroup(groupId).usesProducer(id);
         }
     }
 
-    /** Returns the traffic of a group whose members may all use other proxies, and has it shared with them. */
+    /**
+     * Returns the traffic of a group, and marks the group as active here. This makes the proxy send that traffic to
+     * other proxies, even if all members of the group use other proxies.
+     */
     private GroupTraffic activeGroup(String groupId) {
         GroupTraffic group = store.group(groupId);
         group.active(link.role(), now());
@@ -217,7 +234,7 @@ final class ConnectionTraffic {
     void transactionEnded(String id, boolean committed) {
         Producer ending = cluster.transactions().producer(producerKey(id));
         ending.ended();
-        // Other than in Kafka Streams, the name of a producer does not show its application.
+        // Outside of Kafka Streams, the client id of a producer does not show its application.
         GroupTraffic application = link.name().isStreams()
                 ? streamsApplication()
                 : cluster.transactions()
@@ -234,7 +251,7 @@ final class ConnectionTraffic {
         }
     }
 
-    /** Returns whether an error only says that a transaction has timed out, and records that once. */
+    /** Returns whether an error is just the result of a transaction timeout. Records each timeout once, as an abort. */
     boolean isTransactionTimeout(String id, Errors error) {
         Producer failing = TRANSACTION_GONE.contains(error)
                 ? cluster.transactions().find(producerKey(id)).orElse(null)

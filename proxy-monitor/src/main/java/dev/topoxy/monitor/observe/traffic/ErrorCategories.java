@@ -9,14 +9,14 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Classifies the errors that brokers return: errors that a client overcomes by retrying or rejoining, and errors that
- * keep it out, such as a denied authorization or a failed login.
+ * Classifies the errors that brokers return. A client overcomes some errors by retrying or rejoining. Other errors lock
+ * the client out, such as a denied authorization or a failed login.
  */
 final class ErrorCategories {
     private static final Set<String> RETRIABLE = names(error -> error.exception() instanceof RetriableException);
     private static final Set<String> DENIED = names(error -> error.exception() instanceof AuthorizationException);
 
-    /** These only tell a member to join again. */
+    /** The errors that only tell a member to join again. */
     private static final Set<String> REJOIN = names(Set.of(
             Errors.UNKNOWN_MEMBER_ID,
             Errors.ILLEGAL_GENERATION,
@@ -25,7 +25,7 @@ final class ErrorCategories {
             Errors.FENCED_MEMBER_EPOCH,
             Errors.STALE_MEMBER_EPOCH)::contains);
 
-    /** What a broker says instead of describing a topic that a client cannot use. */
+    /** The errors that a broker returns instead of the metadata of a topic that the client cannot use. */
     static final Set<String> NO_TOPIC = names(
             Set.of(Errors.UNKNOWN_TOPIC_OR_PARTITION, Errors.TOPIC_AUTHORIZATION_FAILED, Errors.INVALID_TOPIC_EXCEPTION)
                     ::contains);
@@ -40,7 +40,9 @@ final class ErrorCategories {
         return RETRIABLE.contains(failure.error()) || REJOIN.contains(failure.error());
     }
 
-    /** Returns whether a broker has denied access, has refused a login or a join, or withholds a topic. */
+    /**
+     * Returns whether a broker has denied access, has refused a login or a join, or has refused to describe a topic.
+     */
     static boolean keepsOut(Failure failure) {
         return DENIED.contains(failure.error())
                 || failure.withholdsTopic()

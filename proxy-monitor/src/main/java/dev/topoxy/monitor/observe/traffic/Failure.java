@@ -8,12 +8,14 @@ import java.util.OptionalInt;
  * An error that brokers have returned to a client for one operation, once or repeatedly, such as
  * TOPIC_AUTHORIZATION_FAILED for a write to a topic. Names and messages are untrusted text.
  *
- * @param error the name of Kafka's error, or of the status for {@link Operation#ASSIGNMENT}
+ * @param error the name of Kafka's error. For {@link Operation#ASSIGNMENT}, the name of the status in the heartbeat
+ *     response or assignment.
  * @param message the broker's explanation, or empty
  * @param source the client that got the error last
- * @param first start of the current series of such errors. It only has successes in between if clients do not retry it.
+ * @param first the start of the current series of these errors. A success ends the series of a retriable error. The
+ *     series of any other error continues across successes.
  * @param since time since which the operation has failed without a success
- * @param count length of the series; errors within the same second count as one
+ * @param count the number of errors in the series; errors within the same second count as one
  * @param succeededSince whether the same operation has succeeded after the last error, for the same user and partition
  */
 public record Failure(
@@ -27,7 +29,7 @@ public record Failure(
         long count,
         boolean succeededSince) {
 
-    /** A longer pause ends a series. */
+    /** A longer pause between two errors ends a series. */
     private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
 
     private static final int MAX_TEXT_LENGTH = 500;
@@ -40,7 +42,7 @@ public record Failure(
      * What a client has tried to do.
      *
      * @param topic empty if the error is not about a topic
-     * @param partition of several partitions that fail, the one that has failed first
+     * @param partition the failing partition. If several partitions fail, this is the partition that failed first.
      * @param id the group id or transactional id in the request, or empty
      */
     public record Target(Operation operation, String topic, OptionalInt partition, String id) {
@@ -61,8 +63,8 @@ public record Failure(
     /**
      * A client.
      *
-     * @param user the name that it has logged in with, or has tried to
-     * @param instance the name of its process, with the address if replicas may share that name
+     * @param user the name with which the client has logged in, or has tried to log in
+     * @param instance the name of the client's process, with the address if replicas may share that name
      */
     public record Source(ClientRole role, String user, String instance, String address) {
         public Source {
@@ -88,8 +90,9 @@ public record Failure(
     }
 
     /**
-     * Returns whether a broker has refused to describe a topic to a client that is not part of Kafka Streams. Many libraries
-     * go on without the topic and only ask again after minutes, so a pause between such errors means nothing.
+     * Returns whether a broker has refused to describe a topic to a client that is not part of Kafka Streams. Many
+     * libraries go on without the topic and only ask again after minutes, so a pause between such errors does not show
+     * that the problem is over.
      */
     public boolean withholdsTopic() {
         return operation() == Operation.DESCRIBE
@@ -108,9 +111,9 @@ public record Failure(
                 && (!operation().namesGroup() || target.id.equals(other.target.id));
     }
 
-    /** Returns this failure, continued by one that is like it and has just happened. */
+    /** Returns this failure, updated with a new occurrence of the same error. */
     Failure then(Failure next) {
-        // Only a success ends these, however long the application takes to restart or to ask again.
+        // These errors only end with a success, no matter how long the application takes to restart or to ask again.
         boolean lasts = !succeededSince
                 && (operation() == Operation.ASSIGNMENT || operation().precedesMembership() || withholdsTopic());
         if (!lasts && next.last.isAfter(last.plus(MAX_PAUSE))) {
@@ -135,7 +138,9 @@ public record Failure(
                 false);
     }
 
-    /** Returns what two proxies have seen of the same failure in the same partition. The other one is not later. */
+    /**
+     * Merges what two proxies have seen of the same failure. The argument's last error must not be after this one's.
+     */
     Failure withEarlier(Failure earlier) {
         boolean lasts = !earlier.succeededSince && withholdsTopic();
         if ((!lasts && first.isAfter(earlier.last.plus(MAX_PAUSE)))

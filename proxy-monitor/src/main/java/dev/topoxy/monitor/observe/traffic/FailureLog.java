@@ -10,17 +10,20 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The latest errors that brokers have returned to one application, and whether each failed operation has succeeded
- * since. {@link #isFailing} runs for every Fetch and Produce, so it takes no lock. {@link GroupTraffic} calls the other
- * methods under its lock.
+ * Holds the latest errors that brokers have returned to one application, and whether each failed operation has
+ * succeeded since. {@link #isFailing} runs for every Fetch and Produce, so it takes no lock. All other methods must be
+ * called under the lock of the {@link GroupTraffic} that owns this log.
  */
 final class FailureLog {
-    /** Stands for any partition, or for none. */
+    /** Matches a failure in any partition, and also a failure without a partition. */
     static final int ANY_PARTITION = -2;
 
     static final int NO_PARTITION = -1;
 
-    /** A broker restart fails many partitions for a moment. That must not displace the error that an application died of. */
+    /**
+     * Drops retriable errors first, and then the oldest errors. A broker restart briefly fails many partitions, and
+     * those errors must not displace the error that made an application crash.
+     */
     private static final Comparator<Failure> FIRST_TO_DROP = Comparator.comparing(
                     (Failure failure) -> !ErrorCategories.isRetriable(failure))
             .thenComparing(Failure::last);
@@ -28,12 +31,12 @@ final class FailureLog {
     private final int maxFailures;
     private final List<Failure> failures = new ArrayList<>();
 
-    /** Failures at other proxies, whose retries may pass this one. */
+    /** Failures that other proxies have seen. The client's successful retry may go through this proxy. */
     private final List<Failure> awaited = new ArrayList<>();
 
     private final List<Success> successes = new ArrayList<>();
 
-    /** The failures without a success since, including the awaited ones. */
+    /** The failures that no success has followed yet, including those in {@code awaited}. */
     private volatile Failure[] open = {};
 
     FailureLog(int maxFailures) {
@@ -77,7 +80,7 @@ final class FailureLog {
         return grown;
     }
 
-    /** Changes those failures without a success since that match. */
+    /** Applies a change to each matching failure that no success has followed yet. */
     void change(Predicate<Failure> filter, UnaryOperator<Failure> change) {
         if (Arrays.stream(open).anyMatch(filter)) {
             failures.replaceAll(each -> !each.succeededSince() && filter.test(each) ? change.apply(each) : each);
@@ -85,7 +88,7 @@ final class FailureLog {
         }
     }
 
-    /** Ends the failures that match, here and at other proxies. */
+    /** Records a success for the matching failures, including the failures that other proxies have seen. */
     void succeeded(Predicate<Failure> filter, Instant now) {
         for (Failure failure : awaited) {
             if (filter.test(failure)) {
@@ -100,7 +103,9 @@ final class FailureLog {
         change(filter, Failure::succeeded);
     }
 
-    /** Replaces the failures of other proxies that wait for a success. Returns whether this log has changed. */
+    /**
+     * Replaces the failures from other proxies for which this log watches for a success. Returns whether they changed.
+     */
     boolean await(List<Failure> elsewhere) {
         List<Failure> unresolved = elsewhere.stream()
                 .filter(failure -> !failure.succeededSince()

@@ -10,13 +10,14 @@ import java.util.stream.Stream;
 
 /**
  * A snapshot of the errors, throttling and transaction results that brokers have returned to the clients of one
- * application. It also has the heartbeats and assignments that show whether the application has recovered. The
- * snapshots of several proxies can be merged.
+ * application. The snapshot also has the times of heartbeats and assignments, which show whether the application has
+ * recovered. The snapshots of several proxies can be merged.
  *
- * @param failures errors and statuses, including those that are over
+ * @param failures the errors from brokers and the error statuses of assignments, including those that have ended
  * @param instances the instances that have been members
  * @param lastAssigned when a member last got an assignment without an error
- * @param unassignedSince the first join after that, if no member has got its assignment yet
+ * @param unassignedSince the time of the first join that is still waiting for an assignment; empty once any member has
+ *     got an assignment or a status
  * @param successes operations that have worked after they had failed at another proxy
  */
 public record GroupErrors(
@@ -68,8 +69,8 @@ public record GroupErrors(
     }
 
     /**
-     * Returns the observations of all proxies, oldest first. Their texts break ties, so that all proxies have the same
-     * order.
+     * Returns the observations of all proxies, oldest first. Ties are broken by {@code toString}, so that all proxies
+     * get the same order.
      */
     private static <T> List<T> union(
             List<GroupErrors> all, Function<GroupErrors, List<T>> facts, Function<T, Instant> time) {

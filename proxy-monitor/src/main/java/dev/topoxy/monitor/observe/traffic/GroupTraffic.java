@@ -20,15 +20,18 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the used topics, errors, throttling, transactions and heartbeats of one application at this proxy, or those
- * of a client whose application is not known yet. Thread-safe. The methods that run for every Fetch and Produce take no
- * lock and allocate nothing, unless they record something new.
+ * Collects the used topics, errors, throttling, transactions and heartbeats of one application at this proxy. A client
+ * whose application is not known yet gets its own instance of this class. Thread-safe. The methods that run for every
+ * Fetch and Produce take no lock and allocate nothing, unless they record something new.
  */
 final class GroupTraffic {
     private static final int MAX_INSTANCES = 100;
     private static final Duration INSTANCE_EXPIRY = Duration.ofMinutes(30);
 
-    /** A running instance sends a heartbeat within this time, and a failed one its last. */
+    /**
+     * A running instance sends a heartbeat within this time. An instance that dies of an error sends its last heartbeat
+     * within this time of the error.
+     */
     private static final Duration HEARTBEAT = Duration.ofSeconds(10);
 
     private final UsedTopics topics;
@@ -36,7 +39,10 @@ final class GroupTraffic {
     private final Map<String, InstanceHeartbeats> instances = new HashMap<>();
     private final Map<Operation, Throttling> throttling = new EnumMap<>(Operation.class);
 
-    /** Has this object measured again. Never called under the monitor, which the measurement takes. */
+    /**
+     * Triggers a new measurement of this object's heap size. Never call it while holding this object's lock, because
+     * the measurement takes that lock.
+     */
     private final transient Runnable grown;
 
     private Transactions transactions = Transactions.NONE;
@@ -63,7 +69,7 @@ final class GroupTraffic {
     /** Records the topics that a member has named in its join. */
     void joined(MemberEvent.Origin member, List<String> inputs, Instant now) {
         inputs.forEach(topic -> used(topic, Kind.SUBSCRIBED, now.toEpochMilli()));
-        // With the other protocols, any heartbeat can change the topics, and the broker assigns them all.
+        // Only these two protocols fix the topics at the join. In the others, any heartbeat can change the topics.
         if (member.protocol() == Protocol.CLASSIC || member.protocol() == Protocol.STREAMS) {
             subscription = Optional.of(new TopicUse.Subscription(
                     member.memberId(),
@@ -112,7 +118,10 @@ final class GroupTraffic {
         grown.run();
     }
 
-    /** Learns what other proxies have seen, without sharing it as this one's own. */
+    /**
+     * Takes note of the errors and input topics that other proxies have seen. They are not passed on to other proxies
+     * as observations of this proxy.
+     */
     void learn(GroupErrors errors, Collection<String> inputs, TopicNames names) {
         boolean more;
         synchronized (this) {
@@ -153,7 +162,7 @@ final class GroupTraffic {
     }
 
     /**
-     * Records a sign of life of a member. Returns when its instance was seen before, if it was.
+     * Records a join or heartbeat of a member. Returns when the member's instance was last seen before, if ever.
      *
      * @param joining what the member says about itself, if it joins
      */
@@ -171,14 +180,18 @@ final class GroupTraffic {
                     ? new InstanceHeartbeats(member, client.id(), name, now, now, Optional.empty(), joining.isEmpty())
                     : known.seenAt(now, joining.isPresent()).named(name);
             instances.put(member.instance(), current);
-            // Anyone can fail to log in or to join in an application's name, but not keep its members from running.
+            // Anyone can fail to log in or to join in an application's name. A running member shows that such errors
+            // are harmless, so end them.
             failures.change(current::isLikeClientOf, Failure::succeeded);
         }
         grownIf(known == null);
         return Optional.ofNullable(known).map(InstanceHeartbeats::seen);
     }
 
-    /** Keeps the instance that has run steadily last, because it proves that older failures are over. */
+    /**
+     * Drops instances that have expired or exceed the limit. Always keeps the instance with the latest steady run,
+     * because that run proves that older failures are over.
+     */
     private void dropOldInstances(Instant now) {
         List<InstanceHeartbeats> old = new ArrayList<>(instances.values());
         old.stream()
@@ -207,7 +220,8 @@ final class GroupTraffic {
                 lastAssigned = now;
                 topics.assigned(names, now.toEpochMilli());
             }
-            // A shutdown replaces the status that has caused it.
+            // A shutdown status replaces the status that caused the shutdown, so it does not show that the cause is
+            // over.
             if (event.statuses().isPresent() && !has(statuses, Status.Kind.SHUTDOWN_APPLICATION.name())) {
                 failures.change(
                         each -> each.operation() == Operation.ASSIGNMENT && !has(statuses, each.error()),
@@ -244,7 +258,10 @@ final class GroupTraffic {
                                 && each.joined().isAfter(time));
     }
 
-    /** Returns whether the instance that got an error has fallen silent at that time, or has had to join again. */
+    /**
+     * Returns whether the instance that got an error stopped its heartbeats at about that time, or has joined again
+     * since.
+     */
     synchronized boolean hasEndedAt(Failure failure, Instant now) {
         InstanceHeartbeats instance = instances.get(failure.source().instance());
         return instance != null

@@ -7,15 +7,17 @@ import java.util.Optional;
 
 /**
  * When one instance of an application last joined its group and last sent a heartbeat that the broker accepted. These
- * times show whether the application has kept running after an error. They do not say whether the instance is alive
- * now; the state of its members does.
+ * times show whether the application has kept running after an error. To find out whether the instance is alive now,
+ * use the state of its members instead.
  *
- * @param clientId the client id of one of its members
- * @param name its name in the list of members. That of its source only identifies it.
- * @param joined when one of its members last joined
- * @param seen its last heartbeat
- * @param steady its latest run of at least {@link #STEADY} without a join
- * @param resumed whether it was a member already when this proxy first saw it, which is then the time in {@code joined}
+ * @param clientId the client id of one of the instance's members
+ * @param name the name under which the instance is shown in the list of members. The instance name in {@code source}
+ *     only serves as a key.
+ * @param joined when one of the instance's members last joined
+ * @param seen the time of the instance's last heartbeat
+ * @param steady the latest period of at least {@link #STEADY} in which the instance sent heartbeats and did not rejoin
+ * @param resumed whether the instance was already a member when this proxy first saw it. If so, {@code joined} is the
+ *     time at which the proxy first saw it.
  */
 public record InstanceHeartbeats(
         Failure.Source source,
@@ -26,7 +28,10 @@ public record InstanceHeartbeats(
         Optional<Run> steady,
         boolean resumed) {
 
-    /** The shortest run that is kept. All releases take a run that another proxy sends for the end of earlier errors. */
+    /**
+     * The minimum length of a steady run. Shorter runs must not be sent to other proxies, because all releases treat a
+     * received run as proof that earlier errors are over.
+     */
     public static final Duration STEADY = Duration.ofMinutes(1);
 
     /** The time from a join to a later heartbeat. */
@@ -66,7 +71,9 @@ public record InstanceHeartbeats(
         return !resumed && joined.isAfter(time);
     }
 
-    /** Returns whether a failure to log in or to join is that of a client like this instance. */
+    /**
+     * Returns whether a failure is a failed login or join by this instance's user. A login must also be from its host.
+     */
     boolean isLikeClientOf(Failure failure) {
         Failure.Source client = failure.source();
         boolean sameHost = client.address().equals(source.address());

@@ -10,7 +10,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/** The open transactions of all producers that use this proxy, whether they belong to an application or not. Thread-safe. */
+/**
+ * The open transactions of all producers that use this proxy, whether or not a producer belongs to a known application.
+ * Thread-safe.
+ */
 public final class OpenTransactions {
     /** Longer than brokers let a transaction last by default. */
     private static final Duration EXPIRY = Duration.ofHours(1);
@@ -20,7 +23,7 @@ public final class OpenTransactions {
 
     private final BoundedMap<Key, Producer> producers;
 
-    /** The group of each transactional id whose offsets pass another proxy. */
+    /** The group of each transactional id whose offsets are committed through another proxy. */
     private final BoundedMap<String, String> groupsElsewhere;
 
     OpenTransactions(HeapShare share, LongSupplier nanoTime) {
@@ -28,7 +31,10 @@ public final class OpenTransactions {
         this.groupsElsewhere = new BoundedMap<>(share, EXPIRY, nanoTime);
     }
 
-    /** Returns the transactional id that holds back the last stable offset of a partition, if its first write has passed here. */
+    /**
+     * Returns the transactional id of the open transaction that holds back the last stable offset of a partition. Empty
+     * unless this proxy has relayed the transaction's first write to that partition.
+     */
     public Optional<String> ownerOf(String topic, int partition, long lastStableOffset) {
         return producers.entries().stream()
                 .filter(entry -> entry.getValue().startsAt(topic, partition, lastStableOffset))
@@ -55,17 +61,23 @@ public final class OpenTransactions {
         groupsElsewhere.put(transactionalId, groupId);
     }
 
-    /** Returns the group of a producer whose client id does not show it. Its offsets may pass any proxy. */
+    /**
+     * Returns the group of a producer whose client id does not show it. The group is known from the producer's offset
+     * commits, at any proxy.
+     */
     Optional<String> groupOf(String transactionalId, Producer producer) {
         return producer.groupId.or(() -> Optional.ofNullable(groupsElsewhere.get(transactionalId)));
     }
 
     /**
-     * The current transaction of one producer. Times are milliseconds since the epoch. Only observers change it. Its lock
-     * guards the first offsets, which other threads read.
+     * The current transaction of one producer. Times are milliseconds since the epoch. Only the code that observes
+     * relayed traffic changes this object. The object's lock guards the first offsets, which other threads read.
      */
     static final class Producer {
-        /** The default of Kafka Streams, for a producer that has started before this proxy. */
+        /**
+         * The default transaction timeout of Kafka Streams. It is assumed for a producer that started before this
+         * proxy.
+         */
         private static final int DEFAULT_TIMEOUT_MILLIS = 10_000;
 
         /** A transaction starts at the coordinator a little before its first write. */
@@ -90,7 +102,10 @@ public final class OpenTransactions {
             this.grown = grown;
         }
 
-        /** Records the group whose offsets the coordinator has accepted from this producer. Returns whether that is news. */
+        /**
+         * Records the group whose offsets the coordinator has accepted from this producer. Returns whether the group
+         * has changed.
+         */
         boolean commitsFor(String group) {
             boolean isNew = group.length() <= MAX_GROUP_CHARS && !group.equals(groupId.orElse(""));
             if (isNew) {
@@ -149,7 +164,10 @@ public final class OpenTransactions {
             firstOffsets.values().forEach(offsets -> Arrays.fill(offsets, NONE));
         }
 
-        /** Ends the open transaction if it has outlasted its timeout. Returns that timeout, or 0 if it has not. */
+        /**
+         * Ends the open transaction if it has outlasted its timeout. Returns that timeout, or 0 if no transaction was
+         * ended.
+         */
         int expire(long now) {
             if (openSince == NONE || now - openSince + HEAD_START_MILLIS < timeoutMillis) {
                 return 0;

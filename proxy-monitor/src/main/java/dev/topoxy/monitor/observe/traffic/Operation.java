@@ -1,16 +1,18 @@
 package dev.topoxy.monitor.observe.traffic;
 
 /**
- * What a client tries to do at a broker, such as read or commit, whichever Kafka API it uses for that. Errors are
- * recorded by operation.
+ * An action that a client attempts at a broker, such as reading or committing. One operation can cover several Kafka
+ * APIs. Errors are recorded by operation.
  */
 public enum Operation {
     LOGIN,
     /** Finding the coordinator of a group. */
     FIND_GROUP,
-    /** Joining a group and staying its member. */
+    /** Joining a group and remaining a member. */
     JOIN,
-    /** Getting tasks. Its failures are the statuses of heartbeats, and the errors in classic assignments. */
+    /**
+     * Getting tasks. A failure is a status in a streams heartbeat response, or an error code in a classic assignment.
+     */
     ASSIGNMENT,
     DESCRIBE,
     CREATE,

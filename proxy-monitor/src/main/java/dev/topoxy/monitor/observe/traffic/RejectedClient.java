@@ -4,12 +4,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A client that a broker has rejected, and that is not known to be a member of a group. Nothing about it is verified
- * except its address: anyone can claim any client id, and any user in a login that fails.
+ * A client that a broker has rejected, and that is not known to be a member of a group. Only the client's address is
+ * verified. Anyone can claim any client id, and a failed login can name any user.
  *
- * @param clientId its client id, without the suffix that Kafka Streams adds for each of its clients
- * @param applicationId the id that a Streams application seems to have. Only its latest entry has one.
- * @param allFailures all that keeps the client out, also in its earlier processes
+ * @param clientId the client id, without the suffix that Kafka Streams adds for each of its clients
+ * @param applicationId the presumed application id, for a Streams client. If a client is listed with several failures,
+ *     only the latest entry has this id.
+ * @param allFailures all failures that lock the client out, including failures from before it restarted
  */
 public record RejectedClient(
         String clientId, Failure failure, Optional<String> applicationId, List<Failure> allFailures) {}

@@ -15,22 +15,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the error codes in the responses of one Kafka API on one connection. An error is recorded as a {@link Failure}
  * of the client's application. A success ends earlier failures of the same operation, and shows that the client uses
- * the topic. A partition without a current or earlier error costs one comparison.
+ * the topic. The common case is cheap: a partition without a current or earlier error needs only one comparison.
  */
 final class ResultObserver implements FieldObserver {
-    /** A response may have any number of errors, and this thread observes other connections too. */
+    /** Limits the work for one response, because the same thread also handles the traffic of other connections. */
     private static final byte MAX_ERRORS_PER_RESPONSE = 100;
 
     private final ResultFields fields;
     private final ConnectionTraffic client;
 
-    /** The name of the current topic, while an earlier failure in it waits for a success. */
+    /** The name of the current topic if it has an earlier failure that a success would end; otherwise null. */
     private @Nullable String recovering;
 
     private boolean topicWorks;
     private byte errors;
 
-    /** Whether the response lists all topics of the cluster, which says nothing about the client. */
+    /** Whether the response lists all topics of the cluster. Such a list does not show which topics the client uses. */
     private boolean listing;
 
     ResultObserver(ResultFields fields, ConnectionTraffic client) {

@@ -3,12 +3,12 @@ package dev.topoxy.monitor.observe.traffic;
 import java.time.Instant;
 
 /**
- * An operation that has worked at this proxy, after it had failed at another one. A client that retries with another
- * broker may get there through another proxy.
+ * An operation that has succeeded at this proxy after it had failed at another proxy. This happens when a client
+ * retries at another broker, and reaches that broker through a different proxy.
  */
 public record Success(Failure.Target target, String user, Instant time) {
 
-    /** Returns whether it is the operation of a failure, for the same user and partition. */
+    /** Returns whether this success has the same operation, user, topic and partition as a failure. */
     boolean isOf(Failure failure) {
         return user.equals(failure.source().user())
                 && FailureLog.matches(

@@ -17,17 +17,17 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names and partition counts of one cluster's topics, as brokers have reported them. Newer versions of Fetch, Produce
- * and OffsetCommit only name topics by id. Thread-safe; no method blocks.
+ * The names and partition counts of one cluster's topics, as brokers have reported them. Newer versions of Fetch,
+ * Produce and OffsetCommit only name topics by id. Thread-safe; no method blocks.
  */
 public final class TopicNames {
     /** An id that a broker did not resolve is not looked up again for this time. */
     private static final Duration LOOKUP_PAUSE = Duration.ofSeconds(5);
 
-    /** The number of places that a topic can have in a cache. */
+    /** The number of slots in a cache that are searched for one topic. */
     private static final int WAYS = 8;
 
-    /** Divisor of the share's size for the number of topics in a cache. */
+    /** A cache gets one slot for this many bytes of the memory budget. */
     private static final int BYTES_PER_SLOT = 512;
 
     /** A topic, and when this proxy first learned its number of partitions. */
@@ -54,8 +54,9 @@ public final class TopicNames {
     }
 
     /**
-     * Returns the name of the current topic of an exchange, or null if it only has an id that is unknown: then call
-     * {@link #lookUp}. For a topic in use, it takes no lock and allocates nothing.
+     * Returns the name of the topic that is currently being read from a request or response. Returns null if the
+     * message only has a topic id, and that id is unknown. In that case, call {@link #lookUp}. For a recently used
+     * topic, this method takes no lock and allocates nothing.
      *
      * @param id null if no version of the API has topic ids
      */
@@ -83,7 +84,7 @@ public final class TopicNames {
      * Asks the broker for the name of a topic that a client uses, on the client's connection. That is needed if the
      * client has got its metadata from another proxy. Only call it for an id that the broker knows.
      *
-     * @return never fails; empty if the broker did not tell
+     * @return the name, or empty if the broker did not provide it. The future never fails.
      */
     public CompletableFuture<Optional<String>> lookUp(Uuid id, ClientConnection connection) {
         CompletableFuture<Optional<String>> lookup = lookups.get(id);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Learns the names, ids and partition counts of topics from the responses of one API. */
 record TopicObserver(Fields fields, TopicNames names, ClientAttribution.Link link) implements FieldObserver {
-    /** The topics of a Metadata request. Null asks for all. */
+    /** The topics of a Metadata request. A null array asks for all topics. */
     static final Field ASKED = Field.inRequest(ApiKeys.METADATA, "topics");
 
     /**
@@ -58,7 +58,8 @@ record TopicObserver(Fields fields, TopicNames names, ClientAttribution.Link lin
         if (array != fields.topics || exchange.number(fields.error) != Errors.NONE.code()) {
             return;
         }
-        // A tool that lists all topics would displace those in use. A member lists them to match a pattern.
+        // Ignore a list of all topics, because it would evict the topics in use. The exception is a group member, which
+        // lists all topics to match its subscription pattern.
         if (listsAll(apiKey(), exchange) && !link.isMainConsumer()) {
             return;
         }

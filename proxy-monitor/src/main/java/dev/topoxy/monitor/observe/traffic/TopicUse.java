@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * @param uses each kind of use of each topic, sorted by topic
  * @param sizes the topics whose number of partitions is known
  * @param adminSeen when the application's admin client last got a response about topics or offsets
- * @param subscription that of the member that has joined last
+ * @param subscription the subscription of the member that has joined last
  */
 public record TopicUse(
         List<Use> uses, List<Size> sizes, Optional<Instant> adminSeen, Optional<Subscription> subscription) {
@@ -34,34 +34,39 @@ public record TopicUse(
         sizes = List.copyOf(sizes);
     }
 
-    /** What an application does with a topic. */
+    /** The ways in which an application can use a topic. */
     public enum Kind {
-        /** A member has subscribed to it, or has fetched or committed its offsets. It may not exist. */
+        /**
+         * A member has subscribed to the topic, or has fetched or committed offsets for it. The topic may not exist.
+         */
         SUBSCRIBED,
         READ,
-        /** The restore consumer reads it. */
+        /** The restore consumer reads the topic. */
         RESTORED,
         READ_GLOBALLY,
         WRITTEN,
-        /** The admin client has described it, listed its offsets or created it. */
+        /** The admin client has described the topic, listed its offsets or created it. */
         DESCRIBED,
         CREATED,
-        /** The admin client deletes its processed records, so it is a repartition topic. */
+        /** The admin client deletes processed records from the topic, so it is a repartition topic. */
         PURGED
     }
 
-    /** One kind of use. A fetch session does not name a topic without new records, so {@code last} may be old for it. */
+    /**
+     * One kind of use of one topic. For reads, {@code last} may be old although the topic is still being fetched,
+     * because a fetch session leaves out topics without new records.
+     */
     public record Use(String topic, Kind kind, Instant last) {}
 
-    /** The topics that a member has named in a join, and cannot change without another. */
+    /** The topics that a member has named in its join. The member must join again to change them. */
     public record Subscription(String member, List<String> topics, Instant at) {}
 
     /**
      * The number of partitions of a topic.
      *
      * @param id changes when the topic is created again; empty if it is unknown
-     * @param whenAssigned their number when a member last got an assignment, if it is known
-     * @param seen when a proxy learned the number, so that the latest one counts
+     * @param whenAssigned the number of partitions when a member last got an assignment, if it is known
+     * @param seen when a proxy learned the number of partitions. When proxies disagree, the latest number counts.
      */
     public record Size(String topic, String id, int partitions, OptionalInt whenAssigned, Instant seen) {
 

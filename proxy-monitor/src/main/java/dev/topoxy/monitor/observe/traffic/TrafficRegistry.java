@@ -21,9 +21,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the {@link GroupTraffic} of each application in memory, and decides to which application an error belongs. The
- * errors and topics of a client whose application is unknown are kept separately for an hour, and pass to its
- * application if the client becomes a member. Thread-safe.
+ * Holds the {@link GroupTraffic} of each application, and decides to which application an error belongs. If a client's
+ * application is unknown, the client's errors and topics are kept separately for an hour. If that client becomes a
+ * group member, its errors and topics are moved to its application. Thread-safe.
  */
 final class TrafficRegistry {
 
@@ -34,7 +34,10 @@ final class TrafficRegistry {
 
     private static final Duration UNKNOWN_CLIENT_EXPIRY = Duration.ofHours(1);
 
-    /** A join takes up to a session timeout, if the group waits for a member that has crashed. */
+    /**
+     * How long before a client becomes a member its errors still count for its application. A join takes up to a
+     * session timeout if the group waits for a member that has crashed.
+     */
     private static final Duration BEFORE_JOIN = Duration.ofMinutes(1);
 
     private final ClientAttribution attribution;
@@ -46,17 +49,17 @@ final class TrafficRegistry {
     TrafficRegistry(ClientAttribution attribution, HeapShare share, LongSupplier nanoTime) {
         this.attribution = attribution;
         this.groups = BoundedMap.firstCome(share, RetentionPeriods.GROUP, nanoTime);
-        // Clients that have not logged in fill this map, so it must not evict any other.
+        // Even clients that have not logged in can fill this map. It has its own budget, so it cannot evict other data.
         this.unknownClients =
                 new BoundedMap<>(share.part(MonitorHeapParts.UNKNOWN_CLIENTS), UNKNOWN_CLIENT_EXPIRY, nanoTime);
     }
 
-    /** Returns a number that changes when a group gets a new object. */
+    /** Returns a number that changes whenever a {@code GroupTraffic} is created for a group, to invalidate caches. */
     int groupsVersion() {
         return groupsVersion.get();
     }
 
-    /** Returns a number that changes when an unknown client gets a new object. */
+    /** Returns a number that changes whenever a {@code GroupTraffic} is created for an unknown client. */
     int unknownClientsVersion() {
         return unknownClientsVersion.get();
     }
@@ -135,7 +138,10 @@ final class TrafficRegistry {
         return owners.size() == 1 ? Optional.of(owners.get(0)) : Optional.empty();
     }
 
-    /** Of the Streams applications that share a client id in one process, returns the only one that an error has ended. */
+    /**
+     * Finds the owner of an error when several Streams applications in one process share a client id. Returns the
+     * application whose instance stopped or rejoined after the error, if there is exactly one.
+     */
     private Optional<String> victimOf(ClientAttribution.Key client, Failure failure, Instant now) {
         if (!client.streams()
                 || ErrorCategories.isRetriable(failure)
@@ -148,21 +154,26 @@ final class TrafficRegistry {
         return ended.size() == 1 ? Optional.of(ended.get(0)) : Optional.empty();
     }
 
-    /** Unrelated programs share the default client id of their library, so only errors in the group's input count. */
+    /**
+     * Returns whether an error is about reading a topic to which the group subscribes. No other errors count for plain
+     * consumers, because unrelated programs share the default client id of their library.
+     */
     private static boolean isOfPlainConsumer(Failure failure, GroupTraffic group) {
         Operation operation = failure.operation();
         return (operation == Operation.READ || operation == Operation.DESCRIBE || operation == Operation.LIST_OFFSETS)
                 && group.isSubscribed(failure.topic());
     }
 
-    /** Returns whether a member of another proxy has had traffic here before it was known. */
+    /**
+     * Returns whether a member of another proxy has sent requests through this proxy while its group was unknown here.
+     */
     boolean wasUnknownClient(InstanceHeartbeats member) {
         return unknownClients.get(
                         ClientAttribution.Key.of(Match.SAME_PROCESS, ClientName.of(member.clientId()), member.source()))
                 != null;
     }
 
-    /** Passes what a client has done just before it became a member to its application. */
+    /** Moves the recent errors and topics of a client that has just become a member to the client's application. */
     void adopt(ClientName client, Failure.Source member, TopicNames names, Instant now) {
         ClientAttribution.Key key = ClientAttribution.Key.of(Match.SAME_PROCESS, client, member);
 
@@ -191,14 +202,17 @@ final class TrafficRegistry {
 
     /** Returns whether a later process of the same application has become a member since. */
     private boolean hasGotIn(ClientName client, Failure failure) {
-        // The same process may still join without a withheld topic. librdkafka leaves it out of its subscription.
+        // If a broker refuses to describe a topic, the same process may still join, because librdkafka leaves that
+        // topic out of its subscription. So in that case, only a much later join counts.
         Instant after = failure.last().plus(failure.withholdsTopic() ? BEFORE_JOIN : Duration.ZERO);
         return attribution.groups(ClientAttribution.Key.of(Match.SAME_HOST, client, failure.source())).stream()
                 .map(groups::get)
                 .anyMatch(group -> group != null && group.hasJoinedAfter(failure, after));
     }
 
-    /** Returns whether a missing topic is no fault: a tool has only looked for it, or it has been created since. */
+    /**
+     * Returns whether a missing topic is harmless, because only a tool has looked for it, or it has been created since.
+     */
     private static boolean isHarmless(ClientName client, Failure failure, TopicNames names) {
         return failure.error().equals(Errors.UNKNOWN_TOPIC_OR_PARTITION.name())
                 && (client.isTool()
@@ -209,8 +223,8 @@ final class TrafficRegistry {
     }
 
     /**
-     * Returns the unknown clients that brokers keep out, latest first. One that restarts with new process ids is listed
-     * once.
+     * Returns the clients without a known group that brokers lock out, latest first. A client that keeps restarting
+     * with new process ids counts as one client.
      */
     List<RejectedClient> rejectedClients(TopicNames names) {
         List<Rejection> all = new ArrayList<>();
@@ -235,7 +249,7 @@ final class TrafficRegistry {
 
     private record Rejection(ClientName name, Failure failure) {
 
-        /** Returns what stays the same when the client restarts. */
+        /** Returns the properties that stay the same when the client restarts. */
         List<String> client() {
             return List.of(
                     name.stem(), failure.source().user(), failure.source().address());

@@ -22,12 +22,15 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Tracks which application each client of a cluster belongs to, which topics it uses, and which errors, throttling and
- * transaction results it gets from the brokers. This is the entry point of the package: it creates the observers of
- * each connection, and returns their findings by group. Thread-safe; no method blocks.
+ * Tracks the clients of one cluster: the application that each client belongs to, the topics that the client uses, and
+ * the errors, throttling and transaction results that the client gets from the brokers. This class is the entry point
+ * of the package. It creates the observers that read each connection's traffic, and returns their findings by group.
+ * Thread-safe; no method blocks.
  */
 public final class TrafficTracker implements ObservingFeature {
-    /** A member's claim to its name is renewed once in this time, and not with every heartbeat. */
+    /**
+     * The link between a member's client id and its group is renewed once in this time, and not with every heartbeat.
+     */
     private static final long RENEWAL_SECONDS = 30;
 
     private static final Duration RECENTLY = Duration.ofMinutes(1);
@@ -42,7 +45,7 @@ public final class TrafficTracker implements ObservingFeature {
     /**
      * Creates an object that knows no clients, until it gets events for {@link #record}.
      *
-     * @param groups the share for groups, of which this object fills a part
+     * @param groups the memory budget for groups, of which this tracker uses a part
      */
     public TrafficTracker(HeapShare groups, LongSupplier nanoTime, InstantSource clock) {
         HeapShare share = groups.part(MonitorHeapParts.TRAFFIC);
@@ -121,8 +124,8 @@ public final class TrafficTracker implements ObservingFeature {
     }
 
     /**
-     * Learns from a commit without a member, which is how a consumer that assigns its partitions itself names its group.
-     * Call it only for groups that have had no members, because tools commit in the same way.
+     * Records a commit without a member id. Such a commit reveals the group of a consumer that assigns its partitions
+     * itself. Call this method only for groups that have had no members, because tools commit in the same way.
      */
     public void committedWithoutMember(String groupId, Client client, Collection<String> topics) {
         ClientName name = ClientName.of(client.id());
@@ -145,16 +148,18 @@ public final class TrafficTracker implements ObservingFeature {
         return time.getEpochSecond() / RENEWAL_SECONDS;
     }
 
-    /** Learns which transactional ids have committed offsets for an application at another proxy, or before a restart. */
+    /**
+     * Learns which transactional ids have committed offsets for an application at another proxy, or before a restart.
+     */
     public void learnProducers(String groupId, List<String> transactionalIds) {
         transactionalIds.forEach(id -> transactions.learn(id, groupId));
     }
 
     /**
-     * Learns what other proxies have seen of an application. Behind a load balancer, the other connections of its processes
-     * may come here.
+     * Learns what other proxies have seen of an application. Behind a load balancer, some connections of the
+     * application's processes may reach this proxy, although their heartbeats do not.
      *
-     * @param balanced whether this proxy is one of several that share the connections of their clients
+     * @param balanced whether the connections of one client may be spread over this proxy and other proxies
      */
     public void learn(String groupId, GroupErrors errors, TopicUse use, boolean balanced) {
 
@@ -182,13 +187,19 @@ public final class TrafficTracker implements ObservingFeature {
         }
     }
 
-    /** Learns the consumers of a group without members, whose commits have passed other proxies. */
+    /**
+     * Learns from other proxies which consumers commit for a group without being members, because they call
+     * {@code assign()}.
+     */
     public void learnReaders(String groupId, GroupErrors errors) {
         errors.instances()
                 .forEach(each -> attribution.committed(groupId, ClientName.of(each.clientId()), each.source()));
     }
 
-    /** Returns whether the number of partitions of a topic has passed this proxy, and the others lack it. */
+    /**
+     * Returns whether this proxy knows a topic's number of partitions, and the other proxies lack it or have an
+     * outdated number.
+     */
     private boolean knowsBetter(String topic, TopicUse elsewhere) {
         return names.topic(topic)
                 .filter(here -> elsewhere
@@ -199,17 +210,17 @@ public final class TrafficTracker implements ObservingFeature {
                 .isPresent();
     }
 
-    /** Such an address means another host at each sidecar. */
+    /** Returns whether an address is a loopback address. Such an address refers to a different host at each sidecar. */
     private static boolean isLoopback(String address) {
         return address.startsWith("127.") || address.equals("0:0:0:0:0:0:0:1");
     }
 
-    /** Returns the groups whose clients have just used this proxy. */
+    /** Returns the groups whose clients have used this proxy in the last minute. */
     public List<String> groupIds() {
         return store.groupIds().stream().filter(this::isActive).toList();
     }
 
-    /** Returns whether clients of a group have just used this proxy. */
+    /** Returns whether clients of a group have used this proxy in the last minute. */
     public boolean isActive(String groupId) {
         return lastActive(groupId)
                 .filter(clock.instant().minus(RECENTLY)::isBefore)
@@ -226,12 +237,12 @@ public final class TrafficTracker implements ObservingFeature {
         return Optional.ofNullable(store.find(groupId)).map(group -> group.topicUse(names, clock.millis()));
     }
 
-    /** Returns what brokers have told an application through this proxy. */
+    /** Returns the errors, throttling and transaction results that an application has got through this proxy. */
     public Optional<GroupErrors> errors(String groupId) {
         return Optional.ofNullable(store.find(groupId)).map(GroupTraffic::errors);
     }
 
-    /** Returns the latest clients that brokers have kept out, and that are not known to be members. */
+    /** Returns the latest clients that brokers have rejected, and that are not known to be members. */
     public List<RejectedClient> rejectedClients() {
         return store.rejectedClients(names);
     }

@@ -9,8 +9,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the observers that follow the transactions of the producer on one connection, through its InitProducerId,
- * Produce, TxnOffsetCommit and EndTxn requests.
+ * Creates the observers that follow the transactions of the producer on one connection. They read the relayed
+ * InitProducerId, Produce, TxnOffsetCommit and EndTxn messages.
  */
 final class TransactionObservers {
     private TransactionObservers() {}
@@ -63,7 +63,7 @@ final class TransactionObservers {
             return FIELDS;
         }
 
-        /** A producer either has a transactional id or not, so its first request decides. */
+        /** Returns false once a request has had no transactional id, because the producer is then not transactional. */
         @Override
         public boolean isInterested() {
             return transactional;

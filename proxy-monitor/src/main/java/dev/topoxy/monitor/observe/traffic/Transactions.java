@@ -18,8 +18,9 @@ import java.util.stream.Stream;
  *
  * @param committed the number of committed transactions
  * @param aborts the latest transactions that were not committed, oldest first
- * @param lastCommits the last commit of each of the latest producers, by transactional id
- * @param producers the transactional ids that commit offsets for it, unless their client ids show the application
+ * @param lastCommits the time of the last commit of each recently active producer, by transactional id
+ * @param producers the transactional ids that commit offsets for the application. Producers of Kafka Streams are not
+ *     listed, because their client ids already show the application.
  */
 public record Transactions(
         long committed,
@@ -49,7 +50,7 @@ public record Transactions(
      * A transaction that its producer has aborted, or that the broker has aborted after its timeout.
      *
      * @param time when the producer aborted it or learned about the timeout
-     * @param timeoutMillis the producer's {@code transaction.timeout.ms} if it has expired, otherwise 0
+     * @param timeoutMillis the producer's {@code transaction.timeout.ms} if the transaction has timed out, otherwise 0
      * @param committedSince whether the same producer has committed a later transaction
      */
     public record Abort(
@@ -59,8 +60,9 @@ public record Transactions(
         }
 
         /**
-         * Returns this abort in the light of a commit of its producer, or empty if that refutes it. A proxy that carries the
-         * writes of a producer, but not its commits, takes all of its transactions for a single long one.
+         * Returns this abort, updated with the time of its producer's last commit. Returns empty if that commit shows
+         * that the transaction cannot have timed out. A false timeout arises at a proxy that relays a producer's writes
+         * but not its commits, because that proxy mistakes all the transactions for a single long transaction.
          */
         private Optional<Abort> given(Instant commit) {
             if (commit.isAfter(time)) {
@@ -70,7 +72,10 @@ public record Transactions(
         }
     }
 
-    /** Thins out the aborts of a producer that follow each other at once, so that the start of their loop stays visible. */
+    /**
+     * Keeps one abort per producer for every five seconds. If a producer aborts in a tight loop, the list then still
+     * shows when the loop started.
+     */
     private static List<Abort> sampled(List<Abort> aborts) {
         Set<List<Object>> seen = new HashSet<>();
         return aborts.stream()

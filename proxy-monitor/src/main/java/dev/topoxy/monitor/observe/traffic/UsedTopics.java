@@ -14,15 +14,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Records when one application last used each of its topics, and how, for the snapshot {@link TopicUse}. Times are
- * milliseconds since the epoch. {@link #renew} runs for every Fetch and Produce, so it takes no lock.
- * {@link GroupTraffic} calls the methods that add topics or take a snapshot under its lock.
+ * Records when and how one application last used each of its topics. {@link TopicUse} is the snapshot of this class.
+ * Times are milliseconds since the epoch.
+ *
+ * <p>{@link #renew} runs for every Fetch and Produce, so it takes no lock. The methods that add topics or take a
+ * snapshot must be called under the lock of the {@link GroupTraffic} that owns this object.
  */
 @SuppressWarnings("EnumOrdinal") // Times are in an array, because an EnumMap would box one for each request.
 final class UsedTopics {
     private static final Kind[] KINDS = Kind.values();
 
-    /** Topics that are unused for this time make room for others. */
+    /** If the limit of topics is reached, topics that have been unused for this time are removed. */
     private static final long IDLE_MILLIS = Duration.ofHours(1).toMillis();
 
     private static final class Topic {
@@ -86,7 +88,7 @@ final class UsedTopics {
         adminSeen = now;
     }
 
-    /** Remembers the partition counts with which an assignment has worked. */
+    /** Records the partition count that each topic had when a member got an assignment at the given time. */
     void assigned(TopicNames names, long time) {
         topics.forEach((name, topic) -> {
             names.topic(name).ifPresent(topic::updatePartitions);

@@ -1,7 +1,8 @@
 /**
- * What applications do outside of their group, and what brokers tell them. {@code ClientAttribution} finds the application of
- * a connection. Observers record the topics that it uses in {@code TopicUse}, and its errors and transactions in {@code
- * GroupErrors}. {@code TopicNames} resolves topic ids, and {@code TrafficTracker} connects these parts.
+ * Tracks the topics that applications use, and the errors, throttling and transaction results that they get from
+ * brokers. {@code ClientAttribution} finds the application of a connection. {@code TopicUse} holds the topics of an
+ * application, and {@code GroupErrors} holds its errors and transactions. {@code TopicNames} resolves topic ids, and
+ * {@code TrafficTracker} connects these parts.
  */
 @NullMarked
 package dev.topoxy.monitor.observe.traffic;

@@ -13,8 +13,8 @@ import java.util.function.Function;
 
 /**
  * Builds, encodes and decodes a checkpoint, which is the state of one application that the monitor saves across a
- * restart. A checkpoint has a header, and one named section for each feature that has registered. Unknown and
- * unreadable sections are skipped.
+ * restart. A checkpoint has a header and named sections. A section is a Java record that one feature of the monitor has
+ * registered, such as the tracking of offsets. Unknown and unreadable sections are skipped.
  */
 final class CheckpointSections {
 
@@ -47,7 +47,7 @@ final class CheckpointSections {
         sections.put(name, new Section<>(type, save, restorer));
     }
 
-    /** Asks all features for what they know. */
+    /** Creates a checkpoint by asking each feature for its current state of the application. */
     Checkpoint take(String application, Instant now) {
         Map<String, Record> values = new HashMap<>();
         sections.forEach(
@@ -55,7 +55,7 @@ final class CheckpointSections {
         return new Checkpoint(application, now, values);
     }
 
-    /** Returns the checkpoint in bytes that anyone may have written, or empty if they are damaged. */
+    /** Decodes a checkpoint, or returns empty if the bytes are damaged. The bytes are untrusted. */
     Optional<Checkpoint> read(byte[] bytes) {
         Map<String, Class<? extends Record>> types = new HashMap<>(Map.of(HEADER, Header.class));
         sections.forEach((name, section) -> types.put(name, section.type));

@@ -22,15 +22,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Writes the checkpoint of each application, the monitor's saved state of it, to the description store. A checkpoint
- * that has changed is written every five minutes, sooner on request, and when the proxy stops. Only the thread of the
- * diagnosis may start writes.
+ * Writes a checkpoint for each application to the description store, which is Topoxy's persistent storage. A checkpoint
+ * is the state that the monitor needs again after a restart; it is unrelated to the checkpoint files of Kafka Streams.
+ *
+ * <p>A changed checkpoint is written every five minutes, sooner on request, and when the proxy stops. Only the thread
+ * that diagnoses applications may start writes.
  */
 final class CheckpointWriter {
 
     private static final Duration INTERVAL = Duration.ofMinutes(5);
 
-    /** The first interval is shorter, or a proxy that crashes every minute would never save what it sees. */
+    /** The first interval is shorter. Otherwise, a proxy that crashes every minute would never save anything. */
     private static final Duration FIRST_INTERVAL = Duration.ofSeconds(40);
 
     /** An unchanged checkpoint is written again after this time, so that it does not expire. */
@@ -47,11 +49,12 @@ final class CheckpointWriter {
             new RateLimitedLog(FeatureLoggers.of(CheckpointWriter.class), Duration.ofHours(1));
 
     /**
-     * How an application relates to the store.
+     * What has been written to the description store for one application, and when the next write is due.
      *
      * @param content the hash of the sections that were last written
-     * @param revision the revision in the store at {@code checkedAt}
-     * @param hurries limits the writes between the regular ones
+     * @param revision the checkpoint's revision at {@code checkedAt}. It changes when another proxy writes the
+     *     checkpoint.
+     * @param hurries limits the rate of urgent writes, which happen between the regular writes
      */
     private record State(
             int content,
@@ -96,7 +99,7 @@ final class CheckpointWriter {
     private final ModelClock clock;
     private final TaskQueue queue;
 
-    /** Clients can invent any number of groups, which must not fill the store. */
+    /** Limits the writes for new groups, because clients could invent enough groups to fill the description store. */
     private WriteRateLimit firstWrites = new WriteRateLimit(1_000, Duration.ofMinutes(1), Instant.EPOCH);
 
     private volatile Instant failedAt = Instant.EPOCH;
@@ -118,12 +121,14 @@ final class CheckpointWriter {
         return Objects.requireNonNullElse(states.get(application), State.NEW);
     }
 
-    /** Notes that the store may have none of the checkpoints. */
+    /** Forgets which checkpoints were written, because the description store may no longer have them. */
     void forgetWrites() {
         states.clear();
     }
 
-    /** Notes what the store has, so that a restart alone writes nothing. */
+    /**
+     * Records a checkpoint that was read from the description store, so that it is not rewritten just for a restart.
+     */
     void found(Checkpoint checkpoint, long revision) {
         states.tryPutQuietly(
                 checkpoint.application(),
@@ -166,7 +171,10 @@ final class CheckpointWriter {
         }
     }
 
-    /** An application may vanish together with its last problem, whose end must still be written. */
+    /**
+     * Returns the applications with an urgent write, followed by the known applications. The former may no longer be
+     * known: an application can vanish when its last problem ends, and that end must still be saved.
+     */
     private Set<String> urgentFirst(List<String> known) {
         Set<String> all = new LinkedHashSet<>();
         states.entries().stream().filter(each -> each.getValue().isUrgent).forEach(each -> all.add(each.getKey()));
@@ -180,7 +188,7 @@ final class CheckpointWriter {
             return Optional.empty();
         }
         long revision = store.revision(application);
-        // The proxies of an application know the same, so one regular write is enough.
+        // All proxies of an application have the same state, so skip a regular write if another proxy has made one.
         boolean otherHasWritten = !state.isNew() && !state.isUrgent && revision != state.revision;
         Optional<Checkpoint> needed = otherHasWritten
                 ? Optional.empty()

@@ -22,27 +22,33 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Saves the monitor's state of each application as a checkpoint in the description store, and restores it after a
- * restart. Each feature registers its own section. After a crash, a checkpoint may be five minutes old. If several
- * proxies write the checkpoint of an application, the last write wins. Only the thread of the diagnosis may restore and
- * save.
+ * Saves the monitor's state of each application, and restores that state after a restart of the proxy. The saved state
+ * is called a checkpoint; it is unrelated to the checkpoint files of Kafka Streams. Checkpoints are kept in the
+ * description store, which is Topoxy's persistent storage. Each feature of the monitor registers its own section of the
+ * checkpoint.
+ *
+ * <p>After a crash, a checkpoint may be five minutes old. If several proxies write the checkpoint of an application,
+ * the last write wins. Only the thread that diagnoses applications may restore and save.
  */
 public final class Checkpoints {
 
-    /** A store that does not load must not keep a proxy from diagnosing. */
+    /** The longest time for which the diagnosis of an application is put off while its checkpoint is being loaded. */
     private static final Duration WAIT_FOR_STORE = Duration.ofSeconds(20);
 
-    /** A diagnosis waits this long for a read that it has started, and the following ones do not wait for it at all. */
+    /** How long {@code restore} blocks for a read that it has started. Later calls do not wait for the same read. */
     private static final Duration WAIT_FOR_READ = Duration.ofMillis(500);
 
     private static final RateLimitedLog log =
             new RateLimitedLog(FeatureLoggers.of(Checkpoints.class), Duration.ofHours(1));
 
-    /** Takes back what a feature had saved. */
+    /** Restores the state that a feature had saved. */
     @FunctionalInterface
     public interface Restorer<T> {
 
-        /** Runs once for an application, before its first diagnosis unless the store is slow. Anyone may have written the record. */
+        /**
+         * Restores the state of one application. Called once, before the application's first diagnosis unless the
+         * description store is slow. The saved record is untrusted.
+         */
         void restore(String application, T saved, Instant savedAt);
     }
 
@@ -57,7 +63,7 @@ public final class Checkpoints {
     /** The applications whose checkpoint has been looked for, and whether there was one. */
     private final BoundedMap<String, Boolean> restored;
 
-    /** The applications whose checkpoints include the last summaries. */
+    /** The applications whose checkpoints include each proxy's last summary of the group's members and offsets. */
     private final BoundedMap<String, Boolean> summarized;
 
     private volatile Optional<GroupRecords> store = Optional.empty();
@@ -84,9 +90,9 @@ public final class Checkpoints {
     }
 
     /**
-     * Sets whether the checkpoint of an application includes the last summaries of all proxies. That only suits an
-     * application that is down. Running clients are observed again after a restart, and their saved members and offsets
-     * would be outdated.
+     * Sets whether the checkpoint of an application includes the last summary from each proxy, which holds the members
+     * and offsets that the proxy has seen. Include the summaries only for an application that is down. Running clients
+     * are observed again after a restart, and their saved members and offsets would be outdated.
      */
     public void includeSummaries(String application, boolean include) {
         if (!include) {
@@ -101,14 +107,14 @@ public final class Checkpoints {
      *
      * @param name name of the section, which must be the same in all releases
      * @param type a record that follows the rules of {@link Fleet#share}. All sections together may take a megabyte.
-     * @param save returns the record of an application. It is only written again when it is no longer equal.
+     * @param save returns the record of an application. A record that equals the previous one causes no new write.
      */
     public <T extends Record> void register(
             String name, Class<T> type, Function<String, Optional<T>> save, Restorer<T> restorer) {
         sections.register(name, type, save, restorer);
     }
 
-    /** Sets the store that keeps the checkpoints from now on. */
+    /** Sets the description store that keeps the checkpoints from now on. */
     public void storeIn(Optional<GroupRecords> next) {
         if (!next.equals(store)) {
             store = next;
@@ -116,23 +122,27 @@ public final class Checkpoints {
         }
     }
 
-    /** Returns whether there is a store that outlives the process. */
+    /** Returns whether there is a description store that outlives the process. */
     public boolean hasStore() {
         return store.isPresent();
     }
 
-    /** Returns whether there is a store to which no other proxy writes. */
+    /** Returns whether there is a description store to which no other proxy writes. */
     public boolean hasOwnStore() {
         return store.filter(open -> !open.isShared()).isPresent();
     }
 
-    /** Returns whether all checkpoints in the store were restored. A sidecar leaves those in a shared store alone. */
+    /**
+     * Returns whether all checkpoints in the description store were restored. That never happens if this proxy is a
+     * sidecar and shares the description store, because it then only restores the applications that use it.
+     */
     public boolean hasRestoredAll() {
         return hasRestoredAll;
     }
 
     /**
-     * Gives the features the checkpoints that they have not got yet. If the store is slow, that goes on in the background.
+     * Reads the checkpoints that have not been restored yet, and passes them to the features. If the description store
+     * is slow, the work continues in the background.
      *
      * @param known the applications that this proxy knows by now
      */
@@ -150,12 +160,14 @@ public final class Checkpoints {
         }
     }
 
-    /** A sidecar leaves the checkpoints of other applications alone. */
+    /**
+     * Returns false for a sidecar that shares its description store. That sidecar only restores its own applications.
+     */
     private boolean restoresAll() {
         return mode != Mode.SIDECAR || hasOwnStore();
     }
 
-    /** Runs work during which no feature gets a checkpoint. */
+    /** Runs the work, and keeps checkpoints from being restored until it has finished. */
     public synchronized void betweenRestores(Runnable work) {
         work.run();
     }
@@ -195,7 +207,7 @@ public final class Checkpoints {
         }
     }
 
-    /** Returns whether the checkpoint of an application is about to be restored, so that a verdict would be too early. */
+    /** Returns whether the checkpoint of an application is about to be restored, so that its diagnosis should wait. */
     public boolean isAwaited(String application) {
         // An application may connect to its sidecar long after the start.
         long waitingSince = reads.isIdle() || hasReadFailed ? startNanos : readNanos;
@@ -209,7 +221,9 @@ public final class Checkpoints {
         return hasRestoredAll || restored.get(application) != null;
     }
 
-    /** Asks for a write with the next {@link #save}, because a crash must not lose what has just changed. Thread-safe. */
+    /**
+     * Asks the next {@link #save} to write this checkpoint early, so that a crash does not lose a change. Thread-safe.
+     */
     public void saveSoon(String application) {
         writer.hurry(application);
     }
@@ -226,7 +240,7 @@ public final class Checkpoints {
         store = Optional.empty();
     }
 
-    /** A checkpoint that has not been read must not be replaced. */
+    /** Returns the applications to save. A checkpoint that has not been read yet must not be overwritten. */
     private List<String> writable(Collection<String> known) {
         return known.stream()
                 .filter(name -> fleet.follows(name) && wasLookedFor(name) && !GroupRegistry.isSingleUse(name))

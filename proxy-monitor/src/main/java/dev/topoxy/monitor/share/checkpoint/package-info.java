@@ -1,4 +1,4 @@
-/** What a proxy must still know about each application after a restart. {@link Checkpoints} saves and restores it. */
+/** Keeps the monitor's state of each application across a restart of the proxy. Start with {@link Checkpoints}. */
 @NullMarked
 package dev.topoxy.monitor.share.checkpoint;
 

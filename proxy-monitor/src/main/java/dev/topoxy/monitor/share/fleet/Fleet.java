@@ -29,13 +29,15 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Merges this proxy's view of each group with the views of the other proxies in its fleet, which are those that share a
- * {@code kafka} description store. Each proxy regularly sends a summary of every group that it relays, and
- * {@link FleetExchange} delivers them. Thread-safe.
+ * Merges this proxy's view of each group with the views of the other proxies in its fleet. A fleet consists of the
+ * proxies that keep their topology descriptions in the same Kafka topic. Each proxy regularly sends a summary of every
+ * group that it relays: a message with the members, rebalances and other data that the proxy has observed.
+ * {@link FleetExchange} delivers the summaries. Thread-safe.
  *
- * <p>A summary replaces the previous one of the same proxy and group. It becomes old if no other follows within three
- * intervals, provided that this proxy could have received one (see {@link SummaryCoverage}). The members in an old summary
- * stay in the group until their session timeouts have passed, because they may have moved to another proxy.
+ * <p>A summary replaces the previous summary from the same proxy about the same group. A summary becomes old if it is
+ * not replaced within three send intervals. It does not become old while this proxy is unable to receive summaries (see
+ * {@link SummaryCoverage}). The members in an old summary stay in the group until their session timeouts have passed,
+ * because they may have moved to another proxy.
  *
  * <p>For example, with an interval of 10 s, a sidecar crashes after its summary at 12:00:00. From 12:00:30, that
  * summary is old. It is forgotten an hour after it arrived.
@@ -78,7 +80,7 @@ public final class Fleet {
      *
      * @param groups groups whose members use this proxy
      * @param interval time between two summaries of a group, which must be similar for all proxies
-     * @param share heap share for groups, of which other proxies may fill a part
+     * @param share the memory budget for groups. The summaries of other proxies may fill a part of it.
      */
     public Fleet(GroupRegistry groups, Duration interval, HeapShare share, LongSupplier nanoTime) {
         this.groups = groups;
@@ -92,7 +94,8 @@ public final class Fleet {
     }
 
     /**
-     * Forgets the other proxies, for a new {@link FleetExchange}. What features {@link #share} stays registered.
+     * Forgets the other proxies, before a new {@link FleetExchange} starts. The sections that features have registered
+     * with {@link #share} are kept.
      *
      * @param interval time between two summaries of a group from now on
      */
@@ -105,12 +108,13 @@ public final class Fleet {
     }
 
     /**
-     * Adds a feature's snapshot to the summary of each group. Registering a name again replaces its source.
+     * Adds a section to the summary of each group, in which a feature of the monitor sends its own snapshot of the
+     * group. Registering a name again replaces the source of that section.
      *
      * @param name name of the section, which must be the same in all releases
      * @param type a record of strings, numbers, booleans, enums, instants of the proxy's clock, durations, optionals,
      *     lists, sets, maps with string keys, and other such records. {@link RecordCodec} explains how it may change.
-     * @return what the other proxies send
+     * @return access to the snapshots that other proxies send in this section
      * @throws IllegalArgumentException if the record contains other types, or the name belongs to another record
      */
     public <T extends Record> SharedSection<T> share(String name, Class<T> type, SharedSection.Source<T> source) {
@@ -119,9 +123,9 @@ public final class Fleet {
     }
 
     /**
-     * Keeps sending a section that another one has replaced, for proxies that only know the older one.
+     * Keeps sending an outdated section next to its successor, for older proxies that do not know the successor.
      *
-     * @return what those proxies send
+     * @return access to the snapshots that the older proxies send
      */
     public <T extends Record> SharedSection<T> shareWithOlder(
             String name, Class<T> type, SharedSection<?> successor, Function<String, Optional<T>> snapshot) {
@@ -153,7 +157,10 @@ public final class Fleet {
         return unobserved.isEmpty() ? observed : observed.withUnobserved(unobserved, observedUntil(groupId));
     }
 
-    /** Returns whether a group has members at any proxy. An expired one may count until the next diagnosis. */
+    /**
+     * Returns whether a group has members at any proxy. A member whose session has expired may still count until the
+     * next diagnosis.
+     */
     public boolean hasMembers(String groupId) {
         return !groups.peek(groupId).orElse(Membership.NONE).members().isEmpty()
                 || !membership(groupId).members().isEmpty();
@@ -177,7 +184,7 @@ public final class Fleet {
         return parts.size() == 1 ? here : Membership.of(parts);
     }
 
-    /** Returns the time for which this proxy has the observations of all proxies that relay a group. */
+    /** Returns the period for which this proxy has the observations of all proxies that relay a group. */
     public ObservedPeriod observed(String groupId) {
         Instant from = pauses.all(groupId).stream()
                 .map(Pause::resumedAt)
@@ -208,13 +215,14 @@ public final class Fleet {
         return groups.now().minus(oldest);
     }
 
-    /** Returns why this proxy may have missed the latest summaries of the others that have seen a group. */
+    /** Returns why this proxy may have missed the latest summaries that other proxies have sent about a group. */
     private Optional<String> whyUnobserved(String groupId) {
         if (summaries.of(groupId).isEmpty()) {
             return Optional.empty();
         }
         boolean isHere = hasClientsHere(groupId);
-        // A sidecar may restart with its crashing instance so often that it never sees a whole round.
+        // A sidecar may restart so often with its crashing application that it never runs long enough to hear from all
+        // proxies. So for a group with clients here, only an interruption of the reading counts.
         return coverage.filter(reading -> !isHere || !reading.isUninterrupted())
                 .flatMap(reading -> reading.whyIncomplete(!isHere));
     }
@@ -245,7 +253,7 @@ public final class Fleet {
                 : others.stream().anyMatch(member -> member.id().equals(memberId));
     }
 
-    /** Makes a sidecar read the summaries of all groups for a while, unless nobody gets to see them. */
+    /** Makes a sidecar read the summaries of all groups for a while, unless it only shows its own groups to users. */
     public void demandAll() {
         if (!showsOwnGroupsOnly) {
             coverage.ifPresent(SummaryCoverage::demandAll);
@@ -276,12 +284,14 @@ public final class Fleet {
         return hasClientsHere(groupId) ? whyOwnIncomplete() : whyGroupsAreMissing();
     }
 
-    /** Returns whether other proxies may know of problems, and have had no time yet to say so. */
+    /** Returns whether this proxy has not been reading long enough to have a summary from every other proxy. */
     public boolean awaitsFirstSummaries() {
         return coverage.filter(SummaryCoverage::awaitsFirstRound).isPresent();
     }
 
-    /** Notes that nobody gets to see the groups of other proxies, so that a sidecar never reads them all. */
+    /**
+     * Notes that users only see the groups that use this proxy, so that a sidecar never needs to read all summaries.
+     */
     public void showOwnGroupsOnly() {
         showsOwnGroupsOnly = true;
     }
@@ -301,17 +311,21 @@ public final class Fleet {
         return groups.hasAcceptedMembers(groupId) || sections.hasGroup(groupId);
     }
 
-    /** Returns whether this proxy always reads the summaries of all groups, as a gateway does and a sidecar does not. */
+    /**
+     * Returns whether this proxy always reads the summaries of all groups, as a gateway does and a sidecar does not.
+     */
     public boolean readsAllGroups() {
         return coverage.map(SummaryCoverage::alwaysWantsAll).orElse(true);
     }
 
-    /** Returns whether this proxy keeps track of a group even if nobody looks at it. A sidecar only does for its own. */
+    /**
+     * Returns whether this proxy tracks a group even while no user looks at it. A sidecar only tracks its own groups.
+     */
     public boolean follows(String groupId) {
         return readsAllGroups() || hasClientsHere(groupId);
     }
 
-    /** Returns this proxy's summary of a group, and the last ones of the others. */
+    /** Returns this proxy's summary of a group and the last summaries from other proxies, to be saved for a restart. */
     public SavedSummaries save(String groupId) {
         Membership here = groups.membership(groupId).orElse(Membership.NONE);
         Summary own = new Summary(self, here, sections.snapshots(groupId), nanoTime.getAsLong(), false);
@@ -322,7 +336,7 @@ public final class Fleet {
                 .toList());
     }
 
-    /** Adds the summaries from a checkpoint as old ones. */
+    /** Adds summaries that were saved before a restart. They count as old summaries. */
     public void restore(String groupId, SavedSummaries saved) {
         for (Saved each : saved.summaries()) {
             Duration age = Duration.between(each.time(), groups.now()).abs();
@@ -392,7 +406,10 @@ public final class Fleet {
         }
     }
 
-    /** Replaces what another proxy has seen of a group. Only groups with members at this proxy displace current ones. */
+    /**
+     * Replaces the summary that another proxy has sent about a group. If memory is short, old summaries are evicted.
+     * Current summaries are only evicted for a group that has had members at this proxy.
+     */
     void replace(String groupId, Uuid proxy, Membership membership, Map<String, Record> snapshots) {
         Source source = new Source(groupId, proxy);
         Summary summary = new Summary(proxy, membership, Map.copyOf(snapshots), nanoTime.getAsLong(), false);
@@ -406,7 +423,10 @@ public final class Fleet {
         groups.seenElsewhere(groupId, membership.members());
     }
 
-    /** Forgets the groups that this proxy no longer reads, whose proxies would seem to be gone. Returns their sources. */
+    /**
+     * Keeps the summaries of the selected groups, and returns the sources of the removed summaries. This proxy no
+     * longer reads the other groups, so their summaries would become old as if their proxies had crashed.
+     */
     List<Source> retain(Predicate<String> groupIds) {
         return summaries.retain(groupIds);
     }

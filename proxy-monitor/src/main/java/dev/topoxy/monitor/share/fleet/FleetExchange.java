@@ -30,15 +30,16 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Encodes, sends and decodes the messages between the proxies that share a {@code kafka} description store. These
- * proxies regularly send each other a summary of each group: its members, tasks and rebalances, and the metrics of its
- * clients. They also send their {@link VerifiedClients}. A received message may contain anything, because others can
- * write to the topic as well.
+ * Encodes, sends and decodes the messages between the proxies of a fleet, which are the proxies that keep their
+ * topology descriptions in the same Kafka topic. These proxies regularly send each other a summary of each group: its
+ * members, tasks and rebalances, and the metrics of its clients. They also send the clients that may report metrics
+ * (see {@link VerifiedClients}). Received messages are untrusted, because other programs can write to the topic that
+ * carries them. Thread-safe.
  *
- * <p>A message starts with its version and the id of its proxy. A summary continues with its deflated fields. All
- * releases ignore what follows the fields that they know, so a summary gains a field at its end, or one of its
- * {@link SummarySections}. Any message can gain a record header. Only a change of existing fields needs a new version, which
- * hides the sender from older proxies. Thread-safe.
+ * <p>A message starts with its version and the id of its proxy. In a summary, the deflated fields follow. All releases
+ * ignore any bytes after the fields that they know. So to extend a summary, append a field or add a section to
+ * {@link SummarySections}. You can also add a Kafka record header to any message. Only a change to existing fields
+ * needs a new version. Older proxies ignore messages with a version that they do not know.
  */
 public final class FleetExchange implements FleetTransport.Receiver, AutoCloseable {
 
@@ -53,13 +54,15 @@ public final class FleetExchange implements FleetTransport.Receiver, AutoCloseab
     /** Size of the first byte of a message and the id of its proxy. */
     private static final int HEADER_BYTES = 1 + 2 * Long.BYTES;
 
-    /** Limit for a summary after inflating, even with a large heap share. */
+    /** Upper limit for the size of an inflated summary, even if the heap has room for more. */
     private static final int MAX_SUMMARY_BYTES = 20 << 20;
 
-    /** Time for the last summaries, which may have to wait for a round in progress on a busy machine. */
+    /**
+     * How long {@code close} waits for the last summaries. On a busy machine, an earlier round may still be running.
+     */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(8);
 
-    /** The same if they will probably not arrive. */
+    /** The shorter wait that applies while this proxy is cut off, because its summaries will probably not arrive. */
     private static final Duration CLOSE_TIMEOUT_IF_CUT_OFF = Duration.ofSeconds(1);
 
     private final RateLimitedLog log = new RateLimitedLog(FeatureLoggers.of(FleetExchange.class), Duration.ofHours(1));
@@ -82,7 +85,7 @@ public final class FleetExchange implements FleetTransport.Receiver, AutoCloseab
      * Creates an exchange that does nothing until {@link #join} is called.
      *
      * @param metrics metrics of the clients; empty if this proxy does not request any
-     * @param metricsShare heap share for metrics, which determines how large a summary may be
+     * @param metricsShare the memory budget for metrics, which determines how large a summary may be
      * @param clock clock of the fleet's groups
      */
     public FleetExchange(
@@ -124,8 +127,9 @@ public final class FleetExchange implements FleetTransport.Receiver, AutoCloseab
     }
 
     /**
-     * Sends the verified clients and a summary of each group, until a message cannot be sent. A group that this proxy
-     * has forgotten gets an empty summary. Without it, others would assume that this proxy has crashed.
+     * Sends the verified clients and a summary of each group. Stops at the first message that cannot be sent. For a
+     * group that this proxy has forgotten, sends an empty summary. Otherwise, the other proxies would assume that this
+     * proxy has crashed.
      *
      * @param out sends a message about a group, and returns false if it cannot
      */
@@ -159,7 +163,10 @@ public final class FleetExchange implements FleetTransport.Receiver, AutoCloseab
         return ids;
     }
 
-    /** Returns messages with the clients that this proxy has verified. Those of a sidecar use no other proxy. */
+    /**
+     * Returns messages with the clients that this proxy has verified. A sidecar sends none, because its clients use no
+     * other proxy.
+     */
     private List<byte[]> clientMessages() {
         if (mode == Mode.SIDECAR) {
             return List.of();
@@ -302,7 +309,9 @@ public final class FleetExchange implements FleetTransport.Receiver, AutoCloseab
         fleet.replace(groupId, proxy, membership, snapshots);
     }
 
-    /** Stops the exchange. Sends last summaries, so that members that have just left do not count as lost. */
+    /**
+     * Stops the exchange after a final round of summaries, so that members that have just left do not count as lost.
+     */
     @Override
     public void close() {
         sender.ifPresent(queue -> {

@@ -17,20 +17,22 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * Encodes and decodes the members and rebalances of a group, in the summary that a proxy sends to other proxies. The
- * times of a member's heartbeats are sent as ages, because they are compared between proxies whose clocks may differ.
+ * Encodes and decodes the members and rebalances of a group, as part of the summary that a proxy regularly sends to
+ * other proxies. Heartbeat times are encoded as ages rather than timestamps, because the clocks of proxies may differ.
  *
  * <p>This format is fixed. Newer fields reach other proxies in the section {@link SummarySections#MEMBERSHIP}.
  */
 final class MembershipCodec {
 
-    // Older proxies reject a summary with other names.
+    // Older proxies reject a summary that contains any other cause or reason.
     private static final Set<Cause> CAUSES = Set.of(Cause.JOINED, Cause.LEFT, Cause.TIMED_OUT, Cause.ASSIGNMENT);
     private static final Set<Reason> REASONS = Set.of(Reason.MOVED, Reason.RESTORING, Reason.STUCK);
 
     private MembershipCodec() {}
 
-    /** Returns whether this is a streams group. Older proxies take every group in this format for one. */
+    /**
+     * Returns whether this is a streams group. Older proxies assume that every group in this format is a streams group.
+     */
     static boolean supports(Membership membership) {
         return membership.protocol().orElse(Protocol.STREAMS) == Protocol.STREAMS;
     }

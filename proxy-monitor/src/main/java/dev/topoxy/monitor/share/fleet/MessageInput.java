@@ -15,8 +15,9 @@ import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Inflates and reads the binary format in which proxies exchange their summaries of groups and store records. The bytes
- * are untrusted, so their inflated size and the number of their elements are limited. Equal strings become one object.
+ * Inflates and reads the binary format that {@code MessageOutput} writes. Topoxy uses this format for messages between
+ * proxies and for state that it saves. The bytes are untrusted, so the inflated size and the number of list elements
+ * are limited. Equal strings are returned as the same object, to save memory.
  */
 final class MessageInput extends DataInputStream {
 
@@ -24,7 +25,10 @@ final class MessageInput extends DataInputStream {
 
     private static final int MAX_DEPTH = 32;
 
-    /** Real elements are larger on average. Tiny ones would need many times their size as objects. */
+    /**
+     * Limits the number of elements. Real elements are larger than this on average. A message full of tiny elements
+     * would need many times its size on the heap.
+     */
     private static final int MIN_BYTES_PER_ELEMENT = 32;
 
     /** Signals that a summary exceeds the limit. */
@@ -61,7 +65,9 @@ final class MessageInput extends DataInputStream {
         }
     }
 
-    /** Returns whether the current list has another element. Each one is preceded by true, and the end is false. */
+    /**
+     * Returns whether the current list has another element. Each element is preceded by true, and false ends the list.
+     */
     boolean hasNext() throws IOException {
         boolean hasNext = readBoolean();
         if (hasNext && --elementsLeft < 0) {

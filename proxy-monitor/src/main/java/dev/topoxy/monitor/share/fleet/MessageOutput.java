@@ -11,8 +11,8 @@ import java.util.zip.DeflaterOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes and deflates the binary format in which proxies exchange their summaries of groups and store records.
- * {@link MessageInput} reads it.
+ * Writes and deflates the binary format that Topoxy uses for messages between proxies and for state that it saves.
+ * {@link MessageInput} reads this format.
  */
 final class MessageOutput extends DataOutputStream {
 
@@ -59,7 +59,8 @@ final class MessageOutput extends DataOutputStream {
     }
 
     /**
-     * Writes a value together with its kind, so that a reader can skip it. Longer strings than readers accept are cut off.
+     * Writes a value together with its kind, so that a reader can skip it. Strings are truncated to the length that
+     * readers accept.
      *
      * @param value null, a boolean, a number or a string
      */
@@ -86,7 +87,10 @@ final class MessageOutput extends DataOutputStream {
         writeList(elements, writer);
     }
 
-    /** Starts a value that consists of named values. Each follows {@link #startField}, until {@link #endFields}. */
+    /**
+     * Starts a value that consists of named fields. Call {@link #startField} before each field, and {@link #endFields}
+     * after the last field.
+     */
     void startFields() throws IOException {
         writeByte(MAP);
     }

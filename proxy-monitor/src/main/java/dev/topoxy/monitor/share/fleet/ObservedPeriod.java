@@ -5,11 +5,13 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The period for which this proxy has the observations of all proxies that relay a group. Only within this period does
- * a missing heartbeat or commit show that the application did not send it.
+ * The period for which this proxy has the observations of all proxies that relay a group. Within this period, a missing
+ * heartbeat or commit proves that the application did not send it. Outside of this period, the proxies may just have
+ * missed it.
  *
  * @param from when one of these proxies last resumed after a pause
- * @param to the time of the oldest summary that is still to be followed by another; the present without other proxies
+ * @param to the time up to which all running proxies have reported their observations; the current time if there are no
+ *     other proxies
  * @param whyIncomplete why this proxy may have missed observations, as sentences for the user
  */
 public record ObservedPeriod(Instant from, Instant to, Optional<String> whyIncomplete) {

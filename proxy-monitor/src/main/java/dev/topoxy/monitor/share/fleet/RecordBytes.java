@@ -25,7 +25,7 @@ public final class RecordBytes {
         return encode(value);
     }
 
-    /** Converts several records with their names. Equal maps with the same order give equal bytes. */
+    /** Serializes several named records. Equal maps with the same iteration order give equal bytes. */
     public static byte[] ofAll(Map<String, Record> values) throws IOException {
         return encode(values);
     }
@@ -38,12 +38,14 @@ public final class RecordBytes {
         return bytes.toByteArray();
     }
 
-    /** Returns the record in bytes that anyone may have written, or empty if they are damaged or too many. */
+    /** Decodes a record from untrusted bytes. Returns empty if the bytes are damaged or exceed the size limit. */
     public static <T extends Record> Optional<T> read(byte[] bytes, Class<T> type) {
         return CODEC.read(decode(bytes), type);
     }
 
-    /** Returns the records of {@link #ofAll} by name, as far as they are readable and have one of the given types. */
+    /**
+     * Decodes the result of {@link #ofAll}. Skips records that are unreadable, or whose name is not in {@code types}.
+     */
     public static Map<String, Record> readAll(byte[] bytes, Map<String, Class<? extends Record>> types) {
         Map<String, Record> values = new HashMap<>();
         if (decode(bytes) instanceof Map<?, ?> plain) {

@@ -27,15 +27,15 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes the Java records that proxies exchange or store, by reflection, and creates them again from the values of
- * {@link MessageInput#readValue}. Fields and enum constants are identified by their names, so records can change
- * between releases:
+ * Serializes the Java records that proxies exchange or store, and deserializes them from the values that
+ * {@link MessageInput#readValue} returns. It uses reflection. Fields and enum constants are identified by their names,
+ * so records can change between releases:
  *
  * <ul>
- *   <li>An unknown field is skipped. A missing one is empty, zero or false.
+ *   <li>An unknown field is skipped. A missing field becomes empty, zero or false.
  *   <li>An unknown enum constant becomes {@code UNKNOWN} or {@code OTHER}, if the enum has one of them.
- *   <li>Any other value that cannot be read makes its record unreadable, and so does a constructor that rejects it.
- *       Collections and optionals leave out what is unreadable.
+ *   <li>If any other value cannot be read, or if the record's constructor throws, the whole record is unreadable.
+ *   <li>A collection leaves out unreadable elements, and an optional with unreadable content becomes empty.
  * </ul>
  */
 final class RecordCodec {
@@ -43,7 +43,9 @@ final class RecordCodec {
     /** Limit for times and durations, so that calculations with them cannot overflow, even in nanoseconds. */
     private static final Duration MAX_DURATION = Duration.ofDays(36_500);
 
-    /** The value of a field that the sender does not have, for all types without parameters that have one. */
+    /**
+     * The value that a missing field gets, by type. Generic types and types without a natural default are not listed.
+     */
     private static final Map<Class<?>, Object> DEFAULTS = Map.ofEntries(
             Map.entry(String.class, ""),
             Map.entry(boolean.class, false),
@@ -76,7 +78,7 @@ final class RecordCodec {
     /**
      * Creates a reader for the values of one message.
      *
-     * @param localTime converts a time of the sender's clock
+     * @param localTime converts a time from the sender's clock to this proxy's clock
      */
     RecordCodec(UnaryOperator<Instant> localTime) {
         this.localTime = localTime;
@@ -118,7 +120,7 @@ final class RecordCodec {
         }
     }
 
-    /** Returns the content of an optional or null, a number for a time, and the name of a constant. */
+    /** Unwraps an optional (to null if it is empty), and converts a time to milliseconds and an enum to its name. */
     private static @Nullable Object plain(@Nullable Object value) {
         if (value instanceof Optional<?> optional) {
             return plain(optional.orElse(null));

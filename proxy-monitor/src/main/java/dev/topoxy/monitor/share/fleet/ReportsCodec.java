@@ -15,8 +15,8 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Encodes and decodes the metrics that the clients of a group have pushed to a proxy, in the summary that it sends to
- * other proxies. Times are sent as ages, because the clocks of proxies differ.
+ * Encodes and decodes the client metrics (KIP-714) of a group, as part of the summary that a proxy regularly sends to
+ * other proxies. Times are encoded as ages rather than timestamps, because the clocks of proxies may differ.
  */
 final class ReportsCodec {
 

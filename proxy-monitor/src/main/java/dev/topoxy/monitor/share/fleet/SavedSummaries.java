@@ -12,21 +12,25 @@ import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The last summary that each proxy made of a group, newest first, as saved across a restart in the group's checkpoint.
- * After the restart, they count as summaries of proxies that have gone. A proxy that still runs replaces its own, so
- * nothing counts twice. The component names are the stored format, so do not rename them.
+ * The last summaries of one group, newest first, in the form in which they are saved across a restart. A summary holds
+ * the members and other data that one proxy has observed.
+ *
+ * <p>After the restart, the saved summaries are treated as if their proxies had stopped. If one of these proxies is
+ * still running, its next summary replaces the saved summary, so nothing counts twice. The component names are the
+ * stored format, so do not rename them.
  */
 public record SavedSummaries(List<Saved> summaries) {
 
     private static final int MAX_SUMMARIES = 20;
 
-    /** A quarter of what a checkpoint may take. */
+    /** Limits the Base64 lines of all summaries to about a quarter of the space for an application's saved state. */
     private static final int MAX_LINES = 3_000;
 
     /**
      * The summary of one proxy.
      *
-     * @param lines its sections in Base64. One that is too large to read then costs the checkpoint nothing else.
+     * @param lines the summary's sections, compressed separately and encoded in Base64. So a summary that is too large
+     *     to read does not make the rest of the saved state unreadable.
      */
     record Saved(String proxy, Instant time, List<String> lines) {
         Saved {

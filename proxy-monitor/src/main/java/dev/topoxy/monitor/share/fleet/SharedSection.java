@@ -10,27 +10,31 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Gives a feature the snapshots of a group that the same feature has sent from other proxies. The feature gets this
- * object when it registers with {@link Fleet#share}. Times in the snapshots are converted to this proxy's clock.
- * Thread-safe; no method blocks.
+ * Gives a feature of the monitor access to the snapshots of a group that the same feature has taken at other proxies.
+ * Proxies regularly send each other a summary of each group, and each feature has its own section in that summary. The
+ * feature gets this object when it registers with {@link Fleet#share}. Times in the snapshots are converted to this
+ * proxy's clock. Thread-safe; no method blocks.
  *
  * @param <T> what one proxy knows about one group
  */
 public final class SharedSection<T extends Record> {
 
     /**
-     * What this proxy itself knows. Any thread may call the functions, which must not block.
+     * Provides this proxy's own snapshots. Any thread may call the functions, which must not block.
      *
      * @param groupIds returns the groups that may have a snapshot
-     * @param lists returns whether a group is among them, without the cost of listing all
-     * @param snapshot returns the snapshot of a group, without what other proxies have sent
+     * @param lists returns whether {@code groupIds} contains a group, without the cost of listing all groups
+     * @param snapshot returns the snapshot of a group, which must not include data from other proxies
      */
     public record Source<T>(
             Supplier<? extends Collection<String>> groupIds,
             Predicate<String> lists,
             Function<String, Optional<T>> snapshot) {
 
-        /** Creates a source whose snapshots only go with the summaries that the members or other sources cause. */
+        /**
+         * Creates a source that lists no groups. Its snapshot is only sent for a group that gets a summary anyway, for
+         * example because the group has members at this proxy.
+         */
         public Source(Function<String, Optional<T>> snapshot) {
             this(List::of, groupId -> false, snapshot);
         }
@@ -58,7 +62,7 @@ public final class SharedSection<T extends Record> {
         return name;
     }
 
-    /** Returns the last snapshot of each other proxy, oldest first. Old ones stay for an hour. */
+    /** Returns the last snapshot of each other proxy, oldest first. A snapshot is kept for an hour after it arrived. */
     public List<Snapshot<T>> snapshots(String groupId) {
         return fleet.snapshots(groupId, name, type);
     }
@@ -80,7 +84,7 @@ public final class SharedSection<T extends Record> {
                 : all.stream().filter(which).map(Snapshot::value).toList();
     }
 
-    /** Returns what other proxies have seen, followed by what this one has. */
+    /** Returns the values from other proxies, followed by the value from this proxy. */
     public static <T> List<T> both(Optional<T> here, List<T> elsewhere) {
         List<T> all = new ArrayList<>(elsewhere);
         here.ifPresent(all::add);

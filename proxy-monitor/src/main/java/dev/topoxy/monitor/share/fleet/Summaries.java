@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Holds the last summary that each other proxy has sent about each group, with the members and other observations of
- * that proxy. Its memory is limited by a heap share. Thread-safe.
+ * Holds the last summary that each other proxy has sent about each group. A summary contains the members and the other
+ * data that the sending proxy has observed. The summaries must fit into a fixed memory budget. Thread-safe.
  */
 final class Summaries {
 
@@ -27,7 +27,8 @@ final class Summaries {
     /**
      * What another proxy has seen of a group.
      *
-     * @param isRestored whether it comes from a checkpoint, so that nothing shows that its proxy still runs
+     * @param isRestored whether the summary was saved before a restart. It is then unknown whether its proxy still
+     *     runs.
      */
     record Summary(
             Uuid proxy, Membership membership, Map<String, Record> sections, long receivedNanos, boolean isRestored) {
@@ -67,7 +68,7 @@ final class Summaries {
     /**
      * Replaces a summary if there is room. Returns false otherwise.
      *
-     * @param isOld selects the summaries that give way, oldest first
+     * @param isOld selects the summaries that may be evicted to make room, oldest first
      */
     synchronized boolean tryPut(Source source, Summary summary, Predicate<Summary> isOld) {
         if (summary.isEmpty()) {
@@ -87,7 +88,7 @@ final class Summaries {
                 && proxiesByGroup.tryPutQuietly(source.groupId(), proxiesWith(source));
     }
 
-    /** Adds a summary if there is room, unless its proxy has sent one. */
+    /** Adds a summary if there is room, unless there already is a summary from the same source. */
     synchronized void addIfAbsent(Source source, Summary summary) {
         if (summaries.get(source) == null) {
             tryPut(source, summary);
@@ -105,7 +106,7 @@ final class Summaries {
         return Stream.concat(known, Stream.of(source.proxy())).distinct().toList();
     }
 
-    /** Removes the summaries of all other groups, and returns their sources. */
+    /** Removes the summaries of the groups that the predicate rejects, and returns their sources. */
     List<Source> retain(Predicate<String> groupIds) {
         List<Source> others = summaries.keys().stream()
                 .filter(source -> !groupIds.test(source.groupId()))

@@ -9,16 +9,18 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Tracks whether this proxy has received the latest summaries, in which other proxies report what they see of each
- * group. It also decides for which groups summaries are read: a sidecar only reads those of its own groups, unless
- * somebody asks for all. Thread-safe.
+ * Tracks whether this proxy has received the latest summaries, the messages in which other proxies regularly report
+ * what they see of each group. This class also decides which summaries are read. A sidecar only reads the summaries of
+ * its own groups, unless all groups are requested, for example by a user. Thread-safe.
  *
- * <p>A missing summary only shows that its proxy is gone if this proxy could have received it. So the summaries count
- * as complete once they have been read without a gap for one round, the time within which every proxy sends its next
- * one. During a gap and for a round after it, {@link #completeUntil} stands still, so that no summary expires.
+ * <p>A missing summary only proves that its sender is gone if this proxy was able to receive summaries. So the
+ * summaries count as complete once they have been read without a gap for one round. A round is the time within which
+ * every proxy sends its next summary. During a gap and for a round after it, {@link #completeUntil} does not advance,
+ * so that no summary expires.
  *
- * <p>For example, with an interval of 10 s, a round at a gateway takes 12 s. If its reader confirms nothing for more
- * than 13 s, that is a gap, and the summaries are incomplete until 12 s after the reader is back.
+ * <p>For example, with a send interval of 10 s, a round takes 12 s at a gateway. If the consumer that reads the
+ * summaries does not confirm its progress for more than 13 s, that is a gap. The summaries are then incomplete until
+ * 12 s after the next confirmation.
  */
 final class SummaryCoverage {
 
@@ -26,8 +28,8 @@ final class SummaryCoverage {
     static final Duration DEMAND = Duration.ofMinutes(5);
 
     /**
-     * More time without a sign from the reader is a gap. It must be noticed before summaries expire, although a sign can
-     * rest on a response that is six seconds old.
+     * The longest time without a confirmation from the consumer that does not count as a gap. A gap must be noticed
+     * before summaries expire, even though a confirmation can be based on a response that is six seconds old.
      */
     private static final Duration MAX_SILENCE = Duration.ofSeconds(13);
 
@@ -45,19 +47,21 @@ final class SummaryCoverage {
     private long askedNanos;
     private long confirmedNanos;
 
-    /** Since when the summaries of this proxy's own groups, and those of all groups, have been read. */
+    /**
+     * Since when the summaries of this proxy's own groups have been read. The next field is the same for all groups.
+     */
     private long ownSinceNanos;
 
     private long allSinceNanos;
 
-    /** Since when there was no gap, and up to when nothing was missed before that. */
+    /** When reading resumed after the last gap. The next field is the time until which nothing was missed before it. */
     private long resumedNanos;
 
     private long completeUntilNanos;
     private boolean hasHadGap;
     private boolean hasStarted;
 
-    /** Why no proxy can write, while that is so. */
+    /** The reason why no proxy can send summaries; empty if there is no such outage. */
     private Optional<String> outage = Optional.empty();
 
     /**
@@ -124,8 +128,8 @@ final class SummaryCoverage {
     }
 
     /**
-     * Returns the time up to which a proxy that has sent no summary was really silent. It stands still during a gap, and for a
-     * round after it.
+     * Returns the time up to which the absence of a summary proves that none was sent. This time does not advance
+     * during a gap, or for a round after the gap.
      */
     synchronized long completeUntil() {
         long end =

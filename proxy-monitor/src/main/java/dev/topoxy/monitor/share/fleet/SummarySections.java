@@ -13,21 +13,24 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Registers, writes and reads the named sections that features add to a summary, the message about a group that a proxy
- * sends to other proxies. Each section is one Java record. The sections are preceded by the time on the sender's clock,
- * so that the receiver can convert their times to its own clock. Thread-safe.
+ * Registers, writes and reads the named sections of a summary. A summary is the message about one group that a proxy
+ * regularly sends to other proxies. Each feature of the monitor can add one Java record to it as a section. The
+ * sections are preceded by the time on the sender's clock, so that the receiver can convert the times in them to its
+ * own clock. Thread-safe.
  */
 final class SummarySections {
 
-    /** The section with the whole {@link Membership}. {@link MembershipCodec} only has the fields that all proxies know. */
+    /**
+     * The section with the whole {@link Membership}. {@link MembershipCodec} only has the fields that all proxies know.
+     */
     static final String MEMBERSHIP = "membership";
 
     /** Limit for times in the future, such as deadlines. */
     private static final Duration MAX_FUTURE = Duration.ofDays(365);
 
     /**
-     * A section. If a newer section has replaced it, that is its successor. It is then only sent together with the
-     * successor, and only read from summaries that lack the successor.
+     * A registered section. It has a successor if a newer section has replaced it. A replaced section is only sent
+     * together with its successor, and is only read from summaries that lack the successor.
      */
     record Section(
             Class<? extends Record> type, SharedSection.Source<? extends Record> source, Optional<String> successor) {}
@@ -78,7 +81,7 @@ final class SummarySections {
         section.source().snapshot().apply(groupId).ifPresent(snapshot -> snapshots.put(name, snapshot));
     }
 
-    /** Returns the types of the sections that no other one has replaced, by name. */
+    /** Returns the types of all sections without a successor, by name. */
     Map<String, Class<? extends Record>> types() {
         Map<String, Class<? extends Record>> types = new HashMap<>(Map.of(MEMBERSHIP, Membership.class));
         sections.forEach((name, section) -> {
@@ -114,8 +117,9 @@ final class SummarySections {
     }
 
     /**
-     * Converts a time of the sender's clock. The difference between the clocks is rounded to seconds, so that a time does
-     * not move with the latency of each message. The past stays the past, and {@link Instant#EPOCH} stays what it is.
+     * Converts a time from the sender's clock to this proxy's clock. The difference between the clocks is rounded to
+     * seconds, so that the result does not vary with the latency of each message. A time in the sender's past is never
+     * moved into the future, and {@link Instant#EPOCH} is not changed.
      */
     private static Instant localTime(Instant time, Instant sent, Instant now) {
         Instant local =

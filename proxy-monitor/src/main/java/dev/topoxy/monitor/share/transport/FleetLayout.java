@@ -12,15 +12,17 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Decides which partition gets each record in the fleet topic, through which proxies exchange messages about groups.
- * All messages go to partition 0. The other partitions are an index: for each message, the partition of its group gets
- * a pointer, which is a record with the offset of the message and no value.
+ * Chooses the partition for each record in the fleet topic, the Kafka topic through which proxies exchange messages
+ * about groups. All messages go to partition 0. The other partitions are an index: for each message, the partition of
+ * its group gets a pointer, which is a record with the offset of the message and no value.
  *
- * <p>A sidecar follows the index partitions of its groups, and fetches single messages. So other groups in the same
- * partition cost it a pointer instead of a message, and few partitions suffice for many applications.
+ * <p>A sidecar proxy only needs the messages about its own groups. It consumes the index partitions of these groups,
+ * and fetches each message separately. For an unrelated group in the same index partition, the sidecar only reads the
+ * small pointers. So a few partitions are enough for many applications.
  *
- * <p>Earlier releases read all partitions, and skip records without a value. They write a message to the partition that
- * Kafka's producer chooses for its group, which is the index partition unless it is 0. Thread-safe.
+ * <p>Earlier releases read all partitions, and skip records without a value. They write each message to the partition
+ * that Kafka's producer chooses for the group id. Unless that is partition 0, it is also the group's index partition,
+ * so sidecars find these messages too. Thread-safe.
  */
 final class FleetLayout {
 
@@ -29,7 +31,9 @@ final class FleetLayout {
     /** Name of the header of a pointer. */
     private static final String AT = "at";
 
-    /** Time within which all proxies learn of new partitions. Writers only use them afterwards. */
+    /**
+     * Time within which all proxies learn of new partitions. Writers wait this long before they use a new partition.
+     */
     private static final Duration NOTICE = Duration.ofSeconds(45);
 
     private final LongSupplier nanoTime;
@@ -56,7 +60,7 @@ final class FleetLayout {
         return partitions > 1 && !changedWithin(NOTICE.multipliedBy(2));
     }
 
-    /** Returns the partition with the pointers of a group, or {@link #MESSAGES} if there is no other. */
+    /** Returns the partition with the pointers of a group, or {@link #MESSAGES} if the topic has only one partition. */
     synchronized int indexOf(String groupId) {
         int count = changedWithin(NOTICE) ? partitionsBefore : partitions;
         if (count <= 1) {
@@ -82,7 +86,7 @@ final class FleetLayout {
         return pointer;
     }
 
-    /** Returns the offset that a record points to, or empty if it is no pointer. */
+    /** Returns the offset that a record points to, or empty if the record is not a pointer. */
     static OptionalLong target(ConsumerRecord<String, byte[]> record) {
         Header header = record.headers().lastHeader(AT);
         byte[] value = header == null ? null : header.value();

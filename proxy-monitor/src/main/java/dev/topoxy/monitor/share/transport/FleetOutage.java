@@ -14,17 +14,20 @@ import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that the fleet topic, through which proxies exchange messages, accepts no writes. To a reader, that looks the
- * same as a topic to which nobody writes. So a proxy checks whether its own writes are acknowledged. A proxy that is
- * not authorized to write checks instead whether the topic is silent and has replicas that are out of sync.
- * Thread-safe.
+ * Detects that the fleet topic accepts no writes. The fleet topic is the Kafka topic through which proxies exchange
+ * messages. A consumer cannot tell a broken topic from a topic to which nobody writes, so a proxy checks whether its
+ * own writes are acknowledged. If the proxy is not authorized to write, it assumes an outage when no records arrive and
+ * some replicas of the topic are out of sync. Thread-safe.
  */
 final class FleetOutage {
 
-    /** Time that a write may take, and that a message may be late. */
+    /** How long a write may stay unacknowledged, or an expected message may be late, before an outage is suspected. */
     private static final Duration DELAY = Duration.ofSeconds(8);
 
-    /** A partition to which nothing was written for longer than the timeouts of a producer is no longer in use. */
+    /**
+     * A partition is no longer checked if nothing was written to it for this time, which exceeds the producer's
+     * timeouts.
+     */
     private static final Duration UNUSED = Duration.ofMinutes(3);
 
     private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(10);

@@ -25,8 +25,9 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
 
 /**
- * Consumes the new messages that proxies send each other through the fleet topic. It reads either all messages, or only
- * those of some groups, which it finds through the index partitions of {@link FleetLayout}.
+ * Consumes new messages from the fleet topic, the Kafka topic through which proxies tell each other about groups. This
+ * reader consumes either all messages, or only the messages about some groups. In the second case, it consumes index
+ * partitions, whose records hold the offsets of each group's messages (see {@link FleetLayout}).
  */
 final class FleetReader implements SharedTopicReader {
 
@@ -36,7 +37,10 @@ final class FleetReader implements SharedTopicReader {
     private static final Duration PROGRESS_CHECK = Duration.ofSeconds(5);
     private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(10);
 
-    /** A fetch waits for this much until its time is up. Otherwise, each pointer of another group would cost a fetch. */
+    /**
+     * A sidecar's fetch waits for this many bytes, or until it times out. Otherwise, each index record of an unrelated
+     * group would cost a fetch.
+     */
     private static final int SIDECAR_FETCH_MIN_BYTES = 64 * 1024;
 
     private final String topic;
@@ -52,7 +56,7 @@ final class FleetReader implements SharedTopicReader {
     private GroupSubscription subscription = GroupSubscription.ALL;
     private boolean hasAdvised;
 
-    /** The offset from which messages are read directly. Earlier ones are only found through their pointers. */
+    /** The offset from which messages are consumed directly. Earlier messages are only found through the index. */
     private long directFrom = Long.MAX_VALUE;
 
     /** The end of each partition at the last check of the progress. */
@@ -64,7 +68,7 @@ final class FleetReader implements SharedTopicReader {
     /**
      * Creates a reader.
      *
-     * @param isOwn tells by its offset whether this proxy has sent a message, which is then not worth a lookup
+     * @param isOwn returns whether this proxy has sent the message at an offset, so that it need not be fetched
      */
     FleetReader(
             TopicSettings settings,
@@ -105,7 +109,7 @@ final class FleetReader implements SharedTopicReader {
         return true;
     }
 
-    /** Follows the partitions that the receiver needs now. Starts each new one at its end. */
+    /** Assigns the partitions that the receiver currently needs. Reading starts at the end of each added partition. */
     private void assign() {
         int count = consumer.partitionsFor(topic).size();
         if (count == 0) {
@@ -126,7 +130,7 @@ final class FleetReader implements SharedTopicReader {
         if (!partitions.equals(before)) {
             List<TopicPartition> added =
                     partitions.stream().filter(each -> !before.contains(each)).toList();
-            // Requested before any change. A failure here leaves the state as it was.
+            // Get the end offsets before changing anything, so that a failure leaves the state as it was.
             Map<TopicPartition, Long> starts = before.isEmpty() ? consumer.endOffsets(added) : lookup.endOffsets(added);
             consumer.assign(partitions);
             starts.forEach(consumer::seek);
@@ -140,7 +144,7 @@ final class FleetReader implements SharedTopicReader {
         }
     }
 
-    /** Tells the receiver if all records have been read that existed at the last check. */
+    /** Confirms to the receiver that messages arrive, if all records that existed at the last check have been read. */
     private void checkProgress() {
         Set<TopicPartition> partitions = consumer.assignment();
         boolean keepsUp = partitions.stream().allMatch(each -> consumer.position(each) >= ends.getOrDefault(each, 0L));

@@ -20,9 +20,12 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * Carries messages between the proxies that share a {@code kafka} description store, through a Kafka topic with a short
- * retention. {@link FleetLayout} explains its partitions. A proxy receives the messages that are sent while it
- * subscribes to their group, unless they name another cluster. It may also receive its own. Only one thread may send.
+ * Carries messages between the proxies that keep their topology descriptions in the same Kafka topic. The messages go
+ * through a second topic, which has a short retention. {@link FleetLayout} explains the partitions of that topic.
+ *
+ * <p>Each message is about one group. A proxy receives a message if it is subscribed to that group when the message is
+ * sent. Messages that are labeled with another cluster are skipped. A proxy may also receive its own messages. Only one
+ * thread may send.
  */
 public final class FleetTopic implements FleetTransport {
 
@@ -51,7 +54,7 @@ public final class FleetTopic implements FleetTransport {
         this.receiver = receiver;
         outage = new FleetOutage(
                 settings.topic(), interval, () -> TopicSetup.brokersOutOfSync(settings), System::nanoTime);
-        // Pointers can lead to messages out of order, so the reader bypasses the positions of the topic.
+        // The index can lead to messages out of offset order, so the reader bypasses SharedTopic's position tracking.
         topic = new SharedTopic(
                 settings,
                 cluster,
@@ -63,8 +66,9 @@ public final class FleetTopic implements FleetTransport {
     /**
      * Connects to the topic in the background. If that fails, logs the reason and tries again.
      *
-     * @param storeConfig settings of the store
-     * @param forSidecars whether a new topic gets an index, unless the settings have a number of partitions
+     * @param storeConfig settings of the {@code kafka} description store, from which this topic's settings are derived
+     * @param forSidecars whether a newly created topic gets index partitions. A configured partition count overrides
+     *     this.
      * @param interval time between two messages of a proxy about a group
      * @return the topic, or empty if the settings disable it
      */
@@ -79,8 +83,8 @@ public final class FleetTopic implements FleetTransport {
     }
 
     /**
-     * Returns how long a fetch waits. A proxy that starts with a subscription to all groups gets a message at once.
-     * Others get the messages of this time together.
+     * Returns the longest time for which a fetch waits. A proxy that subscribes to all groups from its start gets each
+     * message at once. Any other proxy gets the messages of this period in one batch.
      */
     public static Duration fetchWait(Duration interval) {
         return Collections.min(List.of(MAX_FETCH_WAIT, interval.dividedBy(2)));
@@ -113,7 +117,10 @@ public final class FleetTopic implements FleetTransport {
         return !sent.isCompletedExceptionally();
     }
 
-    /** Waits until the brokers have the messages, and sends their pointers. Blocks up to the timeouts of the producer. */
+    /**
+     * Waits until the brokers have the messages, and then writes their offsets to the index partitions. Blocks up to
+     * the timeouts of the producer.
+     */
     @Override
     public void flush() throws InterruptedException {
         indexed.clear();

@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Carries the messages in which the proxies of a cluster tell each other what they see of each group. Messages may get
- * lost. Only one thread at a time may send.
+ * Carries the messages in which the proxies of a cluster tell each other what they observe about each group. Messages
+ * may get lost. Only one thread at a time may send.
  */
 public interface FleetTransport extends AutoCloseable {
 
-    /** The way to the other proxies. */
+    /** Opens the transport to the other proxies. */
     interface Connector {
 
         /**
@@ -28,7 +28,9 @@ public interface FleetTransport extends AutoCloseable {
         /** Handles a message about a group. It may contain anything. */
         void receive(String groupId, byte[] message);
 
-        /** Notes that a pointer to a message of this proxy has arrived. The message is not fetched for it. */
+        /**
+         * Notes that an index record has pointed to one of this proxy's own messages, which is therefore not fetched.
+         */
         default void skippedOwn() {}
 
         /** Returns the groups to read from now on. Called about once per second. */
@@ -36,7 +38,10 @@ public interface FleetTransport extends AutoCloseable {
             return GroupSubscription.ALL;
         }
 
-        /** Notes that new messages of these groups arrive. Called when they change, and every five seconds while it holds. */
+        /**
+         * Confirms that new messages about these groups are being received. Called when the subscription changes, and
+         * every five seconds while the reader keeps up.
+         */
         default void receiving(GroupSubscription subscription) {}
 
         /**

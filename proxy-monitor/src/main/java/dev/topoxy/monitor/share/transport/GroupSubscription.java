@@ -5,7 +5,7 @@ import java.util.Set;
 /**
  * The groups for which a proxy reads the messages of other proxies: either all groups, or a given set.
  *
- * @param groupIds empty if it reads all messages
+ * @param groupIds the selected groups; empty if {@code isAll} is true
  */
 public record GroupSubscription(boolean isAll, Set<String> groupIds) {
 

@@ -17,15 +17,16 @@ import java.util.function.LongSupplier;
 
 /**
  * Holds the subscriptions and assignments that have been read so far from the JoinGroup and SyncGroup messages of a
- * rebalance in progress, as one draft for each connection. Drafts are kept here rather than with the connections, so
- * that their memory is bounded. If a draft is evicted, DescribeGroups provides the missing data. Thread-safe.
+ * rebalance in progress. The partial data of one connection is called a draft. Drafts are kept here rather than with
+ * the connections, so that their total memory is bounded. If a draft is evicted, a later DescribeGroups request
+ * provides the missing data. Thread-safe.
  */
 final class AssignmentDrafts {
 
     /** Twice the default of {@code max.poll.interval.ms}, for which a join can wait. */
     private static final Duration EXPIRY = Duration.ofMinutes(10);
 
-    /** The draft of one connection. Only its observers use it. */
+    /** The draft of one connection. Only the code that reads that connection's messages uses the draft. */
     static final class Draft {
         final ChunkedFieldBuffer capture = new ChunkedFieldBuffer();
 
@@ -34,10 +35,10 @@ final class AssignmentDrafts {
 
         Optional<MemberSubscription> subscription = Optional.empty();
 
-        /** What the member is, according to the last assignor that it offers. */
+        /** Whether the member is a stream thread or a plain consumer, according to the last assignor that it offers. */
         GroupKind kind = GroupKind.CONSUMER;
 
-        /** The whole group, if the member is its leader. */
+        /** The subscriptions and assignments of the whole group, if the member is the group's leader. */
         Optional<AssignmentSummary> summary = Optional.empty();
 
         /** The time of the response to the leader's join. */
@@ -57,7 +58,7 @@ final class AssignmentDrafts {
         drafts.put(connection, draft);
     }
 
-    /** Returns the draft of a connection, which must not be changed. It is blank if there is none. */
+    /** Returns the draft of a connection, or a blank draft if there is none. The caller must not change the draft. */
     Draft get(ConnectionId connection) {
         return Objects.requireNonNullElseGet(drafts.get(connection), Draft::new);
     }
@@ -67,7 +68,7 @@ final class AssignmentDrafts {
         return draft != null && draft.summary.isPresent();
     }
 
-    /** Removes the draft of a connection, and returns it. It is blank if there was none. */
+    /** Removes the draft of a connection, and returns it. Returns a blank draft if there was none. */
     Draft remove(ConnectionId connection) {
         Draft draft = get(connection);
         drafts.remove(connection);

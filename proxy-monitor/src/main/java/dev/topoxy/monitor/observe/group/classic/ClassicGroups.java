@@ -8,15 +8,18 @@ import dev.topoxy.monitor.observe.group.GroupRegistry;
 import java.util.List;
 
 /**
- * Creates the observers of JoinGroup, SyncGroup, Heartbeat and LeaveGroup for each connection. They report the
- * consumers and Streams applications that use the classic group protocol to the {@link GroupRegistry}.
+ * Tracks the consumers and Streams applications that use the classic group protocol. For each connection, this class
+ * creates observers that read the relayed JoinGroup, SyncGroup, Heartbeat and LeaveGroup messages. The observers report
+ * the members to the {@link GroupRegistry}.
  */
 public final class ClassicGroups implements ObservingFeature {
 
     private final GroupRegistry groups;
     private final AssignmentDrafts drafts;
 
-    /** Creates the feature. The share is charged for what it holds during rebalances. */
+    /**
+     * Creates the feature. The data that is buffered during rebalances counts against the memory budget {@code share}.
+     */
     public ClassicGroups(GroupRegistry groups, HeapShare share) {
         this.groups = groups;
         this.drafts = new AssignmentDrafts(share, groups::nanoTime);

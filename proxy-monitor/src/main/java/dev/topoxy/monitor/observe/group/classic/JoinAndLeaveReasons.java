@@ -10,7 +10,7 @@ import java.util.Map;
  */
 final class JoinAndLeaveReasons {
 
-    /** Parts of the texts. The first match counts. */
+    /** Substrings of the reasons, each with its trigger. The first match counts. */
     private static final List<Map.Entry<String, RebalanceTrigger>> TRIGGERS = List.of(
             Map.entry("pro-actively leaving", RebalanceTrigger.RETURNED),
             Map.entry("UNKNOWN_MEMBER_ID", RebalanceTrigger.RETURNED),

@@ -22,9 +22,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Reads the JoinGroup requests and responses on one connection, and reports that the member has joined, why, and with
- * which subscription. If the member becomes the group's leader, the response has the subscriptions of all members,
- * which are read too.
+ * Reads the JoinGroup requests and responses on one connection, and reports that the member has joined, why it joined,
+ * and with which subscription. If the member becomes the group's leader, this class also reads the subscriptions of all
+ * members from the response.
  */
 final class JoinGroupObserver implements FieldObserver {
     private static final FieldSelection.Builder JOIN_GROUP = FieldSelection.builder(ApiKeys.JOIN_GROUP);
@@ -49,14 +49,17 @@ final class JoinGroupObserver implements FieldObserver {
 
     private static final FieldSelection SELECTION = JOIN_GROUP.build();
 
-    /** Clients offer a few assignors. An offer can take three bytes, and reading it takes microseconds. */
+    /**
+     * Limits the assignors that are read from one request. Real clients offer only a few. A request could list a huge
+     * number at three bytes each, and reading each of them takes microseconds.
+     */
     private static final int MAX_OFFERS = 16;
 
     private final MemberConnection connection;
     private final GroupRegistry groups;
     private final AssignmentDrafts drafts;
 
-    /** Why the client became a new member, while it has a member id but has not joined with it. */
+    /** Why the client is joining as a new member. Kept from its first request until its join succeeds. */
     private Optional<RebalanceTrigger> arrival = Optional.empty();
 
     /** The new member to which the coordinator has given an id in its last response. */

@@ -29,13 +29,14 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that the observers of JoinGroup, SyncGroup and Heartbeat share on one client connection: which member of a
- * classic group the broker has last accepted there, and what its last assignment says about the next rebalance. It also
- * sends DescribeGroups on this connection when the group's list of members is due.
+ * The state of one client connection of a classic group member. The classes that read JoinGroup, SyncGroup and
+ * Heartbeat messages share this state. It holds the member that the broker has last accepted on the connection, and
+ * whether that member's last assignment has scheduled another rebalance. This class also sends DescribeGroups on the
+ * connection when the proxy needs the group's full list of members.
  */
 final class MemberConnection {
 
-    /** Field observers only get the beginning of a longer text. */
+    /** Groups with a longer id are ignored, because the field reader truncates longer strings. */
     private static final int MAX_ID_BYTES = 500;
 
     /** The clocks of the leader, the member and the proxy may differ by this much. */
@@ -43,7 +44,7 @@ final class MemberConnection {
 
     /**
      * A DescribeGroups response has the assignments of all members, so large groups are described after a random delay.
-     * Each 200 bytes of the member's own assignment add up to one second.
+     * The maximum delay grows by one second for each 200 bytes of the member's own assignment.
      */
     private static final int BYTES_PER_SECOND_OF_DELAY = 200;
 
@@ -96,11 +97,12 @@ final class MemberConnection {
     }
 
     void heartbeat(Origin origin, int generation, Errors error) {
-        // Coordinators check the member before they report a rebalance.
+        // The coordinator validates the member before it returns REBALANCE_IN_PROGRESS, so that error proves
+        // membership.
         if (error == Errors.NONE || error == Errors.REBALANCE_IN_PROGRESS) {
             boolean isFirst = member == null;
             accepted(Accepted.alive(origin, generation));
-            // By the second heartbeat, the other members are known too, and one description completes them all.
+            // Wait for the second heartbeat. By then the other members are known too, and one request covers them all.
             if (!isFirst && error == Errors.NONE) {
                 roster.askIfDue(origin.groupId(), epoch -> describe(origin.groupId(), epoch));
             }
@@ -118,7 +120,9 @@ final class MemberConnection {
                 ThreadLocalRandom.current().nextLong(1 + Math.max(0, bytes) / BYTES_PER_SECOND_OF_DELAY)));
     }
 
-    /** Returns why the member joins again. Old clients give no reason, but their last assignment may show it. */
+    /**
+     * Returns why the member joins again. Old clients give no reason, but their last assignment may show the reason.
+     */
     RebalanceTrigger explain(RebalanceTrigger stated) {
         if (needsHandover && (stated == RebalanceTrigger.UNKNOWN || stated == RebalanceTrigger.PROBING)) {
             return RebalanceTrigger.HANDOVER;

@@ -21,8 +21,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Reads the SyncGroup requests and responses on one connection, and reports the member's assignment. If the member
- * leads a Streams application, its request has the assignments of all members, which are read too.
+ * Reads the SyncGroup requests and responses on one connection, and reports the member's assignment. If the member is
+ * the group leader of a Streams application, this class also reads the assignments of all members from the request.
  */
 final class SyncGroupObserver implements FieldObserver {
     private static final Field GROUP = Field.inRequest(ApiKeys.SYNC_GROUP, "group_id");
@@ -35,14 +35,14 @@ final class SyncGroupObserver implements FieldObserver {
     private static final FieldSelection SELECTION =
             FieldSelection.of(GROUP, GENERATION, MEMBER, OTHERS, OTHER_ASSIGNMENT, ERROR, ASSIGNMENT);
 
-    /** A leader can list any number of members, and each one costs microseconds. */
+    /** Limits the work for one request. A leader can list any number of members, and each member costs microseconds. */
     private static final int MAX_ASSIGNMENTS = 10_000;
 
     private final MemberConnection connection;
     private final GroupRegistry groups;
     private final AssignmentDrafts drafts;
 
-    /** Whether the request in progress has the assignments of a leader's Streams application. */
+    /** Whether the current request is from the group leader of a Streams application, and has assignments to read. */
     private boolean hasLeaderAssignments;
 
     SyncGroupObserver(MemberConnection connection, GroupRegistry groups, AssignmentDrafts drafts) {
@@ -105,7 +105,8 @@ final class SyncGroupObserver implements FieldObserver {
         Optional<AssignmentSummary> whole =
                 draft.summary.filter(any -> draft.groupId.equals(origin.groupId()) && exchange.number(OTHERS) > 0);
         if (kind.get() == GroupKind.STREAMS) {
-            // This comes first, because listeners to the event read the layout.
+            // Update the layout (the topology as far as assignments show it) first, because the event's listeners read
+            // it.
             AssignmentSummary summary = whole.orElseGet(AssignmentSummary::new);
             if (whole.isEmpty()) {
                 assignment.ifPresent(summary::add);
