@@ -6,16 +6,16 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The daemon thread on which a {@link TopologyDescriptionStore} looks up and expires descriptions. Its queue is
- * bounded, so a backend that hangs delays lookups but does not exhaust memory.
+ * The daemon thread on which a {@link TopologyDescriptionStore} looks up and expires descriptions. The thread's queue
+ * is bounded. If the plugin's storage system hangs, lookups are delayed, but they do not exhaust memory.
  */
 final class BackgroundThread implements Executor, AutoCloseable {
 
     private static final int QUEUE = 1_024;
 
     /**
-     * The plugin's class loader, because the plugin's constructor creates this object. The thread starts later, and
-     * would otherwise inherit the context class loader of an event loop.
+     * The context class loader for the thread. The plugin's constructor creates this object, so this is the plugin's
+     * class loader. The thread starts later, and would otherwise inherit the context class loader of an event loop.
      */
     private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
 

@@ -4,9 +4,11 @@ package dev.topoxy.plugin;
  * Receives the heartbeats of all group members. Implement this interface if your plugin expires the descriptions of
  * groups that no longer send heartbeats.
  *
- * <p>{@code requiresTopologyPush} is not called for members with a stale topology, or while the proxy does not know the
- * topology. {@link #onHeartbeat} is. Each proxy only sees its own clients, so keep the time of the last heartbeat where
- * all proxies can read it.
+ * <p>Calls of {@code requiresTopologyPush} do not reliably show that a group is running. That method is not called for
+ * members with a stale topology, or while the proxy does not know the topology. {@link #onHeartbeat} is called in these
+ * cases too.
+ *
+ * <p>Each proxy only sees its own clients, so store the time of the last heartbeat where all proxies can read it.
  */
 public interface GroupHeartbeatListener {
 

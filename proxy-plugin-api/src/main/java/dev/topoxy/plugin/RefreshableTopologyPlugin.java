@@ -3,11 +3,16 @@ package dev.topoxy.plugin;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Remembers which description of a topology is the newest, for a plugin that implements the KIP's interface directly.
- * With {@code refresh: on-restart}, the proxy passes a changed description of the same topology under a new ID. Without
- * this interface, only that process knows the ID. With it, proxies agree if their plugins return the same ID.
+ * Lets a plugin tell the proxy which description of a topology is the newest. This interface is for plugins that
+ * implement the plugin interface of KIP-1331 directly.
  *
- * <p>A {@link TopologyDescriptionStore} does not need this interface, and the proxy does not call it there.
+ * <p>With the setting {@code refresh: on-restart}, the proxy asks a restarted application for its description again. If
+ * the description has changed but the topology's ID has not, the proxy passes the description to the plugin under a new
+ * ID. Without this interface, only that one proxy process knows the new ID. With this interface, each proxy asks its
+ * plugin for the newest ID, so all proxies agree as long as their plugins return the same ID.
+ *
+ * <p>A {@link TopologyDescriptionStore} does not need this interface, and the proxy never calls {@code newestId} on
+ * such a plugin.
  */
 public interface RefreshableTopologyPlugin {
 

@@ -8,41 +8,48 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores, forwards or displays the topology descriptions that Kafka Streams applications push. This is the plugin
- * interface of KIP-1331. Most plugins should extend {@link TopologyDescriptionStore} instead, which decides when to
- * request a description and from which member.
+ * Stores, forwards or displays the topology descriptions that Kafka Streams applications send (push) to the proxy. This
+ * is the plugin interface of KIP-1331. Most plugins should extend {@link TopologyDescriptionStore} instead. That class
+ * decides when to request a description and from which member.
  *
  * <p>An implementation needs a public constructor without parameters. After the constructor, the proxy calls
- * {@link #configure} once. It then calls the other methods from many threads at the same time. At the end, it calls
- * {@link #close} once. During each call, the context class loader of the thread is the plugin's class loader.
+ * {@link #configure} once. The proxy then calls the other methods from many threads at the same time. At the end, the
+ * proxy calls {@link #close} once. During each call, the context class loader of the thread is the plugin's class
+ * loader.
  *
- * <p>Throw Kafka's {@code ConfigException} from {@link #configure} if a setting is invalid. After any exception
- * there, a gateway exits. A sidecar closes the instance, relays traffic, and tries again with a new instance.
+ * <p>Throw Kafka's {@code ConfigException} from {@link #configure} if a setting is invalid. By default, the effect of
+ * any exception from that method depends on the proxy's mode. A gateway, which many applications share, exits. A
+ * sidecar, which runs next to one application instance, keeps relaying traffic. The sidecar closes the plugin, and
+ * tries again with a new plugin object.
  *
- * <p>To report invalid settings earlier, add the method {@code public static void check(Map<String, ?> configs)}. {@code
- * topoxy check} and a reload of the configuration call it without creating the plugin. It must not use the backend.
+ * <p>To report invalid settings earlier, add the method {@code public static void check(Map<String, ?> configs)}. The
+ * command {@code topoxy check} and a reload of the configuration call this method without creating the plugin. The
+ * method must not contact the plugin's storage system.
  *
- * <p>A topology description ID identifies one version of a group's topology. It is opaque. All proxies of a fleet use
- * the same ID for the same version. The ID changes with the topics or the topology epoch. If an application changes
- * without them, the plugin keeps the first description, as with a broker. A {@link TopologyDescriptionStore} gets the new one.
+ * <p>A topology description ID identifies one version of a group's topology. The ID is opaque, and all proxies use the
+ * same ID for the same version. The ID changes when the topology's topics or its epoch change. If an application
+ * changes but keeps its topics and its epoch, the plugin keeps the first description, as it would in a broker. Only a
+ * {@link TopologyDescriptionStore} gets the new description under the same ID.
  *
  * <p>If storing fails with {@code InvalidRequestException}, the client gets {@code INVALID_REQUEST}. After any other
- * exception, a timeout or a null result, it gets {@code STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED}. A {@link
- * TopologyDescriptionStore} then asks again after a backoff. If the description was invalid or too large, it only asks
- * after a restart of the application or a change of topics.
+ * exception, a timeout or a null result, the client gets {@code STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED}. A
+ * {@link TopologyDescriptionStore} then asks for the description again after a backoff. If the description was invalid
+ * or too large, that class only asks again after a restart of the application or a change of topics.
  *
- * <p>Calls for the admin port have the principal {@code Topoxy:admin}.
+ * <p>When the proxy calls the plugin to answer a request on its admin port, the request context has the principal
+ * {@code Topoxy:admin}.
  */
 public interface StreamsGroupTopologyDescriptionPlugin extends Configurable, AutoCloseable {
 
     /**
-     * Returns whether a member should push its topology description. The proxy calls this method on each accepted heartbeat,
-     * unless the member's topology is stale. If that member is too old to push, the next one that can is asked. A description
-     * that exceeded the size limit of the proxy is not requested again until a new instance joins.
+     * Returns whether a member should push its topology description. The proxy calls this method on each accepted
+     * heartbeat, unless the member's topology is stale. If this method returns true for a member whose Kafka version is
+     * too old to push, the proxy asks the next member that can push. A description that exceeded the size limit of the
+     * proxy is not requested again until a new instance joins.
      *
-     * <p>This method runs on an event loop that serves many clients. It must not block, and it must return within a few
-     * microseconds. If you need a lookup to decide, start it in the background and return false until it completes. An
-     * exception has the same effect as false.
+     * <p>This method runs on an event loop that serves many clients. The method must not block, and must return within
+     * a few microseconds. If you need a lookup to decide, start it in the background and return false until it
+     * completes. An exception has the same effect as false.
      *
      * @param requestContext context of the heartbeat, which identifies the client
      * @param groupId ID of the member's group
@@ -51,9 +58,10 @@ public interface StreamsGroupTopologyDescriptionPlugin extends Configurable, Aut
     boolean requiresTopologyPush(AuthorizableRequestContext requestContext, String groupId, Uuid topologyDescriptionId);
 
     /**
-     * Stores a description that a member pushed. Several members may push the same description at the same time. The
-     * content is equal if the group and the ID are equal: the proxy first calls {@link #getTopology}, and drops a push that
-     * differs from the result. Only if two versions push through different proxies at the same moment can both get here.
+     * Stores a description that a member pushed. Several members may push the same description at the same time. Calls
+     * with the same group and ID normally have the same content, because the proxy first calls {@link #getTopology},
+     * and drops a push that differs from the stored description. The only exception is two versions of an application
+     * that push through different proxies at the same moment. Both descriptions may then reach this method.
      *
      * <p>This method may block for up to the configured timeout. It runs on a small pool of threads.
      *
@@ -80,8 +88,8 @@ public interface StreamsGroupTopologyDescriptionPlugin extends Configurable, Aut
 
     /**
      * Deletes the descriptions of a group that no longer exists. This method must also succeed if nothing is stored for
-     * the group. The proxy also calls it before it creates a group, because an earlier group with the same name and
-     * topics had the same description ID.
+     * the group. The proxy also calls this method before a group is created. An earlier group with the same name and
+     * topics would have had the same description ID, and its description must not be reused.
      *
      * <p>After a failure, the proxy calls this method again while members of a group with this ID send heartbeats.
      *

@@ -36,29 +36,34 @@ import org.slf4j.LoggerFactory;
  *   <li>It backs off exponentially after failures.
  *   <li>It does not ask again for a description that was permanently rejected, until the group's topology ID changes
  *       or the application restarts.
- *   <li>It removes the descriptions of groups that no longer run, behind this proxy or any other.
+ *   <li>It removes the descriptions of groups that have stopped running. A group that runs through another proxy keeps
+ *       its description.
  * </ul>
  *
  * <p>Keep one description for each group, in a place that all proxies share, and do not cache it. If an application
- * changes but keeps its topics, {@link #store} gets the new description under the same ID. All proxies then return it.
+ * changes but keeps its topics, {@link #store} gets the new description under the same ID. All proxies then return the
+ * new description.
  *
  * <p>{@link #store}, {@link #load} and {@link #remove} may block. They run on threads of the proxy or of this class,
  * and may be called for several groups at the same time.
  *
- * <p>This class keeps one small record in memory for each group that was seen within the expiry time. When memory is
- * low, it forgets the least recently seen groups. Their descriptions do not expire until the groups
- * are seen or adopted again.
+ * <p>This class keeps one small record in memory for each group that was seen within the expiry time. When these
+ * records use too much memory, this class forgets the least recently seen groups. The description of a forgotten group
+ * does not expire until the group sends another heartbeat, or the subclass registers the group with {@code adopt}.
  *
  * <p>A subclass that overrides {@link #configure} or {@link #close} must call the {@code super} method.
  */
 public abstract class TopologyDescriptionStore
         implements StreamsGroupTopologyDescriptionPlugin, GroupHeartbeatListener {
 
-    /** Time for storing a description before another member is asked, in milliseconds. The default is 30 s. */
+    /**
+     * Time that storing a pushed description may take before another member is asked to push, in milliseconds. The
+     * default is 30 s.
+     */
     public static final String PUSH_TIMEOUT_MS = StoreSettings.PUSH_TIMEOUT_MS;
     /**
-     * Time between two requests for a push, in milliseconds. It doubles with each request and each failed push. The
-     * default is 30 s.
+     * Time between two requests for a push, in milliseconds. A push is the request in which a member sends its
+     * description. The time doubles with each request for a push, and with each failed push. The default is 30 s.
      */
     public static final String BACKOFF_MS = StoreSettings.BACKOFF_MS;
     /** Maximum time between two requests for a push, in milliseconds. The default is 1 h. */
@@ -104,8 +109,9 @@ public abstract class TopologyDescriptionStore
      * Creates a store that uses the given clock and executor.
      *
      * @param clock monotonic clock in milliseconds
-     * @param background executor for lookups and expiry. It may reject a task, which is then retried later. It may run
-     *     tasks on the calling thread if the store never blocks. The subclass must close it
+     * @param background executor for lookups and expiry. The executor may reject a task, which is then retried later.
+     *     If the subclass's methods never block, the executor may run tasks on the calling thread. The subclass must
+     *     close the executor
      */
     protected TopologyDescriptionStore(LongSupplier clock, Executor background) {
         this.clock = clock;
@@ -127,7 +133,10 @@ public abstract class TopologyDescriptionStore
         StoreSettings unused = StoreSettings.of(configs);
     }
 
-    /** Stores a description. It replaces the current description of the group, under the same or any other ID. */
+    /**
+     * Stores a description. The new description replaces the group's current description, whether or not the two have
+     * the same ID.
+     */
     protected abstract CompletableFuture<Void> store(
             AuthorizableRequestContext requestContext,
             String groupId,
@@ -140,8 +149,8 @@ public abstract class TopologyDescriptionStore
 
     /**
      * Checks whether a description is stored for a group under the given ID. Called when a group is first seen, when
-     * its ID changes, and about once an hour. The default implementation calls {@link #load}. Override it if your store has a cheaper
-     * check.
+     * its ID changes, and about once an hour. The default implementation calls {@link #load}. Override it if your store
+     * has a cheaper check.
      */
     protected CompletableFuture<Boolean> has(String groupId, Uuid topologyDescriptionId) {
         return load(groupId, topologyDescriptionId).thenApply(Objects::nonNull);
@@ -176,8 +185,8 @@ public abstract class TopologyDescriptionStore
 
     /**
      * Registers a description that is already in the store. The description then expires even if the group never sends
-     * a heartbeat, and the group needs no lookup at first. If your store finds existing descriptions when it starts, call this
-     * method for each of them at the end of {@code configure}.
+     * a heartbeat, and the group needs no lookup at first. If your store finds existing descriptions when it starts,
+     * call this method for each of them at the end of {@code configure}.
      */
     protected final void adopt(String groupId, Uuid topologyDescriptionId) {
         adopt(groupId, topologyDescriptionId, Duration.ZERO);
@@ -196,7 +205,10 @@ public abstract class TopologyDescriptionStore
         });
     }
 
-    /** Reports that the store may have lost a group's description. The next heartbeat then triggers a lookup. */
+    /**
+     * Reports that the subclass's storage may have lost a group's description. The next heartbeat then triggers a
+     * lookup.
+     */
     protected final void doubt(String groupId) {
         groups.update(groupId, push -> push.enter(Phase.UNKNOWN));
     }
@@ -207,11 +219,13 @@ public abstract class TopologyDescriptionStore
     }
 
     /**
-     * Sets how this class finds out whether groups run behind other proxies. The proxy calls this method before
-     * {@link #configure}, with a function that asks the brokers. Without it, only the heartbeats of this process count.
+     * Sets how this class finds out whether groups run through other proxies. The proxy calls this method before
+     * {@link #configure}, with a function that asks the brokers. Without such a function, only the heartbeats that this
+     * process sees keep a description from expiring.
      *
-     * @param check gets groups that have sent no heartbeat lately, and completes with those that are known to be idle.
-     *     The others count as seen. It must not block
+     * @param check gets the groups that have sent no heartbeat through this proxy lately, and completes with the groups
+     *     among them that are known to be idle. The remaining groups are treated as if they had just sent a heartbeat.
+     *     The function must not block
      */
     public final void setIdleCheck(Function<Set<String>, CompletableFuture<Set<String>>> check) {
         idleCheck = check;
@@ -245,8 +259,8 @@ public abstract class TopologyDescriptionStore
     }
 
     /**
-     * Called when a member of an untracked group sends a heartbeat. Runs on event loops and must not block. The default
-     * implementation does nothing.
+     * Called when a member sends a heartbeat for a group of which this class has no record in memory. Runs on event
+     * loops and must not block. The default implementation does nothing.
      */
     protected void seenUntracked(String groupId) {}
 
@@ -321,7 +335,8 @@ public abstract class TopologyDescriptionStore
     private void ended(String groupId, PendingPush push, Phase before, @Nullable Throwable failure) {
         boolean current = pendingPushes.remove(groupId, push);
         if (failure == null) {
-            // A write that another one has overtaken may have replaced it, so only a lookup can tell what is stored.
+            // If a newer push started while this push was being stored, either write may have replaced the other. Only
+            // a lookup can then tell which description is stored.
             boolean tracked = groups.update(
                     groupId,
                     state -> state.enter(current && state.id().equals(push.id()) ? Phase.STORED : Phase.UNKNOWN));
@@ -379,8 +394,9 @@ public abstract class TopologyDescriptionStore
     }
 
     /**
-     * Removes the descriptions of groups that have not run within {@link #EXPIRY_MS}. Runs periodically. It may return
-     * before that is done, because the proxy asks the brokers about groups that it does not see.
+     * Removes the descriptions of groups that have not run within {@link #EXPIRY_MS}. Runs periodically. This method
+     * may return before the descriptions are removed, because the proxy first asks the brokers about the groups whose
+     * heartbeats it does not see.
      */
     protected final void expireUnseenGroups() {
         Set<String> silent = groups.unseenMs().entrySet().stream()
@@ -413,7 +429,10 @@ public abstract class TopologyDescriptionStore
         swept();
     }
 
-    /** Others can change a shared store, so this class only trusts its memory until the next sweep. */
+    /**
+     * Makes the next heartbeat check that the description is still stored. Other processes can change shared storage,
+     * so this class only trusts its own record until the next periodic search for expired groups.
+     */
     private static void doubtIfStored(PushState push) {
         if (push.phase() == Phase.STORED) {
             push.enter(Phase.UNKNOWN);
@@ -433,8 +452,8 @@ public abstract class TopologyDescriptionStore
     protected void swept() {}
 
     /**
-     * Returns whether this class tracks the group. When memory is low, the least recently seen groups are no longer
-     * tracked.
+     * Returns whether this class tracks the group, which means that it has a record of the group in memory. When memory
+     * is low, the least recently seen groups are no longer tracked.
      */
     protected final boolean isTracked(String groupId) {
         return groups.contains(groupId);

@@ -10,9 +10,10 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The groups that a {@link TopologyDescriptionStore} has seen, each with its {@link PushState} and the time of its last
- * heartbeat. The entries use at most a twentieth of the heap. Beyond that, the least recently used groups are
- * forgotten. Thread-safe: a {@code PushState} is only passed to functions that run under this object's lock.
+ * The groups that a {@link TopologyDescriptionStore} has seen. For each group, this class keeps the time of the last
+ * heartbeat, and a {@link PushState}, which decides when to ask the group for its topology description. The entries use
+ * at most a twentieth of the heap. Beyond that, the least recently used groups are forgotten. Thread-safe: a
+ * {@code PushState} is only passed to functions that run under this object's lock.
  */
 final class TrackedGroups {
 
@@ -36,7 +37,10 @@ final class TrackedGroups {
         this.clock = clock;
     }
 
-    /** Records that a group ran this topology some time ago, and applies a function to the state of its description. */
+    /**
+     * Records that a group ran the topology with the given ID {@code unseenMs} milliseconds ago. Then applies a
+     * function to the group's {@code PushState}, and returns the result.
+     */
     synchronized <T> T track(String groupId, Uuid id, long unseenMs, Function<PushState, T> action) {
         Group group = groups.get(groupId);
         if (group == null) {
@@ -62,7 +66,7 @@ final class TrackedGroups {
         return group != null;
     }
 
-    /** Changes the state of a group, unless it has another topology by now. */
+    /** Changes the state of a group, but only if the group's topology still has the given ID. */
     void update(String groupId, Uuid id, Consumer<PushState> change) {
         update(groupId, push -> {
             if (push.id().equals(id)) {
@@ -88,7 +92,10 @@ final class TrackedGroups {
         return times;
     }
 
-    /** Forgets a group if it has not been seen for longer than this time. Returns whether it did. */
+    /**
+     * Forgets a group if it has not been seen for longer than {@code expiryMs}. Returns whether the group was
+     * forgotten.
+     */
     synchronized boolean expire(String groupId, long expiryMs) {
         Group group = groups.get(groupId);
         boolean isExpired = group != null && clock.getAsLong() - group.seenAtMs > expiryMs;

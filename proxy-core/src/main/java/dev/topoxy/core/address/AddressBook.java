@@ -20,8 +20,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The addresses of one cluster's brokers, learned from responses, and the proxy addresses that clients use instead.
- * Responses reach it through the {@link ConnectionAddresses} of their connection. Thread-safe. Looking up a known address takes one map access and no lock.
+ * Holds two addresses for each broker of one cluster: the broker's own address, and the address of the proxy that
+ * clients use to reach that broker. The brokers' own addresses are learned from responses, through the
+ * {@link ConnectionAddresses} of each connection.
+ *
+ * <p>Thread-safe. Looking up a known address takes one map access and no lock.
  */
 public final class AddressBook {
 
@@ -43,7 +46,7 @@ public final class AddressBook {
 
     private volatile Set<Integer> unboundPorts = Set.of();
 
-    /** The node ids of the last response that listed the running brokers. Empty until there was one. */
+    /** The node ids in the latest response that listed the running brokers. Empty until such a response arrives. */
     private volatile int[] running = {};
 
     private volatile Consumer<String> clusterIdListener = id -> {};
@@ -59,7 +62,10 @@ public final class AddressBook {
      */
     public record NodeMoved(int nodeId, Optional<HostPort> before, HostPort now) {}
 
-    /** A node's broker address, and either its address for clients or the reason why it has none. */
+    /**
+     * A broker's own address, and the address that clients use for the broker. If there is no address for clients,
+     * {@code problem} says why.
+     */
     private record Node(HostPort broker, Optional<HostPort> client, Optional<BrokerProblem> problem) {}
 
     /**
@@ -84,7 +90,10 @@ public final class AddressBook {
         cluster = new KnownCluster(clusterName, failures, nanoClock);
     }
 
-    /** Keeps the cluster and the brokers that an earlier configuration has known. Call it before any client connects. */
+    /**
+     * Copies the cluster id and the running brokers from the address book of the previous configuration. Call this
+     * method before any client connects.
+     */
     public void inherit(AddressBook earlier) {
         if (earlier.knownClusterId().isPresent()) {
             cluster.inherit(earlier.cluster);
@@ -108,7 +117,8 @@ public final class AddressBook {
             Node now = before == null ? newNode(nodeId, broker) : new Node(broker, before.client, before.problem);
             nodes.put(nodeId, now);
             if (now.client.isPresent() && (before == null || !before.broker.sameAs(broker))) {
-                // Listeners are called with the lock held. Otherwise, they could get two changes in reverse order.
+                // Listeners are called with the lock held. Otherwise, a listener could get two changes in reverse
+                // order.
                 announce(
                         new NodeMoved(nodeId, Optional.ofNullable(before).map(Node::broker), broker), now.client.get());
             }
@@ -116,7 +126,10 @@ public final class AddressBook {
         }
     }
 
-    /** Notes the running nodes, and passes the port of any other node on to a running one with the same port. */
+    /**
+     * Records which nodes are running. If the port of a running node is assigned to a node that is not running, the
+     * running node takes over the port.
+     */
     void learnRunningNodes(int[] nodeIds) {
         if (nodeIds.length > 0) {
             running = nodeIds;
@@ -149,7 +162,7 @@ public final class AddressBook {
         }
     }
 
-    /** Sets the ports that could not be bound. Clients must not be sent there. */
+    /** Sets the ports that could not be bound. These ports are not advertised to clients. */
     public void setUnboundPorts(Collection<Integer> ports) {
         unboundPorts = Set.copyOf(ports);
     }
@@ -167,7 +180,10 @@ public final class AddressBook {
         return new Node(broker, Optional.empty(), Optional.of(new BrokerProblem(BrokerProblem.Kind.NO_PORT, message)));
     }
 
-    /** Assigns a node its port. If that is not possible, returns the end of a sentence with the reason and the fix. */
+    /**
+     * Assigns a port to a node. Returns empty on success. Otherwise, returns the reason and the fix, worded to follow
+     * the text "Node 1 is not advertised".
+     */
     private Optional<String> assignPort(int nodeId, NodePorts ports) {
         OptionalInt port = ports.portOf(nodeId);
         String hint = ": " + ports.missingPortHint(nodeId);
@@ -196,8 +212,8 @@ public final class AddressBook {
     }
 
     /**
-     * Returns whether a connection that has reported this cluster id may be used. If so, call {@link
-     * #admittedConnectionClosed} at its end.
+     * Returns whether a connection that has reported this cluster id may be used. If so, call
+     * {@link #admittedConnectionClosed} when the connection closes.
      */
     boolean admit(String clusterId, HostPort server) {
         synchronized (nodeByPort) {
@@ -221,22 +237,28 @@ public final class AddressBook {
         clusterIdListener.accept(clusterId);
     }
 
-    /** Sets the listener that gets the cluster id of each response of the known cluster. It must not block. */
+    /**
+     * Sets the listener that gets the cluster id whenever a response contains that id. Responses from a different
+     * cluster are not reported. The listener must not block.
+     */
     public void onClusterId(Consumer<String> listener) {
         clusterIdListener = listener;
     }
 
-    /** Sets the listener that is called when another cluster has replaced the known one. It must not block. */
+    /**
+     * Sets the listener that is called when the proxy moves its clients to a different cluster, because the previous
+     * cluster is gone. The listener must not block.
+     */
     public void onReplaced(Runnable listener) {
         replacedListener = listener;
     }
 
-    /** Returns the id of the cluster that clients are connected to, once a response has contained it. */
+    /** Returns the id of the cluster that clients are connected to. Empty until a response has contained the id. */
     public Optional<String> knownClusterId() {
         return cluster.id();
     }
 
-    /** Returns the memory of failed connections, which orders the {@link #candidates}. */
+    /** Returns the recent failures to connect. Addresses that have failed come later in the {@link #candidates}. */
     public ConnectFailures failures() {
         return failures;
     }
@@ -257,7 +279,10 @@ public final class AddressBook {
         return nodes.entrySet().stream().filter(node -> ids.isEmpty() || ids.contains(node.getKey()));
     }
 
-    /** Returns the reasons why clients cannot reach brokers, as far as the clients' connections have shown them. */
+    /**
+     * Returns the known reasons why clients cannot reach brokers. A problem only becomes known through a client's
+     * connection.
+     */
     public List<BrokerProblem> problems() {
         Stream<BrokerProblem> withoutPort = runningNodes().flatMap(node -> node.getValue().problem.stream());
         return Stream.of(
@@ -269,8 +294,8 @@ public final class AddressBook {
     }
 
     /**
-     * Returns the node that a listener endpoint belongs to. Empty for the bootstrap endpoint, and for a port while its
-     * node is unknown.
+     * Returns the node that a listener endpoint belongs to. Empty for the bootstrap endpoint, and for a port that has
+     * not been assigned to a node yet.
      */
     public Optional<Integer> nodeAt(ListenerEndpoint endpoint) {
         OptionalInt named = endpoint.node();
@@ -293,9 +318,12 @@ public final class AddressBook {
     }
 
     /**
-     * Returns the broker addresses to try, in this order, for a client that connected to an endpoint. If the node's
-     * address is known, it is the only one. Otherwise any broker will do: first the bootstrap servers, starting with a
-     * different one on each call, and then the known brokers. {@link KnownCluster#order} has the exceptions.
+     * Returns the broker addresses to try, in this order, for a client that connected to an endpoint. If the endpoint
+     * belongs to a node whose address is known, the list contains only that address.
+     *
+     * <p>Otherwise, any broker will do. The list then has the bootstrap servers, starting with a different server on
+     * each call, followed by the known brokers. {@link KnownCluster#order} changes this order if an address has led to
+     * a different cluster.
      */
     public List<HostPort> candidates(ListenerEndpoint endpoint) {
         Optional<Broker> known = brokerAt(endpoint);
@@ -305,7 +333,8 @@ public final class AddressBook {
         List<HostPort> servers = new ArrayList<>(bootstrapServers);
         Collections.rotate(servers, -Math.floorMod(nextServer.getAndIncrement(), servers.size()));
         List<HostPort> preferred = new ArrayList<>(failures.failedLast(servers, server -> server));
-        // Only a connection to the node's address can show that it leads to the known cluster again.
+        // If the node has an address here, that address has led to a different cluster. It is tried anyway, because
+        // only a connection can show that the address leads to the right cluster again.
         nodeAt(endpoint).flatMap(this::brokerOf).ifPresent(address -> preferred.add(0, address));
         return cluster.order(preferred, failures.failedLast(brokers(), broker -> broker));
     }
@@ -325,8 +354,8 @@ public final class AddressBook {
     /**
      * Registers a listener that is called when the address of a node that clients can reach becomes known or changes.
      * Existing connections for the node may then lead to another broker. The listener is called on the thread that
-     * found the address, possibly the event loop of any connection, and in the order of the changes. It must not block
-     * or throw.
+     * found the address, possibly the event loop of any connection, and in the order of the changes. The listener must
+     * not block or throw.
      */
     public void onMoved(Consumer<NodeMoved> listener) {
         listeners.add(listener);

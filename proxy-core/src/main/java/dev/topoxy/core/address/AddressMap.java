@@ -3,8 +3,9 @@ package dev.topoxy.core.address;
 import java.util.Optional;
 
 /**
- * Maps broker addresses to the addresses that clients get. Rewriters call it for every address in a response, so an
- * implementation can also learn the brokers' addresses from the calls. It serves one broker connection.
+ * Maps broker addresses to the addresses that clients get. The classes that rewrite responses call this map for every
+ * address in a response, so an implementation can also learn the brokers' addresses from the calls. Each broker
+ * connection has its own map.
  */
 public interface AddressMap {
 
@@ -30,9 +31,9 @@ public interface AddressMap {
     default void learnRunningNodes(int[] nodeIds) {}
 
     /**
-     * Reports the cluster id of a response, before its nodes and addresses.
+     * Reports the cluster id of a response. Called before the nodes and addresses of that response are reported.
      *
-     * @throws OtherClusterException if the response must not be used
+     * @throws OtherClusterException if the response comes from the wrong cluster, and must not be used
      */
     void learnClusterId(String clusterId);
 }

@@ -14,10 +14,14 @@ import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClust
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Creates rewriters for the responses that contain broker addresses. */
+/**
+ * Creates the rewriters that replace the broker addresses in a response with addresses of the proxy. Also knows which
+ * APIs and versions have such responses.
+ */
 public final class AddressRewriters {
 
-    // Hard-coded, because upgrading kafka-clients does not teach the layouts in this package any new formats.
+    // These versions are hard-coded, because this package describes the formats of the responses by hand. An upgrade of
+    // kafka-clients must not enable a version whose format this package does not know.
     private static final Map<ApiKeys, ApiVersionRange> SUPPORTED = Map.of(
             ApiKeys.METADATA, ApiVersionRange.of(0, 13),
             ApiKeys.FIND_COORDINATOR, ApiVersionRange.of(0, 6),
@@ -37,7 +41,7 @@ public final class AddressRewriters {
     /** The first version whose responses contain the controllers' listeners. Source: KIP-853. */
     private static final short FIRST_QUORUM_WITH_LISTENERS = 2;
 
-    /** The type of endpoints in a DescribeCluster response that are brokers. The others are controllers. */
+    /** The endpoint type of a DescribeCluster response that lists brokers. The other type lists controllers. */
     private static final byte BROKERS = 1;
 
     private AddressRewriters() {}

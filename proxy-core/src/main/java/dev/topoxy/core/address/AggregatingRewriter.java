@@ -13,12 +13,15 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces the broker addresses in a small response, such as that of DescribeCluster. It collects the whole frame,
- * decodes it, changes it and encodes it again. The response header is not changed.
+ * Replaces the broker addresses in a small response, such as that of DescribeCluster. This class collects the whole
+ * frame and decodes the message. It then changes the addresses and encodes the message again. The response header is
+ * not changed.
  */
 class AggregatingRewriter<M extends ApiMessage> extends FrameRewriter {
 
-    /** Maximum size of a frame. A decoded frame takes many times as much heap. */
+    /**
+     * Maximum size of a frame. The limit is low, because a decoded message takes many times the frame's size in heap.
+     */
     static final int MAX_FRAME_BYTES = 512 << 10;
 
     private final int maxFrameBytes;

@@ -3,11 +3,11 @@ package dev.topoxy.core.address;
 /**
  * A broker of a cluster.
  *
- * @param id its node id
- * @param address its own address, which is not the one that clients of the proxy connect to
+ * @param id the broker's node id
+ * @param address the broker's own address; clients of the proxy connect to an address of the proxy instead
  */
 public record Broker(int id, HostPort address) {
 
-    /** The id of a bootstrap server, which may be any broker. */
+    /** The placeholder id for a bootstrap server, whose real node id is unknown. */
     public static final int BOOTSTRAP = -1;
 }

@@ -85,9 +85,9 @@ public sealed interface BrokerAddressing {
     /** Returns the address that clients use to reach a node. Empty if the node has no port. */
     Optional<HostPort> clientAddress(int nodeId);
 
-    /** Returns whether this is the {@link #clientAddress} of any node. */
+    /** Returns whether the given address is the {@link #clientAddress} of any node. */
     boolean isOfNode(HostPort address);
 
-    /** Returns the address that clients use to reach the bootstrap listener, which is bound to a port. */
+    /** Returns the address that clients use to reach the bootstrap listener, given the port that the listener binds. */
     HostPort bootstrapAddress(int port);
 }

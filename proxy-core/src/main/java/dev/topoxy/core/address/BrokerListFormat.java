@@ -23,8 +23,8 @@ enum BrokerListFormat {
     private static final int MIN_ENTRY_BYTES = 9;
 
     /**
-     * Reads one list from {@code in} and writes it to {@code out} with the addresses for clients. Omits brokers that
-     * clients cannot reach. The caller keeps ownership of both buffers.
+     * Copies one list of brokers from {@code in} to {@code out}, and replaces each address with the proxy's address for
+     * that broker. Omits brokers that clients cannot reach. The caller keeps ownership of both buffers.
      */
     void rewrite(ByteBuf in, ByteBuf out, AddressMap map) {
         int count = readCount(in);

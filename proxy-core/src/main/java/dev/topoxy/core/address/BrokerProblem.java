@@ -3,19 +3,19 @@ package dev.topoxy.core.address;
 /**
  * A reason why clients cannot reach a broker through the proxy, such as an address that refuses connections.
  *
- * @param message whole sentences with the address or node, and the fix
+ * @param message complete sentences that name the address or node, and say how to fix the problem
  */
 public record BrokerProblem(Kind kind, String message) {
 
-    /** The causes. Their names are values of a metric's label. */
+    /** The possible causes. The names of the constants are used as label values in a metric. */
     public enum Kind {
-        /** Resolving, connecting, the handshake or the first request fails. */
+        /** The host name cannot be resolved, or the connection, its handshake or its first request fails. */
         UNREACHABLE,
         /** The broker's address leads back to the proxy. */
         LOOP,
         /** The proxy has no port for the broker's node id. */
         NO_PORT,
-        /** The address leads to a cluster with another id. */
+        /** The address leads to a cluster with a different cluster id. */
         OTHER_CLUSTER
     }
 }

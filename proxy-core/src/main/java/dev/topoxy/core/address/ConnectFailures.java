@@ -10,18 +10,25 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Remembers which addresses of one cluster have failed, by host name and by IP address. Thread-safe.
+ * Remembers the addresses of one cluster to which the proxy has recently failed to connect. Both host names and IP
+ * addresses are recorded. Thread-safe.
  *
- * <p>After a failure, Kafka's Java client moves on to the next address of a name ({@code ClusterConnectionStates}).
- * Behind the proxy, each retry of a client is a new session, so the sessions share this memory. An address that has
- * failed is tried last, but is never left out.
+ * <p>After a failure, Kafka's Java client moves on to the next address of a name ({@code ClusterConnectionStates}). The
+ * proxy does the same on behalf of its clients. Each retry of a client is a new connection to the proxy, so all
+ * connections share one record of failures. An address that has failed is tried last, but is never left out.
  */
 public final class ConnectFailures {
 
-    /** Long enough to get past dozens of addresses that each take a timeout. */
+    /**
+     * How long a failed address is tried last. This is long enough to try dozens of other addresses first, even if each
+     * of them times out.
+     */
     private static final Duration TRY_LAST = Duration.ofMinutes(5);
 
-    /** Clients that need a broker retry sooner, also after a request timeout. */
+    /**
+     * How long a failure is reported as a problem. A client that needs the broker retries within this time, even after
+     * a request timeout, so a lasting problem stays reported.
+     */
     private static final Duration REPORT = Duration.ofMinutes(1);
 
     private static final int MAX_ADDRESSES = 4096;
@@ -37,7 +44,7 @@ public final class ConnectFailures {
         this.nanoClock = nanoClock;
     }
 
-    /** Records a failure, whether or not another address then serves the client. */
+    /** Records that connecting to an address has failed, even if the client is then connected to another address. */
     public synchronized void failed(HostPort address) {
         put(address, problemAt(address));
     }
@@ -45,8 +52,9 @@ public final class ConnectFailures {
     /** Records a failure that has ended a client's connection. Returns whether the problem is new. */
     public synchronized boolean report(HostPort address, BrokerProblem problem) {
         Optional<BrokerProblem> before = problemAt(address);
-        // A known loop is not replaced by a later problem. Only the innermost connection of a loop detects it, and the
-        // outer ones merely see that they are closed without a response.
+        // A known loop is not replaced by a later problem. In a loop, the proxy connects to itself repeatedly. Only the
+        // last connection of that chain detects the loop. The earlier connections only see that they are closed without
+        // a response.
         BrokerProblem now =
                 before.filter(known -> known.kind() == BrokerProblem.Kind.LOOP).orElse(problem);
         put(address, Optional.of(now));
@@ -66,7 +74,10 @@ public final class ConnectFailures {
         failures.remove(address);
     }
 
-    /** Returns the choices that have not failed lately in their order, and then the others, the latest failure last. */
+    /**
+     * Returns the choices in the order in which to try them. The choices without a recent failure come first, in their
+     * given order. The others follow, with the most recent failure last.
+     */
     public synchronized <T> List<T> failedLast(List<T> choices, Function<T, HostPort> addressOf) {
         long since = nanoClock.getAsLong() - TRY_LAST.toNanos();
         return choices.stream()

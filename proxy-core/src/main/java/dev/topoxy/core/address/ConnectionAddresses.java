@@ -5,16 +5,17 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps the broker addresses in the responses of one broker connection, and lets the {@link AddressBook} learn them. If
- * the broker reports the id of another cluster than the known one, the response is rejected before its addresses are
- * learned. Runs on the connection's event loop.
+ * Maps the broker addresses in the responses of one broker connection to addresses of the proxy, and reports the broker
+ * addresses to the cluster's {@link AddressBook}. The proxy's clients must all use the same cluster. If the broker
+ * reports the id of a different cluster, its response is rejected before any address is learned. Runs on the
+ * connection's event loop.
  */
 public final class ConnectionAddresses implements AddressMap {
 
     private final AddressBook book;
     private final HostPort server;
 
-    /** The cluster id of this connection, once the book has admitted it. */
+    /** The cluster id that the broker has reported. Null until the address book has accepted that id. */
     private @Nullable String clusterId;
 
     /**
@@ -47,9 +48,9 @@ public final class ConnectionAddresses implements AddressMap {
     }
 
     /**
-     * Learns from a response that is not forwarded to a client.
+     * Learns the cluster id and the broker addresses from a response that is not forwarded to a client.
      *
-     * @throws OtherClusterException if it comes from another cluster
+     * @throws OtherClusterException if the response comes from a different cluster
      */
     public void learn(MetadataResponseData metadata) {
         if (metadata.clusterId() != null && !metadata.clusterId().isEmpty()) {
@@ -63,7 +64,7 @@ public final class ConnectionAddresses implements AddressMap {
         }
     }
 
-    /** Returns whether the broker has shown that it belongs to the known cluster. */
+    /** Returns whether the broker has shown that it belongs to the cluster that the proxy's clients use. */
     public boolean hasReportedClusterId() {
         return clusterId != null;
     }

@@ -13,8 +13,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
 
 /**
- * Rewrites a FindCoordinator response. Since version 4, it has a list with one coordinator for each key in the request,
- * which can be hundreds of thousands. These entries are decoded one by one.
+ * Replaces the coordinator addresses in a FindCoordinator response with addresses of the proxy. Since version 4, the
+ * response lists one coordinator for each key in the request. That list can have hundreds of thousands of entries, so
+ * the entries are decoded one by one.
  */
 final class FindCoordinatorRewriter extends AggregatingRewriter<FindCoordinatorResponseData> {
 
@@ -42,7 +43,7 @@ final class FindCoordinatorRewriter extends AggregatingRewriter<FindCoordinatorR
         this.allocator = allocator;
     }
 
-    /** Replaces the single coordinator of the versions without a list. It is empty in other versions. */
+    /** Replaces the address of the single coordinator in versions 0 to 3. In later versions, these fields are empty. */
     private static void rewriteSingle(FindCoordinatorResponseData response, AddressMap map) {
         Coordinator single = new Coordinator()
                 .setNodeId(response.nodeId())
@@ -104,8 +105,8 @@ final class FindCoordinatorRewriter extends AggregatingRewriter<FindCoordinatorR
     }
 
     /**
-     * Returns the fields after the list, encoded again. To validate them, decodes them as part of a response with an
-     * empty list.
+     * Returns the fields after the list, encoded again. To validate these fields, this method decodes them as part of a
+     * response with an empty list.
      */
     private ByteBuf rest(ByteBuf frame, int lengthPlusOne) {
         ByteBuf beginning = Unpooled.buffer().writeInt(0);

@@ -13,8 +13,8 @@ public abstract class FrameRewriter {
      * Rewrites the next chunk of the frame. The first chunk contains at least the size field and the correlation id. A
      * chunk never contains bytes of another frame.
      *
-     * @param chunk the next bytes; writable, because some are changed in place; this method takes ownership, even if it
-     *     throws
+     * @param chunk the next bytes; the buffer must be writable, because some bytes are changed in place; this method
+     *     takes ownership, even if it throws
      * @param out consumer of the buffers to forward, in order; it takes ownership of each; after the call with the
      *     frame's last byte, no bytes may be held back
      * @throws MalformedFrameException if the bytes are not a response in the expected format; the connection is then
@@ -23,8 +23,9 @@ public abstract class FrameRewriter {
     public abstract void rewrite(ByteBuf chunk, Consumer<ByteBuf> out);
 
     /**
-     * Offers a reader that walks each chunk just before {@link #rewrite} gets it, so that this rewriter need not walk the
-     * same fields again. Called before the first chunk.
+     * Tells this rewriter about a reader that parses each chunk just before {@link #rewrite} gets the chunk. The
+     * rewriter can then continue where the reader stops, instead of parsing the same fields again. Called before the
+     * first chunk.
      */
     public void follow(FieldReader reader) {}
 

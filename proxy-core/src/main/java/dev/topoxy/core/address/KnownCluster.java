@@ -16,24 +16,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps all clients with one Kafka cluster, even if the bootstrap servers lead to several. The known cluster is the
- * first whose id a broker reports. The proxy's port for a node can lead to only one broker, so a new client that found
- * another cluster would otherwise redirect the running clients to that cluster. Thread-safe.
+ * Keeps all clients with one Kafka cluster, even if the bootstrap servers lead to several. The first cluster whose id a
+ * broker reports is called the known cluster. The proxy's port for a node id can lead to only one broker. Without this
+ * class, a new client that reached a different cluster would therefore redirect the running clients to that cluster.
+ * Thread-safe.
  *
- * <p>Another cluster only takes over when the known one is gone, which is also when Kafka's Java client starts again from
- * its bootstrap servers (KIP-899). Gone means both:
+ * <p>A different cluster only takes over when the known cluster is gone. In the same situation, Kafka's Java client
+ * starts again from its bootstrap servers (KIP-899). The known cluster is gone if both of these conditions hold:
  *
  * <ul>
- *   <li>No connection on which it has reported its id is still open.
- *   <li>Since the other cluster appeared, each of its brokers has failed, or has reported another id.
+ *   <li>All connections that have reported the id of the known cluster are closed.
+ *   <li>Since the different cluster appeared, each broker of the known cluster has failed, or has reported a different
+ *       cluster id.
  * </ul>
  *
- * <p>The proxy cannot check that by itself, because only its clients may be able to log in. It uses their retries. For
- * example, the name of the bootstrap server is switched from cluster A to B:
+ * <p>The proxy cannot probe the brokers itself, because it may have no login of its own. Instead, it directs the
+ * retries of its clients to these brokers. This is called a search. For example, the name of the bootstrap server is
+ * switched from cluster A to B:
  *
  * <ol>
  *   <li>A new client reaches B. Its connection is closed, and the search for A begins.
- *   <li>The client connects again, and {@link #order} leads it to a broker of A. If that responds, the search ends.
+ *   <li>The client connects again, and {@link #order} leads it to a broker of A. If that broker responds, the search
+ *       ends.
  *   <li>If all brokers of A fail, the client reaches B again, which now takes over.
  * </ol>
  */
@@ -41,7 +45,10 @@ final class KnownCluster {
 
     private static final Logger log = LoggerFactory.getLogger(AddressBook.class);
 
-    /** How long an address that has led to another cluster is avoided. Then one client finds out whether it still does. */
+    /**
+     * How long an address that has led to another cluster is avoided. After that, a client tries the address again,
+     * which shows where the address leads.
+     */
     private static final Duration AVOID = Duration.ofSeconds(10);
 
     /** How long such an address is reported. It may have been corrected since, which only a new client would show. */
@@ -60,7 +67,7 @@ final class KnownCluster {
     private final ConnectFailures failures;
     private final LongSupplier nanoClock;
 
-    /** The addresses whose last report had another cluster id. Modified only with the lock held. */
+    /** The addresses whose broker last reported the id of a different cluster. Modified only with the lock held. */
     private final Map<HostPort, Sighting> others = new ConcurrentHashMap<>();
 
     private volatile @Nullable String id;
@@ -68,7 +75,10 @@ final class KnownCluster {
     /** The number of open connections that have reported {@link #id}. */
     private int connections;
 
-    /** When another cluster appeared, and the search for the known one began. Empty if there is no search. */
+    /**
+     * The time at which a different cluster appeared, and the search for the known cluster began. Empty if there is no
+     * search.
+     */
     private OptionalLong searchingSince = OptionalLong.empty();
 
     /**
@@ -85,15 +95,15 @@ final class KnownCluster {
         return Optional.ofNullable(id);
     }
 
-    /** Starts with the cluster that an earlier configuration has known. */
+    /** Copies the known cluster from the previous configuration of the proxy. */
     synchronized void inherit(KnownCluster earlier) {
         id = earlier.id;
         others.putAll(earlier.others);
     }
 
     /**
-     * Decides about a connection that reports a cluster id for the first time. Unless it is rejected, call {@link
-     * #connectionClosed} at its end.
+     * Decides whether a connection may be used, when it reports a cluster id for the first time. Unless the connection
+     * is rejected, call {@link #connectionClosed} when it closes.
      *
      * @param brokers the addresses of the known cluster's brokers
      */
@@ -131,8 +141,8 @@ final class KnownCluster {
     }
 
     /**
-     * Counts the end of an admitted connection. This also ends a search, because the known cluster may have responded
-     * on that connection until now.
+     * Records that an admitted connection has closed. This also ends a search, because the known cluster may have
+     * responded on that connection until now.
      */
     synchronized void connectionClosed() {
         connections--;
@@ -163,7 +173,7 @@ final class KnownCluster {
 
     /**
      * Returns the addresses to try for a connection that any broker may serve. The brokers that a search has yet to try
-     * come first, and addresses that have just led to another cluster come last, unless the known one is gone.
+     * come first. Addresses that have recently led to a different cluster come last, unless the known cluster is gone.
      */
     synchronized List<HostPort> order(List<HostPort> servers, List<HostPort> brokers) {
         Set<HostPort> all = new LinkedHashSet<>(unsearched(brokers));
@@ -186,7 +196,7 @@ final class KnownCluster {
         return others.containsKey(address);
     }
 
-    /** Forgets the other clusters at all but these addresses. */
+    /** Forgets which addresses have led to a different cluster, except for the given addresses. */
     synchronized void retainOthersAt(Collection<HostPort> addresses) {
         others.keySet().retainAll(addresses);
     }

@@ -3,8 +3,8 @@ package dev.topoxy.core.address;
 import java.util.OptionalInt;
 
 /**
- * The place where a client connected to the proxy: a port and, with TLS, possibly the host name of a node. It decides
- * which broker the client is connected to.
+ * The place where a client connected to the proxy: a port and, with TLS, possibly the host name of a node. The endpoint
+ * determines which broker the client is connected to.
  *
  * @param port the port that the proxy has bound
  * @param node the node that the client requested by host name; empty if only the port identifies the node

@@ -11,9 +11,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rewrites the front of a Metadata response: the fields up to and including the list of brokers and the cluster id. The
- * topics and partitions after them are forwarded without copying. If the first chunk contains the whole front, it is
- * parsed there. Otherwise the front is aggregated first.
+ * Replaces the broker addresses in a Metadata response with addresses of the proxy. Only the front of the response is
+ * rewritten, which means the fields up to and including the list of brokers and the cluster id. The topics and
+ * partitions that follow are forwarded without copying.
+ *
+ * <p>A response arrives in chunks. If the first chunk contains the whole front, the front is parsed in that chunk.
+ * Otherwise, its bytes are collected in a buffer first.
  */
 final class MetadataRewriter extends FrameRewriter {
 
@@ -154,7 +157,8 @@ final class MetadataRewriter extends FrameRewriter {
             BrokerListFormat format = brokerFormat();
             ByteBuf ahead = front.duplicate();
             int[] nodeIds = format.readNodeIds(ahead);
-            // The cluster id follows the brokers, but decides whether their addresses may be learned.
+            // Read ahead to the cluster id. It follows the brokers in the response, but must be checked before their
+            // addresses are learned.
             if (version >= 2) {
                 format.readString(ahead).filter(id -> !id.isEmpty()).ifPresent(map::learnClusterId);
             }

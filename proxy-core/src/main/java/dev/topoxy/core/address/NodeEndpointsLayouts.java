@@ -6,8 +6,9 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Layouts of the responses that end with {@code NodeEndpoints}. A layout starts after the correlation id. The comments
- * contain the field names from Kafka's message schemas.
+ * Describes the encoding of the responses that end with a list of broker addresses ({@code NodeEndpoints}), so that a
+ * rewriter can skip to that list. Each layout lists the fields of a response, starting after the correlation id. The
+ * comments contain the field names from Kafka's message schemas.
  */
 final class NodeEndpointsLayouts {
 

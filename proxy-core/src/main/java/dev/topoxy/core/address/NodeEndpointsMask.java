@@ -5,13 +5,15 @@ import dev.topoxy.core.wire.Varints;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Hides the broker addresses ({@code NodeEndpoints}) at the end of a response whose size has already been sent to the
- * client. It overwrites them in place, chunk by chunk: first with a prefix, then with zeros. The client sees an unknown
- * tagged field, which it skips, and the frame keeps its length.
+ * Hides the broker addresses ({@code NodeEndpoints}) at the end of a response. This class is used if the size of the
+ * response has already been sent to the client, so that its length must not change.
+ *
+ * <p>The addresses are overwritten in place, chunk by chunk, so that they look like an unknown tagged field that is
+ * filled with zeros. Clients skip unknown tagged fields.
  */
 final class NodeEndpointsMask {
 
-    /** A tag that no Kafka response uses. It is encoded in one byte, like tag 0, which it replaces. */
+    /** A tag that no Kafka response uses. It replaces tag 0, and is also encoded in one byte. */
     static final int UNKNOWN_TAG = 0x7f;
 
     private static final byte[] NOTHING = {};
@@ -37,8 +39,9 @@ final class NodeEndpointsMask {
      * @param bytes number of bytes from the start of the array to the end of the frame
      */
     static NodeEndpointsMask emptyArrayAndTag(int bytes) {
-        // For some lengths, no size field fits: the payload is too long for n bytes, but with n + 1 bytes, it is so
-        // short that n would be enough. An empty tagged field before it then takes up two bytes.
+        // The payload's size is a varint, and for some lengths no varint fits. With a varint of n bytes, the payload is
+        // too long for that varint. With n + 1 bytes, the payload is so short that its size must be encoded in n bytes.
+        // An additional, empty tagged field then takes up two bytes, which makes the size fit.
         for (int tags = 1; tags <= 2; tags++) {
             int room = bytes - 2 - 2 * (tags - 1) - 1;
             for (int sizeBytes = 1; sizeBytes <= 5; sizeBytes++) {
@@ -69,7 +72,7 @@ final class NodeEndpointsMask {
         return bytes;
     }
 
-    /** Overwrites the section's bytes in the chunk from index {@code from}, inclusive, to {@code to}, exclusive. */
+    /** Applies the next part of the mask to a chunk, from index {@code from}, inclusive, to {@code to}, exclusive. */
     void apply(ByteBuf chunk, int from, int to) {
         int at = from;
         while (at < to && firstWritten < first.length) {

@@ -12,25 +12,30 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces or removes the {@code NodeEndpoints} in Fetch, Produce, ShareFetch and ShareAcknowledge responses. They are
- * at the end of the frame, after all records. Chunks are forwarded immediately and without copying.
+ * Replaces or removes the {@code NodeEndpoints} in Fetch, Produce, ShareFetch and ShareAcknowledge responses. This list
+ * of broker addresses is at the end of the frame, after all records. Chunks are forwarded immediately and without
+ * copying.
  *
  * <p>If the first chunk contains the whole frame, the addresses are replaced. Otherwise the frame's size has already
- * been forwarded when the endpoints arrive, so their length cannot change. They are then overwritten in place by an
- * unknown tagged field of the same length, filled with zeros ({@link NodeEndpointsMask}). Clients skip this field and
- * look up the leader in the metadata. Chunks must be writable.
+ * been forwarded when the endpoints arrive, so the frame's length must not change. The endpoints are then overwritten
+ * in place by an unknown tagged field of the same length, filled with zeros ({@link NodeEndpointsMask}). Clients skip
+ * this field and look up the leader in the metadata. Chunks must be writable.
  *
- * <p>Bytes after the last field are forwarded, because no client reads them.
+ * <p>If a frame has extra bytes after its last field, they are forwarded unchanged. No client reads such bytes.
  */
 final class NodeEndpointsRewriter extends FrameRewriter {
 
     /** Position of the endpoints in a response. */
     enum Place {
         /**
-         * In tagged field 0 of the response. The layout has a mark before the tag and the payload of each tagged field.
+         * In tagged field 0 of the response. The layout makes the parser stop (a mark) before the tag and before the
+         * payload of each tagged field.
          */
         TAG,
-        /** In the last field before the tagged fields. The layout has a mark there and ends. */
+        /**
+         * In the last field before the tagged fields. The layout makes the parser stop before that field, and describes
+         * nothing after it.
+         */
         FIELD
     }
 
@@ -41,7 +46,10 @@ final class NodeEndpointsRewriter extends FrameRewriter {
     private final AddressMap map;
     private final ByteBufAllocator allocator;
 
-    /** The reader that walks the fields before the tags for this rewriter, until it has reached them. */
+    /**
+     * The reader of the observers, which parses the response up to its tagged fields, so that this rewriter need not.
+     * Null if there is no such reader, or once it has reached the tagged fields.
+     */
     private @Nullable FieldReader sharedReader;
 
     private boolean begun;

@@ -19,7 +19,7 @@ public final class NodeNames {
     private NodeNames(String pattern) {
         this.pattern = pattern;
         int at = pattern.indexOf(NODE_ID);
-        // Without leading zeros, each node has exactly one name.
+        // Leading zeros are not accepted, so that each node has exactly one name.
         names = Pattern.compile(Pattern.quote(pattern.substring(0, at)) + "(0|[1-9][0-9]{0,9})"
                 + Pattern.quote(pattern.substring(at + NODE_ID.length())));
     }

@@ -10,10 +10,10 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Maps the node id of each broker to the proxy's port for that broker, if each broker has a separate port. Immutable.
- * The mapping depends only on the settings, so it is the same after a restart and in other proxies with the same
- * settings. The constructors throw an {@link IllegalArgumentException} with a message for the user if the settings are
- * invalid.
+ * Maps the node id of each broker to the proxy's port for that broker. Used if clients reach the brokers by port rather
+ * than by host name. Immutable. The mapping depends only on the settings, so it is the same after a restart and in
+ * other proxies with the same settings. The constructors throw an {@link IllegalArgumentException} with a message for
+ * the user if the settings are invalid.
  */
 public sealed interface NodePorts {
 
@@ -29,7 +29,10 @@ public sealed interface NodePorts {
      */
     boolean allowsUnboundPorts();
 
-    /** Explains why the setting gives a node no port, or only a shared one, and how to fix it. */
+    /**
+     * Returns a message that explains why {@code brokers.ports} gives a node no port of its own, and how to fix the
+     * setting.
+     */
     String missingPortHint(int nodeId);
 
     /**
@@ -42,7 +45,8 @@ public sealed interface NodePorts {
     record Automatic(int bootstrapPort) implements NodePorts {
 
         /**
-         * Number of ports. A prime spreads node ids with regular gaps (every tenth, every hundredth) over all ports.
+         * Number of ports. The number is prime, so that node ids with regular gaps, such as 10, 20, 30, get different
+         * ports.
          */
         public static final int COUNT = 61;
 

@@ -1,6 +1,9 @@
 package dev.topoxy.core.address;
 
-/** Signals that a response comes from another cluster. It must not reach the client, and its connection must end. */
+/**
+ * Signals that a response comes from a different Kafka cluster than the one that the proxy's clients use. The response
+ * must not reach the client, and the connection must be closed.
+ */
 public final class OtherClusterException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

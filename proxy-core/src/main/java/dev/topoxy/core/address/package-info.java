@@ -3,10 +3,13 @@
  * the addresses, and {@code AddressRewriters} creates a rewriter for each response: {@code NodeEndpointsRewriter} for
  * Fetch and Produce, {@code MetadataRewriter} for Metadata, and others.
  *
- * <p>The port of a node only leads to that node. Until the node's address is known, a bootstrap server handles logins
- * and requests for metadata. Any other request makes the proxy look up the address and close the connection.
+ * <p>Each broker has its own port or host name on the proxy, which leads only to that broker. Until the proxy knows the
+ * broker's address, it connects the client to a bootstrap server, which handles logins and metadata requests. If the
+ * client sends any other request, the proxy looks up the broker's address and closes the connection. The client then
+ * reconnects and reaches the right broker.
  *
- * <p>All ports lead to one cluster. {@code KnownCluster} decides which, if addresses lead to several.
+ * <p>All ports lead to the same cluster. If the configured addresses lead to several clusters, {@code KnownCluster}
+ * chooses one of them.
  */
 @NullMarked
 package dev.topoxy.core.address;

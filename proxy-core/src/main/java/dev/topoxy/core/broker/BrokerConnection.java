@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A connection to a broker. Writes requests to the broker and matches its responses to them. The client's requests are
- * forwarded as they arrive. Requests from filters and from the proxy's login share the connection. If the client has
- * sent only part of a frame, they wait for the end of that frame. Runs on the connection's event loop.
+ * forwarded as they arrive. The proxy also sends requests of its own on this connection, for its filters and for its
+ * own login. If the client has sent only part of a frame, the proxy's requests wait for the end of that frame. Runs on
+ * the connection's event loop.
  */
 public final class BrokerConnection implements FrameSink {
 
@@ -62,7 +63,7 @@ public final class BrokerConnection implements FrameSink {
 
     /**
      * @param address the address that was used to connect to the broker
-     * @param ipAddress the one of its IP addresses that the channel is connected to
+     * @param ipAddress the broker's IP address that the channel is connected to
      * @param firstCorrelationId correlation ID of the proxy's first request; it is incremented for each further request
      *     and wraps around
      */
@@ -73,7 +74,7 @@ public final class BrokerConnection implements FrameSink {
         nextCorrelationId = firstCorrelationId;
     }
 
-    /** Returns the handler that decodes the broker's responses. It must be in the channel's pipeline. */
+    /** Returns the handler that decodes the broker's responses. The handler must be in the channel's pipeline. */
     ChannelHandler decoder() {
         return responses;
     }
@@ -113,7 +114,8 @@ public final class BrokerConnection implements FrameSink {
     }
 
     /**
-     * Sends a request after the client's current frame.
+     * Sends a request of the proxy. If the client has sent only part of a frame, the request waits for the end of that
+     * frame.
      *
      * @param memory reserves memory for a response of the given size in bytes, or returns false if there is too little;
      *     the response is then discarded, and the future fails with a retriable exception
@@ -169,7 +171,7 @@ public final class BrokerConnection implements FrameSink {
 
     /**
      * Reserves the connection for a login. Requests from filters wait until {@link #endReservation}. The caller holds
-     * back the client's requests, except for a frame that has been sent in part.
+     * back the client's requests, but still forwards the rest of a frame that has been sent in part.
      *
      * @return a future that completes when the broker has responded to all earlier requests
      */
@@ -180,7 +182,10 @@ public final class BrokerConnection implements FrameSink {
         return reserved;
     }
 
-    /** Completes a pending reservation if possible. Called after bytes were read or reading was resumed. */
+    /**
+     * Completes the future of {@link #reserve} once the connection is idle and is being read. Called after bytes were
+     * read or reading was resumed.
+     */
     public void checkReservation() {
         if (reservation != null
                 && !withinFrame
@@ -228,8 +233,8 @@ public final class BrokerConnection implements FrameSink {
     }
 
     /**
-     * Returns whether the broker has accepted the client. If the broker requires a login, it responds only to login
-     * APIs until then.
+     * Returns whether the broker has accepted the client. This is true once the broker has responded to a request other
+     * than ApiVersions or a SASL request, which a broker does not do before a required login.
      */
     public boolean hasAcceptedClient() {
         return acceptedClient;
@@ -251,7 +256,7 @@ public final class BrokerConnection implements FrameSink {
 
     /**
      * Shuts down the output to the broker after all written data has been sent. Does not end the TLS session, because
-     * that could also end it for responses that are still pending.
+     * the broker might then be unable to send the responses that are still pending.
      */
     public void shutdownOutput() {
         channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> ((DuplexChannel) channel).shutdownOutput());

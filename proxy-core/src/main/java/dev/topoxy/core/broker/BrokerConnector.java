@@ -25,13 +25,16 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens connections to the brokers of one cluster. It tries each IP address of each candidate broker in turn, and
- * addresses that have failed lately come last. It needs no backoff, because it only connects when a client does, and
- * clients back off themselves.
+ * Opens connections to the brokers of one cluster. The caller names the candidate brokers, and this class tries each IP
+ * address of each candidate in turn. Addresses that have failed recently are tried last. There is no backoff, because
+ * the proxy only connects to a broker when a client connects to the proxy, and clients back off themselves.
  */
 public final class BrokerConnector {
 
-    /** If a client gives up after this time, the address counts as failed. Its timeout may be shorter than ours. */
+    /**
+     * If a client disconnects after it has waited at least this long for a broker, the broker's address counts as
+     * failed. The client's timeout may be shorter than the proxy's.
+     */
     public static final Duration TOO_SLOW = Duration.ofSeconds(1);
 
     private static final String CHECK_NETWORK = "check that the broker runs, and that this machine can reach it";
@@ -67,7 +70,7 @@ public final class BrokerConnector {
         this.listener = listener;
     }
 
-    /** Returns whether the proxy logs in to the brokers. If not, clients may do so. */
+    /** Returns whether the proxy logs in to the brokers. If not, clients may log in themselves. */
     public boolean logsIn() {
         return handshake.login().isPresent();
     }
@@ -78,8 +81,8 @@ public final class BrokerConnector {
      *
      * @param client address of the client that the connection serves
      * @param proxyAddress address of the proxy that the client connected to
-     * @return the connection, completed on the event loop. If all attempts fail, the exception's message lists them
-     *     with their errors. To abort, cancel the future on the event loop
+     * @return the connection, completed on the event loop. If all attempts fail, the exception's message lists the
+     *     attempts with their errors. To abort, cancel the future on the event loop
      */
     public CompletableFuture<BrokerConnection> connect(
             EventLoop eventLoop, List<HostPort> candidates, InetSocketAddress client, InetSocketAddress proxyAddress) {
@@ -89,7 +92,10 @@ public final class BrokerConnector {
         return attempts.result;
     }
 
-    /** Makes later connections prefer the other addresses of the broker's name. */
+    /**
+     * Records a failure of this connection's IP address, so that later connections try the other IP addresses of the
+     * broker's host name first.
+     */
     public void avoidAddressOf(BrokerConnection broker) {
         failures.failed(broker.ipAddress());
     }
@@ -100,7 +106,7 @@ public final class BrokerConnector {
 
     /**
      * Re-authenticates the proxy before the broker closes the connection (KIP-368). The caller holds back the client's
-     * requests until the login is complete. If it fails, the connection can no longer be used.
+     * requests until the login is complete. If the login fails, the connection can no longer be used.
      */
     public CompletableFuture<Void> logInAgain(BrokerConnection broker) {
         Login login = handshake.login().orElseThrow();
@@ -109,7 +115,10 @@ public final class BrokerConnector {
                 .thenRun(broker::endReservation);
     }
 
-    /** Clears the failures of an address when it responds. The handler then leaves, so other responses cost nothing. */
+    /**
+     * Adds a handler that clears the recorded failures of the broker's address at the first response. The handler then
+     * removes itself, so that it does not slow down later responses.
+     */
     private void watchFirstResponse(BrokerConnection broker) {
         ChannelPipeline pipeline = broker.channel().pipeline();
         pipeline.addBefore(pipeline.context(broker.decoder()).name(), null, new ChannelInboundHandlerAdapter() {
@@ -133,7 +142,10 @@ public final class BrokerConnector {
         private final List<Attempt> failed = new ArrayList<>();
         private final CompletableFuture<BrokerConnection> result = new CompletableFuture<>();
 
-        /** What is being tried: the candidate and, once that is resolved, one of its IP addresses. */
+        /**
+         * The addresses being tried: the candidate's address and, once its host name is resolved, one of its IP
+         * addresses.
+         */
         private List<HostPort> current = List.of();
 
         private long currentSince;
@@ -193,7 +205,7 @@ public final class BrokerConnector {
         private void failed(Attempt attempt) {
             if (!result.isDone()) {
                 failed.add(attempt);
-                // The name has only failed when all of its addresses have.
+                // A host name only counts as failed when all of its IP addresses have failed.
                 current.stream()
                         .filter(address -> addresses.isEmpty() || !address.equals(attempt.broker()))
                         .forEach(failures::failed);

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Prepares a new connection to a broker for requests. Depending on the settings, sends a PROXY protocol header,
- * completes the TLS handshake and logs in. Until then, it is the last handler in the connection's pipeline. Runs on the
- * channel's event loop.
+ * completes the TLS handshake and logs in. Until these steps are complete, this object is the last handler in the
+ * connection's pipeline. Runs on the channel's event loop.
  */
 public final class BrokerHandshake extends ChannelInboundHandlerAdapter {
 
@@ -52,7 +52,7 @@ public final class BrokerHandshake extends ChannelInboundHandlerAdapter {
 
     /**
      * @param broker address that is used to connect to the broker
-     * @param ipAddress the one of its IP addresses that the channel is connected to
+     * @param ipAddress the broker's IP address that the channel is connected to
      */
     BrokerHandshake(Steps steps, HostPort broker, HostPort ipAddress) {
         this.steps = steps;
@@ -87,7 +87,8 @@ public final class BrokerHandshake extends ChannelInboundHandlerAdapter {
     private static void sendProxyHeader(Channel channel, InetSocketAddress client, InetSocketAddress proxyAddress) {
         boolean ipv4 = client.getAddress() instanceof Inet4Address;
         boolean sameFamily = ipv4 == proxyAddress.getAddress() instanceof Inet4Address;
-        // A header has one address family. The client's address matters, so another destination becomes all zeros.
+        // Both addresses in a header must be IPv4, or both IPv6. The client's address is the important one, so a
+        // destination address of the other family is replaced by zeros.
         String destination = sameFamily ? proxyAddress.getAddress().getHostAddress() : ipv4 ? "0.0.0.0" : "::";
         channel.pipeline().addFirst(HAProxyMessageEncoder.INSTANCE);
         channel.writeAndFlush(new HAProxyMessage(
@@ -159,7 +160,7 @@ public final class BrokerHandshake extends ChannelInboundHandlerAdapter {
                 hint =
                         ": check that ssl.cipher.suites, ssl.enabled.protocols and the client certificate fit the broker";
             } else if (text.contains("not an SSL/TLS record")) {
-                // The original message also contains the received bytes.
+                // Replace the original message, because it contains the received bytes.
                 message = "the broker's response is not TLS";
             }
         }

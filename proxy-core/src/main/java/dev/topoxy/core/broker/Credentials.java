@@ -8,8 +8,8 @@ import javax.security.sasl.SaslClient;
 import javax.security.sasl.SaslException;
 
 /**
- * The secret with which the proxy itself logs in to brokers: a password or an OAuth token. It creates the proxy's
- * messages in a SASL exchange. Thread-safe. Methods may block.
+ * The secret with which the proxy itself logs in to brokers: a password or an OAuth token. An implementation creates
+ * the proxy's messages in a SASL exchange. Thread-safe. Methods may block.
  */
 interface Credentials extends AutoCloseable {
 
@@ -18,7 +18,7 @@ interface Credentials extends AutoCloseable {
     /** Starts an exchange with a broker on the given host. */
     SaslClient newClient(String host) throws IOException;
 
-    /** Returns the proxy's next token. */
+    /** Returns the proxy's next SASL message, in reply to a challenge from the broker. */
     default byte[] evaluate(SaslClient client, byte[] challenge) throws SaslException {
         return client.evaluateChallenge(challenge);
     }

@@ -3,8 +3,8 @@ package dev.topoxy.core.broker;
 import dev.topoxy.core.wire.FrameSink;
 
 /**
- * A response that the broker still owes on a {@link BrokerConnection}, and the receiver of its bytes. A broker responds
- * to the requests of a connection in order.
+ * A response that the broker has yet to send on a {@link BrokerConnection}. This object provides the sink that receives
+ * the bytes of the response. A broker responds to the requests of a connection in order.
  */
 public interface ExpectedResponse {
 

@@ -19,13 +19,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Resolves the host names of one cluster's brokers with the system resolver, which may block for a minute. Callers that
- * wait for the same name share one lookup. A slow name therefore occupies one thread and does not delay other names.
- * Thread-safe.
+ * Resolves the host names of one cluster's brokers on background threads, because the system resolver may block for a
+ * minute. Callers that wait for the same name share one lookup. A slow name therefore occupies one thread and does not
+ * delay other names. Thread-safe.
  */
 public final class HostResolver implements AutoCloseable {
 
-    /** If more lookups than this are slow, the resolver is slow for all names. */
+    /**
+     * Maximum number of concurrent lookups. If this many lookups hang, the system resolver is slow for all names, and
+     * more threads would not help.
+     */
     private static final int MAX_THREADS = 64;
 
     private static final Duration KEEP_IDLE_THREADS = Duration.ofSeconds(10);
@@ -65,8 +68,8 @@ public final class HostResolver implements AutoCloseable {
 
     /**
      * Returns the addresses of a host in the order in which they should be tried. The future may complete on any
-     * thread. It fails with a {@link TimeoutException} or an {@link UpstreamException}. Cancel it when you no longer
-     * need it: the resolver then drops its reference, even if the lookup takes longer.
+     * thread. It fails with a {@link TimeoutException} or an {@link UpstreamException}. Cancel the future when you no
+     * longer need it. The resolver then drops its reference to the future, even if the lookup is still running.
      */
     public CompletableFuture<List<InetAddress>> resolve(String host) {
         CompletableFuture<List<InetAddress>> result = new CompletableFuture<>();

@@ -49,7 +49,7 @@ public final class Login implements AutoCloseable {
     /**
      * Prepares for logins. If the login uses a token, this method fetches it.
      *
-     * @param name owner of the login, used in messages
+     * @param name identifies the login's configuration in error messages
      */
     public static Login open(String name, LoginSettings settings) throws UpstreamException {
         try {
@@ -96,7 +96,8 @@ public final class Login implements AutoCloseable {
 
     /**
      * Runs a task on the event loop, and immediately if the caller is already there. A broker that rejects a login
-     * closes the connection after its response. The response must be reported first, because it contains the reason.
+     * closes the connection after its response. The rejection must be reported before the closed connection is, because
+     * only the response contains the reason.
      */
     private static void execute(Runnable task, EventExecutor eventLoop) {
         if (eventLoop.inEventLoop()) {
@@ -199,7 +200,8 @@ public final class Login implements AutoCloseable {
                     result.completeExceptionally(e);
                 }
             };
-            // If all threads hang, the queue would otherwise keep every closed connection in memory.
+            // Remove the task when the connection closes. Otherwise, if all threads hang, the queued tasks would keep
+            // every closed connection in memory.
             ChannelFutureListener abandon = closed -> {
                 blocking.remove(task);
                 result.completeExceptionally(new UpstreamException("the connection was closed", null));

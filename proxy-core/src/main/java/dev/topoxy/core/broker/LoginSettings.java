@@ -16,7 +16,7 @@ public sealed interface LoginSettings {
      */
     record Password(String mechanism, String user, Secret password) implements LoginSettings {}
 
-    /** Client credentials, for which a token endpoint issues a token ({@code OAUTHBEARER}). */
+    /** OAuth client credentials, which the proxy exchanges for a token at a token endpoint ({@code OAUTHBEARER}). */
     record ClientCredentials(URI tokenEndpoint, String clientId, Secret clientSecret, Optional<String> scope)
             implements LoginSettings {
         @Override
@@ -26,7 +26,8 @@ public sealed interface LoginSettings {
     }
 
     /**
-     * A class that provides tokens ({@code OAUTHBEARER}). It implements Kafka's {@code AuthenticateCallbackHandler}.
+     * A login with tokens from a configured class ({@code OAUTHBEARER}). That class implements Kafka's
+     * {@code AuthenticateCallbackHandler}.
      *
      * @param settings Kafka's {@code sasl.*} settings for the class, such as {@code sasl.jaas.config}
      */
@@ -37,7 +38,10 @@ public sealed interface LoginSettings {
         }
     }
 
-    /** A class that is loaded before the login. Two instances are equal if they load the same class. */
+    /**
+     * A reference to the class that provides the tokens. The class is loaded before the login. Two references are equal
+     * if they load the same class.
+     */
     interface HandlerClass {
 
         String name();
@@ -45,7 +49,7 @@ public sealed interface LoginSettings {
         /**
          * Loads the class.
          *
-         * @throws IOException if that fails, with a message for the user
+         * @throws IOException if the class cannot be loaded, with a message for the user
          */
         Class<?> load() throws IOException;
     }

@@ -10,13 +10,15 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Keeps the proxy from connecting to itself when a broker's address leads back to it. In such a loop, each connection
- * opens the next one, until no file descriptor is left. There is one guard for each cluster. Thread-safe.
+ * Keeps the proxy from connecting to itself when a broker's address leads back to the proxy. In such a loop, each
+ * connection opens the next one, until no file descriptor is left. There is one guard for each cluster. Thread-safe.
  *
- * <p>An address of the proxy's own sockets is always rejected. An address that the proxy advertises to clients, such as
- * that of a load balancer in front of it, is only a suspect: if the proxy's DNS differs from that of the clients, it
- * may lead to a real broker. So a suspect gets at most 32 connections at a time, until one of them has got a response.
- * A loop never responds.
+ * <p>An address on which the proxy itself listens is always rejected. An address that the proxy advertises to clients,
+ * such as that of a load balancer, is only suspect. It may still lead to a real broker, because the proxy and its
+ * clients may use different DNS servers.
+ *
+ * <p>The proxy therefore opens at most 32 connections at a time to a suspect address. The limit is lifted when one of
+ * these connections gets a response, which never happens in a loop.
  */
 public final class LoopGuard {
 
@@ -25,14 +27,14 @@ public final class LoopGuard {
     private final OwnListeners listeners;
     private final Predicate<HostPort> advertised;
 
-    /** The number of open connections to each suspect. */
+    /** The number of open connections to each suspect address. */
     private final Map<HostPort, Integer> open = new HashMap<>();
 
-    /** The suspects that have responded. */
+    /** The suspect addresses that have responded, and therefore lead to real brokers. */
     private final Set<HostPort> cleared = new HashSet<>();
 
     /**
-     * @param advertised tells whether clients are given an address to reach the proxy
+     * @param advertised tests whether an address is one that the proxy advertises to clients
      */
     public LoopGuard(OwnListeners listeners, Predicate<HostPort> advertised) {
         this.listeners = listeners;
@@ -48,7 +50,7 @@ public final class LoopGuard {
         return !cleared.contains(broker) && open.getOrDefault(broker, 0) >= MAX_WITHOUT_RESPONSE;
     }
 
-    /** Counts a connection that was accepted, until it is closed. */
+    /** Counts a newly opened connection until it is closed, if its address is suspect. */
     void connected(HostPort broker, Channel channel) {
         if (advertised.test(broker)) {
             count(broker, 1);

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Knows the addresses on which the proxy accepts clients, for all clusters, so that {@link LoopGuard} can tell whether
- * a broker's address is the proxy's own. It must be a handler of each listening socket. Thread-safe.
+ * a broker's address is the proxy's own. Add this handler to the pipeline of each listening socket. Thread-safe.
  */
 @ChannelHandler.Sharable
 public final class OwnListeners extends ChannelInboundHandlerAdapter {
@@ -36,7 +36,7 @@ public final class OwnListeners extends ChannelInboundHandlerAdapter {
 
     private static boolean reaches(InetAddress target, InetAddress own) {
         if (target.isAnyLocalAddress()) {
-            // The system connects to the loopback address instead.
+            // A connection to the wildcard address goes to the loopback address.
             return own.isAnyLocalAddress() || own.isLoopbackAddress();
         }
         return own.isAnyLocalAddress() ? isOfThisMachine(target) : own.equals(target);
@@ -46,7 +46,7 @@ public final class OwnListeners extends ChannelInboundHandlerAdapter {
         try {
             return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
         } catch (SocketException e) {
-            // No descriptor is left to list the interfaces, so the connection fails too.
+            // No file descriptor is left to list the network interfaces, so the connection to the target will fail too.
             return false;
         }
     }

@@ -8,16 +8,22 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Limits the number of connections of one cluster that wait for a broker to accept. Each of them uses two file
- * descriptors. Without a limit, an unresponsive broker could use up the descriptors that other brokers and clusters
- * need. Thread-safe.
+ * Limits the number of pending connection attempts to the brokers of one cluster. Each attempt uses two file
+ * descriptors, one for the client and one for the broker. Without a limit, an unresponsive broker could use up the
+ * descriptors that other brokers and clusters need. Thread-safe.
  */
 final class PendingConnects {
 
-    /** Divisor for one broker. With two descriptors per connection, it gets an eighth of the file descriptors. */
+    /**
+     * The process's file descriptors are divided by this number to get the limit for one broker. With two descriptors
+     * per connection, one broker can use an eighth of the descriptors.
+     */
     private static final int BROKER_SHARE = 16;
 
-    /** Divisor for all brokers of one cluster. Together they get a quarter of the process's file descriptors. */
+    /**
+     * The process's file descriptors are divided by this number to get the limit for one cluster. All brokers of the
+     * cluster together can use a quarter of the descriptors.
+     */
     private static final int CLUSTER_SHARE = 8;
 
     private static final int DESCRIPTORS = maxDescriptors();

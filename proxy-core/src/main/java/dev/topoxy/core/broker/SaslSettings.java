@@ -12,7 +12,10 @@ import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
 
-/** Translates logins to the {@code sasl.*} settings of Kafka's client code. The results contain secrets. */
+/**
+ * Translates the proxy's login settings to the {@code sasl.*} settings of Kafka's client library. The returned maps
+ * contain secrets.
+ */
 public final class SaslSettings {
 
     private static final String ALLOWED_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
@@ -52,7 +55,10 @@ public final class SaslSettings {
         return of(login.mechanism(), written);
     }
 
-    /** Returns the settings that a user wrote, with what Kafka's code needs in addition to work in this process. */
+    /**
+     * Returns the {@code sasl.*} settings that a user wrote, plus the settings that Kafka's client library needs to
+     * work in this process. Also allows the library to open the token endpoint and the files that the settings name.
+     */
     public static Map<String, Object> of(String mechanism, Map<String, Secret> written) throws IOException {
         Map<String, Object> settings = new HashMap<>();
         for (Map.Entry<String, Secret> entry : written.entrySet()) {
@@ -63,13 +69,15 @@ public final class SaslSettings {
             settings.putIfAbsent(SaslConfigs.SASL_JAAS_CONFIG, OAuthBearerLoginModule.class.getName() + " required;");
         }
         if (AWS_HANDLER.equals(settings.get(SaslConfigs.SASL_LOGIN_CALLBACK_HANDLER_CLASS))) {
-            // Each login then signs a new token. Amazon MSK rejects a cached one when its credentials are about to end.
+            // With this setting, each login signs a new token. Amazon MSK rejects a cached token if the AWS credentials
+            // that signed it are about to expire.
             settings.putIfAbsent(SaslConfigs.SASL_CLIENT_CALLBACK_HANDLER_CLASS, AWS_HANDLER);
         }
         if (settings.get(SaslConfigs.SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL) instanceof String url) {
             allow(ALLOWED_URLS, url);
             settings.putIfAbsent(SaslConfigs.SASL_LOGIN_CALLBACK_HANDLER_CLASS, OAuthBearerLoginCallbackHandler.class);
-            // The default class chooses between this one and another, which needs a library that the proxy lacks.
+            // Kafka's default validator chooses between this class and a second class, which needs a library that the
+            // proxy does not include.
             settings.putIfAbsent(SaslConfigs.SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS, ClientJwtValidator.class);
         }
         for (String key : ASSERTION_FILES) {
@@ -90,7 +98,10 @@ public final class SaslSettings {
                 + '"';
     }
 
-    /** Adds a configured endpoint or file to the system property in which Kafka expects all that it may open. */
+    /**
+     * Adds a token endpoint or a file to the system property that lists the locations which Kafka's client library may
+     * open.
+     */
     private static synchronized void allow(String property, String location) {
         String allowed = System.getProperty(property, "");
         if (!List.of(allowed.split(",", -1)).contains(location)) {

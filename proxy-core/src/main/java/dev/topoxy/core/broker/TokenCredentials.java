@@ -41,14 +41,14 @@ final class TokenCredentials implements Credentials {
         return open(name, settings.mechanism(), SaslSettings.of(settings), "from " + settings.tokenEndpoint());
     }
 
-    /** Loads the class that provides the tokens, and gets the first one. */
+    /** Loads the class that provides the tokens, and gets the first token. */
     static TokenCredentials open(String name, LoginSettings.CallbackHandler settings) throws IOException {
         Class<?> handler = settings.handler().load();
         Map<String, Object> options = SaslSettings.of(settings);
         options.put(SaslConfigs.SASL_LOGIN_CALLBACK_HANDLER_CLASS, handler);
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
-        // Libraries use this loader to find classes by name. The thread that refreshes the token inherits it.
+        // Libraries use this loader to find classes by name. The thread that refreshes the token inherits the loader.
         thread.setContextClassLoader(handler.getClassLoader());
         try {
             return open(name, settings.mechanism(), options, "with " + handler.getName());
@@ -95,7 +95,8 @@ final class TokenCredentials implements Credentials {
     }
 
     /**
-     * Runs an action as the login's subject. Kafka's handlers look for the token in the credentials of that subject.
+     * Runs an action as the JAAS subject of the login. Kafka's handlers look for the token in the credentials of that
+     * subject.
      */
     private <T> T asSubject(Callable<T> action) throws SaslException {
         Subject subject = login.subject();

@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Signals that all attempts to connect a client to a broker have failed. The message lists them, for the log. */
+/**
+ * Signals that all attempts to connect a client to a broker have failed. The message lists the attempts, and is meant
+ * for the log.
+ */
 public final class UnreachableException extends IOException {
 
     private static final long serialVersionUID = 1L;
@@ -15,7 +18,7 @@ public final class UnreachableException extends IOException {
      * A failed attempt to use one address of a broker.
      *
      * @param reason the error, such as "Connection refused"
-     * @param fix what the user can do; empty if the reason says it
+     * @param fix what the user can do; empty if the reason already includes the fix
      */
     public record Attempt(HostPort broker, BrokerProblem.Kind kind, String reason, String fix) {
 
@@ -37,7 +40,7 @@ public final class UnreachableException extends IOException {
         this.attempts = List.copyOf(attempts);
     }
 
-    /** Returns the attempts in their order. There is at least one. */
+    /** Returns the attempts in their order. There is at least one attempt. */
     public List<Attempt> attempts() {
         return attempts;
     }

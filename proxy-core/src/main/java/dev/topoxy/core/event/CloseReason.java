@@ -16,7 +16,7 @@ public record CloseReason(Kind kind, String detail) {
         CLIENT_VANISHED(Cause.NORMAL),
         BROKER_VANISHED(Cause.BROKER),
         BROKER_MOVED(Cause.NORMAL),
-        /** The broker belongs to another cluster. The address book logs a warning. */
+        /** The broker belongs to a different cluster. This kind needs no warning, because the address book logs one. */
         OTHER_CLUSTER(Cause.NORMAL),
         SHUTDOWN(Cause.NORMAL),
         IDLE(Cause.NORMAL),
@@ -33,7 +33,10 @@ public record CloseReason(Kind kind, String detail) {
         MALFORMED_REQUEST(Cause.CLIENT),
         MALFORMED_RESPONSE(Cause.BROKER),
         UNSUPPORTED_REQUEST(Cause.CLIENT),
-        /** The connection used the most memory when memory was low. Load shedding logs its own warning. */
+        /**
+         * Direct memory was low, and this connection was among those that used the most. This kind needs no warning,
+         * because {@code LoadShedding} logs one.
+         */
         SHED(Cause.NORMAL),
         OUT_OF_MEMORY(Cause.PROXY),
         INTERNAL_ERROR(Cause.PROXY);
@@ -51,7 +54,7 @@ public record CloseReason(Kind kind, String detail) {
             this.cause = cause;
         }
 
-        /** Returns whether the event deserves a warning. The others are part of normal operation. */
+        /** Returns whether the event deserves a warning. All other events are part of normal operation. */
         public boolean isUnexpected() {
             return cause != Cause.NORMAL;
         }

@@ -4,7 +4,7 @@ package dev.topoxy.core.event;
 public enum PauseReason {
     /** The other side reads more slowly than this side sends. */
     OTHER_SIDE_FULL,
-    /** This side does not read its responses. */
+    /** The client does not read its responses, so the proxy stops reading the client's requests. */
     OWN_SIDE_FULL,
     /** No requests are accepted, because a filter or a login must finish first, or the session is about to end. */
     REQUESTS_HELD,
@@ -12,6 +12,6 @@ public enum PauseReason {
     RESPONSES_HELD,
     /** The maximum number of requests is in flight. */
     REQUESTS_IN_FLIGHT,
-    /** The memory for aggregating requests is exhausted. */
+    /** The memory in which incomplete requests are collected for filters is exhausted. */
     AGGREGATION_FULL
 }

@@ -3,9 +3,9 @@ package dev.topoxy.core.event;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Receives the events of one cluster's connections. Several event loops call it concurrently, some methods twice per
- * frame, so implementations must only count: they must not block, allocate, log or throw. The API key may be any number
- * that a client sends; no other argument is controlled by a peer.
+ * Receives the events of one cluster's connections. Several event loops call the listener concurrently, and they call
+ * some methods twice per frame. Implementations must therefore only count. They must not block, allocate, log or throw.
+ * The API key may be any number that a client sends; no other argument is controlled by a peer.
  */
 public interface RelayListener {
 
@@ -38,7 +38,7 @@ public interface RelayListener {
     /**
      * The first bytes of a request arrived.
      *
-     * @param apiKey as sent by the client; such an API may not exist
+     * @param apiKey the API key that the client has sent, which may not belong to any API
      */
     default void requestReceived(short apiKey) {}
 
@@ -58,12 +58,20 @@ public interface RelayListener {
      */
     default void filterCompleted(ApiKeys api, long nanos, boolean failed) {}
 
-    /** A request must wait, because other requests use up the memory for decoded requests. */
+    /**
+     * A request must wait before it is decoded, because other requests have used up the memory for decoded requests.
+     */
     default void decodingDelayed() {}
 
-    /** A request is too large for the memory for decoded requests. Its filter only receives the beginning. */
+    /**
+     * A request is too large for the memory for decoded requests. The filter only receives the beginning of the
+     * request.
+     */
     default void decodingRejected() {}
 
-    /** Bytes were received from one side, counted after TLS decryption. Called once per read event and at the end. */
+    /**
+     * Bytes were received from one side, counted after TLS decryption. Called once per read event, and when the
+     * connection ends.
+     */
     default void received(Side side, long bytes) {}
 }

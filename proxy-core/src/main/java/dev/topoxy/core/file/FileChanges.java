@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Detects changes of files by polling. File system notifications miss changes on network file systems and behind the
- * symbolic links of a mounted Kubernetes volume. Not thread-safe.
+ * Detects changes to files. This class polls, because file system notifications miss changes on network file systems
+ * and behind the symbolic links of a mounted Kubernetes volume. Not thread-safe.
  */
 public final class FileChanges {
 
@@ -47,14 +47,17 @@ public final class FileChanges {
         lastSeenState = readState;
     }
 
-    /** Returns whether the files have not changed since they were read. If they have, the content may be incomplete. */
+    /**
+     * Returns whether the files are unchanged since they were read. If they have changed, the content that was read may
+     * be incomplete.
+     */
     public boolean isUnchanged() {
         return state().equals(readState);
     }
 
     /**
-     * Describes the files with one system call each. Kubernetes updates a mounted volume by changing a symbolic link,
-     * which then leads to a file with a different key.
+     * Returns the file key (such as the inode), size and modification time of each file, with one system call per file.
+     * The key is needed for Kubernetes, which updates a mounted volume by pointing a symbolic link to a different file.
      */
     private List<Object> state() {
         List<Object> state = new ArrayList<>();

@@ -13,8 +13,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * The API versions that a broker supports, as reported in its ApiVersions response.
  *
  * @param ranges versions by API key, including APIs that kafka-clients does not know
- * @param metadataVersion the level of the cluster's feature {@code metadata.version}, which all its brokers support; 0
- *     if it is unknown
+ * @param metadataVersion the level of the cluster's feature {@code metadata.version}, which all brokers of the cluster
+ *     support; 0 if it is unknown
  */
 public record BrokerApis(Map<Short, ApiVersionRange> ranges, int metadataVersion) {
 
@@ -47,7 +47,9 @@ public record BrokerApis(Map<Short, ApiVersionRange> ranges, int metadataVersion
         return cached(new BrokerApis(ranges, metadata == null ? 0 : metadata.maxVersionLevel()));
     }
 
-    /** Returns one instance for all connections to brokers of the same release. */
+    /**
+     * Returns an equal instance from a cache, so that all connections to brokers of the same release share one object.
+     */
     private static BrokerApis cached(BrokerApis apis) {
         BrokerApis known = CACHE.get(apis.ranges);
         if (known != null && known.metadataVersion == apis.metadataVersion) {
@@ -59,7 +61,7 @@ public record BrokerApis(Map<Short, ApiVersionRange> ranges, int metadataVersion
         return apis;
     }
 
-    /** Returns the supported versions of an API, or empty if the broker does not have it. */
+    /** Returns the supported versions of an API, or empty if the broker does not support the API. */
     public Optional<ApiVersionRange> range(ApiKeys api) {
         return Optional.ofNullable(ranges.get(api.id));
     }

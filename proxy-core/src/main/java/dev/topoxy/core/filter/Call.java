@@ -24,11 +24,12 @@ public interface Call {
     AuthorizableRequestContext context();
 
     /**
-     * Passes a request of this call's API to the next filter. After the last one, the broker gets it in the client's
-     * version, or in its own newest if that is older. A filter may proceed once, several times, or not at all.
+     * Passes a request of this call's API to the next filter. The last filter passes the request to the broker. The
+     * request is sent in the version that the client used, or in the broker's newest version if the broker does not
+     * support the client's. A filter may call this method once, several times, or not at all.
      *
      * @param <R> the response class of the API
-     * @return the response, completed on the event loop; fails like that of {@link #sendToBroker}
+     * @return the response, completed on the event loop; fails with the same exceptions as {@link #sendToBroker}
      */
     default <R extends ApiMessage> CompletableFuture<R> proceed(ApiMessage request) {
         short newest = connection()
@@ -40,8 +41,8 @@ public interface Call {
     }
 
     /**
-     * Returns a future with the same result that completes on the connection's event loop. This is how a filter continues
-     * after work on another thread, such as a call to a plugin.
+     * Returns a future with the same result that completes on the connection's event loop. This is how a filter
+     * continues after work on another thread, such as a call to a plugin.
      */
     default <T extends @Nullable Object> CompletableFuture<T> onEventLoop(CompletableFuture<T> work) {
         if (work.isDone()) {
@@ -57,28 +58,33 @@ public interface Call {
         });
     }
 
-    /** Returns a response of the filter itself, and shows it to message observers as if it were the broker's. */
+    /**
+     * Answers a request with a response that the filter has created, without asking the broker. Each
+     * {@code MessageObserver} of the API sees the response as if the broker had sent it.
+     */
     default <R extends ApiMessage> CompletableFuture<R> respond(ApiMessage request, R response) {
         return CompletableFuture.completedFuture(response);
     }
 
     /**
      * Sends a request to the broker over the client's broker connection, so that the client's permissions apply. The
-     * client's later requests wait until the response has arrived. Other filters and observers do not see it.
+     * client's later requests wait until the response has arrived. Other filters and observers see neither the request
+     * nor the response.
      *
      * @param request a request of any API
      * @param version a version that the broker supports, see {@link ClientConnection#brokerApis()}
      * @param <R> the response class of the API
      * @return the response, completed on the event loop; fails with
      *     {@link org.apache.kafka.common.errors.DisconnectException} if the connection ends first, and with
-     *     {@link org.apache.kafka.common.errors.CoordinatorLoadInProgressException} if it does not fit into the heap
+     *     {@link org.apache.kafka.common.errors.CoordinatorLoadInProgressException} if the response does not fit into
+     *     the heap
      */
     <R extends ApiMessage> CompletableFuture<R> sendToBroker(ApiMessage request, short version);
 
     /**
-     * Reserves heap for something large that the filter holds until the response is sent, such as a stored description.
-     * The request and the broker's responses are already accounted for. Returns false if there is too little, or if
-     * the client is throttled.
+     * Reserves heap for something large that the filter holds until the response is sent, such as a stored topology
+     * description. The request and the broker's responses are already accounted for. Returns false if too little heap
+     * is free, or if the client is throttled.
      */
     boolean tryReserve(long bytes);
 }

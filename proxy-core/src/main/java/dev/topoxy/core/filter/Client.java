@@ -7,8 +7,8 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 /**
  * The identity of the Kafka client on a connection: its client id, IP address and user.
  *
- * @param id the client id in the connection's first requests, which a client chooses freely; at most {@link #MAX_ID_LENGTH}
- *     characters
+ * @param id the client id from the connection's first requests; a client can choose any id; at most
+ *     {@link #MAX_ID_LENGTH} characters
  * @param principal the user that the broker or the TLS handshake has accepted, or {@code ANONYMOUS}
  */
 public record Client(String id, InetAddress address, KafkaPrincipal principal) {

@@ -10,20 +10,25 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * A client's connection to the proxy, as filters and observers see it: who the client is, which broker it talks to, and
- * ways to query that broker. They may only use this object on the thread that calls them.
+ * A client's connection to the proxy, as seen by filters, which can change requests, and by observers, which only watch
+ * them. This interface tells who the client is and which broker it is connected to, and can send queries to that
+ * broker. A filter or observer may only use this object on the thread that has called the filter or observer.
  */
 public interface ClientConnection {
 
     /** Returns the id that identifies this connection in logs. */
     ConnectionId id();
 
-    /** Returns who the client is. After its first request that needs a login, it is always the same object. */
+    /**
+     * Returns who the client is. Once the client has sent a request that needs a login, this method always returns the
+     * same object.
+     */
     Client client();
 
     /**
-     * Returns the broker that the connection leads to. Empty for a connection to the bootstrap address. It is known before
-     * the first request that only this broker can serve, and then always the same object.
+     * Returns the broker that the connection leads to. Empty for a connection to the bootstrap address. The broker is
+     * known before the first request that only this broker can serve. From then on, this method always returns the same
+     * object.
      */
     Optional<Broker> broker();
 
@@ -36,7 +41,10 @@ public interface ClientConnection {
      */
     boolean isJavaClient();
 
-    /** Returns whether the client's latest request is part of a login, which a request of the proxy would break. */
+    /**
+     * Returns whether the client's latest request is part of a SASL login. The proxy must not send a request of its own
+     * during a login, because the broker would close the connection.
+     */
     default boolean isLoggingIn() {
         return false;
     }
@@ -54,15 +62,17 @@ public interface ClientConnection {
     CompletableFuture<String> clusterId();
 
     /**
-     * Asks the broker for the name and partitions of a topic, with the client's rights. The client's later requests wait
-     * for the response. The future fails if that is not possible now.
+     * Asks the broker for the name and partitions of a topic, with the client's permissions. The client's later
+     * requests wait for the response. The future fails if the request cannot be sent, for example because the
+     * connection is closing.
      */
     CompletableFuture<MetadataResponseData> describeTopic(Uuid topicId);
 
     /**
-     * Sends any other request like {@link #describeTopic}. The caller limits how often.
+     * Sends a request of any API to the broker, in the same way as {@link #describeTopic}. This method has no rate
+     * limit, so the caller must limit its requests.
      *
-     * @param newestVersion the version to use, unless the broker only has older ones
+     * @param newestVersion the version to use, unless the broker only supports older versions
      * @param <R> the response class of the API
      */
     <R extends ApiMessage> CompletableFuture<R> ask(ApiMessage request, int newestVersion);

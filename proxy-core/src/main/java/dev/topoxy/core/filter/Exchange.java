@@ -5,22 +5,24 @@ import dev.topoxy.core.wire.Field;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The values that a {@link FieldObserver} can read from one request and its response: the selected fields that have
- * passed the proxy so far. A field within an array has the value of the current element. During the response, only
- * those fields of the request remain available that are outside of arrays.
+ * Gives a {@link FieldObserver} the field values of one request and its response, while their bytes pass through the
+ * proxy. Only the fields that the observer has selected are available, and only after they have passed. A field within
+ * an array has the value of the current element. While the response passes, the request's fields outside of arrays are
+ * still available, but its fields within arrays are not.
  *
- * <p>An exchange is only valid during a call to an observer. Its methods allocate nothing, unless they say so.
+ * <p>An exchange is only valid during a call to an observer. The methods allocate nothing, unless their documentation
+ * says otherwise.
  */
 public interface Exchange {
     short version();
 
-    /** Returns whether this version has the field. */
+    /** Returns whether the field exists in the API version of this request. */
     boolean has(Field field);
 
     /**
      * Returns an integer or a boolean, or the high bits of a UUID. For strings, bytes, records and arrays, returns the
-     * length, or -1 for null. Returns 0 if this version does not have the field. After an element of an array of
-     * numbers, returns that element.
+     * length, or -1 for null. Returns 0 if this version does not have the field. For an array of numbers, returns the
+     * current element when called from {@code elementEnded}.
      */
     long number(Field field);
 
@@ -32,7 +34,10 @@ public interface Exchange {
         return new Uuid(number(field), lowBits(field));
     }
 
-    /** Returns the first 500 bytes of a string, or an empty one for null. Allocates if the text has changed. */
+    /**
+     * Returns the first 500 bytes of a string, or an empty string for null. Allocates a new string if the text differs
+     * from the field's previous value.
+     */
     String text(Field field);
 
     /** Returns whether a string is the given ASCII text. */
@@ -41,6 +46,6 @@ public interface Exchange {
     /** Returns the {@link String#hashCode} of a string of ASCII characters. */
     int textHash(Field field);
 
-    /** Returns the batches of the current partition of a Fetch response. */
+    /** Returns a summary of the record batches in the current partition of a Fetch response. */
     FetchedBatchSummary batches();
 }

@@ -10,8 +10,9 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * A function that the proxy adds to a cluster beyond relaying, such as KIP-1331 or monitoring. A feature attaches
- * filters and observers to each client connection. The relay asks for them once per connection, on the connection's
+ * Something that the proxy does for a cluster in addition to relaying traffic, such as KIP-1331 or monitoring. A
+ * feature attaches filters and observers to each client connection. A filter can change or answer requests, whereas an
+ * observer only watches them. The proxy asks for the filters and observers once per connection, on the connection's
  * event loop.
  */
 @FunctionalInterface
@@ -19,17 +20,20 @@ public interface Feature {
     /** Attaches nothing, so that the proxy only rewrites broker addresses. */
     Feature NONE = connection -> List.of();
 
-    /** Returns the filters of a connection. A request passes those of its API in this order. */
+    /** Returns the filters of a connection. A request passes the filters of its API in the order of this list. */
     List<Filter<?, ?>> filters(ClientConnection connection);
 
-    /** Returns the observers of a connection. They do not see ApiVersions requests that precede all others. */
+    /**
+     * Returns the observers of a connection. The observers do not see the ApiVersions requests with which the
+     * connection starts.
+     */
     default List<Observer> observers(ClientConnection connection) {
         return List.of();
     }
 
     /**
-     * Returns the APIs that the {@link #observers} of any connection read. Clients are offered no version of them that is
-     * too new to be read.
+     * Returns the APIs that the {@link #observers} of any connection read. For these APIs, the proxy does not advertise
+     * versions that are too new for it to parse.
      */
     default Set<ApiKeys> observedApis() {
         return Set.of();
@@ -39,28 +43,32 @@ public interface Feature {
     default void clusterIdReported(String clusterId) {}
 
     /**
-     * Receives each failure to connect a client to a broker, or to get a first response. The latter is repeated every five
-     * seconds while the client waits. Called on an event loop.
+     * Called on an event loop when a client cannot be connected to a broker, or when the broker does not send its first
+     * response. A missing response is reported again every five seconds while the client waits.
      *
-     * @param broker has the id {@link Broker#BOOTSTRAP} if no bootstrap server could be reached
+     * @param broker the broker that has failed; its id is {@link Broker#BOOTSTRAP} if no bootstrap server could be
+     *     reached
      * @param reason the error, such as "Connection refused"
      */
     default void connectFailed(Broker broker, String reason) {}
 
-    /** Receives the time for which an event loop could not do its work. Called on any thread, meanwhile and afterwards. */
+    /**
+     * Reports for how long an event loop has been unable to do its work. Called on any thread, both during a stall and
+     * after the stall has ended.
+     */
     default void relayStalled(Duration length) {}
 
     /**
-     * Wraps a feature so that its exceptions are only logged and counted. The exception is {@link #filters}, whose
-     * failure still fails the connection.
+     * Wraps a feature so that its exceptions are only logged and counted. Only an exception from {@link #filters} is
+     * still thrown, and closes the connection.
      */
     static Feature guarded(Feature feature) {
         return inOrder(List.of(feature));
     }
 
     /**
-     * Combines features, each of them {@link #guarded}. The first one is closest to the client, and the last one to the
-     * broker.
+     * Combines several features into one, and catches their exceptions like {@link #guarded}. A request passes the
+     * filters of the first feature first, and those of the last feature just before it reaches the broker.
      */
     static Feature inOrder(List<Feature> features) {
         return new Feature() {

@@ -6,9 +6,11 @@ import io.netty.buffer.ByteBuf;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * An observer that reads selected fields of requests and responses while their frames stream through the proxy. Nothing
- * is buffered or allocated, and a frame is parsed once for all observers, so this suits Fetch and Produce. It does not
- * see a request that a filter may change. For example, this observer gets the result for each partition:
+ * Reads selected fields of requests and responses while their frames stream through the proxy, without changing them.
+ * Nothing is buffered or allocated, and a frame is parsed only once for all observers. This kind of observer therefore
+ * suits large messages, such as Fetch and Produce. It does not see requests that a filter may change.
+ *
+ * <p>For example, this observer gets the error code of each partition in a Produce response:
  *
  * <pre>{@code
  * static final Field PARTITIONS = Field.inResponse(ApiKeys.PRODUCE, "responses.partition_responses");
@@ -24,7 +26,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * }
  * }</pre>
  *
- * <p>An exchange starts with {@link #isInterested}. Later requests may pass before its response.
+ * <p>The calls for each request start with {@link #isInterested}. The observer may be called for later requests before
+ * it is called for the response to an earlier request.
  */
 public non-sealed interface FieldObserver extends Observer {
     /** Returns the fields to read. Always the same object. */
@@ -35,24 +38,31 @@ public non-sealed interface FieldObserver extends Observer {
         return selection().api();
     }
 
-    /** Called before the elements of a selected array, even if it has none. The fields before it have been read. */
+    /**
+     * Called before the elements of a selected array, even if the array is empty. The selected fields before the array
+     * have been read.
+     */
     default void arrayStarted(Field array, Exchange exchange) {}
 
     /** Called after each element of a selected array. */
     default void elementEnded(Field array, Exchange exchange) {}
 
     /**
-     * Gets the next part of a selected field of bytes or records, from index {@code from} up to {@code to}. The chunk is
-     * about to be forwarded: do not change it, its indexes or its reference count. A {@link Recorder} leaves out records.
+     * Gets the next part of a selected field of bytes or records, from index {@code from} up to {@code to}. The chunk
+     * is about to be forwarded, so do not change its content, its indexes or its reference count. An observer that gets
+     * its traffic from a {@link Recorder} gets no records.
      */
     default void content(Field field, ByteBuf chunk, int from, int to, Exchange exchange) {}
 
-    /** Called at the end of the request. The broker has not seen all of it yet, and may reject it. */
+    /** Called at the end of the request. The broker has not received the whole request yet, and may still reject it. */
     default void requestEnded(Exchange exchange) {}
 
     /** Called at the start of the response. */
     default void responseStarted(Exchange exchange) {}
 
-    /** Called at the end of the response, before the client has its last bytes. Not called if the connection ends first. */
+    /**
+     * Called at the end of the response, before its last bytes are sent to the client. Not called if the connection
+     * ends first.
+     */
     default void responseEnded(Exchange exchange) {}
 }

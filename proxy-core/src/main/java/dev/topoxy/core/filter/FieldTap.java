@@ -12,9 +12,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the selected fields of one request and its response, and calls each {@link FieldObserver} that is interested.
- * An observer that throws is left out for the rest of that exchange. The object is reused for later requests of the
- * connection.
+ * Reads fields from one request and its response while they pass through the proxy, and passes the values to each
+ * {@link FieldObserver} that watches the request. Only the fields that these observers have selected are read. An
+ * observer that throws an exception is not called again for that request and its response. The object is reused for
+ * later requests of the connection.
  */
 final class FieldTap implements Exchange, FieldReader.Listener {
     private enum Step {
@@ -33,25 +34,31 @@ final class FieldTap implements Exchange, FieldReader.Listener {
     private long requestFields;
     private long responseFields;
 
-    /** An observer that has failed is replaced by null. */
+    /** The observers of the current request. An observer that has thrown an exception is replaced by null. */
     private @Nullable FieldObserver[] observers = {};
 
-    /** What each observer has selected. */
+    /** The fields that each observer has selected. */
     private FieldSelection[] selections = {};
 
     private int count;
 
-    /** Whether the reader of requests has gone on to later ones. The values of this request are then kept below. */
+    /**
+     * Whether this request has been read completely. The reader then moves on to later requests, so the values of this
+     * request are kept in the {@code kept} arrays below.
+     */
     private boolean requestEnded;
 
     private Field[] kept = {};
     private long[] keptNumbers = {};
     private String[] keptTexts = {};
 
-    /** Created with the first Fetch, because most connections have none. */
+    /** Created with the first Fetch, because most connections never send a Fetch. */
     private @Nullable BatchHeaders headers;
 
-    /** The readers are those of the connection, where one request and one response pass at a time. */
+    /**
+     * Creates a tap that uses the connection's two readers. All taps of a connection can share these readers, because
+     * only one request and one response pass at a time.
+     */
     FieldTap(FieldReader requests, FieldReader responses) {
         this.requests = requests;
         this.responses = responses;
@@ -73,7 +80,7 @@ final class FieldTap implements Exchange, FieldReader.Listener {
             observers = Arrays.copyOf(observers, count + 1);
             selections = Arrays.copyOf(selections, count + 1);
         }
-        // A connection mostly repeats one API, so the observer is often in its place already.
+        // A connection mostly repeats the same API, so the array often has this observer at this index already.
         if (observers[count] != observer) {
             observers[count] = observer;
             selections[count] = observer.selection();
@@ -121,7 +128,7 @@ final class FieldTap implements Exchange, FieldReader.Listener {
         }
     }
 
-    /** Returns the reader that will walk the response, or null if nobody watches it. */
+    /** Returns the reader that will parse the response, or null if no observer watches the response. */
     @Nullable
     FieldReader startResponse() {
         if (count == 0) {
@@ -166,7 +173,7 @@ final class FieldTap implements Exchange, FieldReader.Listener {
         return headers().batches();
     }
 
-    /** Ignores the rest of the exchange. */
+    /** Stops calling the observers for this request and its response. */
     void stop() {
         count = 0;
     }

@@ -8,13 +8,15 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
  * Intercepts the requests of one API on one client connection. A filter receives each decoded request and returns the
- * response. It can pass the request on with {@link Call#proceed}, change the request and the response, or respond
- * itself. Requests without a filter are relayed without being decoded. To only watch an API, use an {@link Observer}.
+ * response. The filter can pass the request on with {@link Call#proceed}, change the request and the response, or
+ * respond itself. Requests without a filter are relayed without being decoded. To only watch an API, use an
+ * {@link Observer}.
  *
- * <p>The filters of one API form a {@link FilterChain}. Broker addresses in their responses are not replaced.
+ * <p>The filters of one API form a {@link FilterChain}. The proxy does not replace broker addresses in a response that
+ * a filter returns.
  *
- * <p>All methods are called on the connection's event loop and must not block. State that is only used there needs no
- * synchronization.
+ * <p>All methods are called on the connection's event loop and must not block. State that is only used on that event
+ * loop needs no synchronization.
  *
  * @param <Q> the request's message class in kafka-clients
  * @param <R> the response's message class
@@ -45,16 +47,17 @@ public interface Filter<Q extends ApiMessage, R extends ApiMessage> {
     }
 
     /**
-     * Returns whether to handle a request that has just started. If no filter of its API is interested, it is relayed
-     * without being decoded.
+     * Returns whether to handle a request that has just started. If no filter of the API is interested, the request is
+     * relayed without being decoded.
      */
     default boolean isInterested() {
         return true;
     }
 
     /**
-     * Returns whether {@link #handle} passes each request on at once and unchanged. If all filters of an API do, observers
-     * see it as if it were relayed. That includes field observers.
+     * Returns whether {@link #handle} passes each request on at once and unchanged. If this is true for all filters of
+     * an API, observers see each request as if it were relayed without a filter. A {@code FieldObserver}, which
+     * otherwise misses filtered requests, then sees the request too.
      */
     default boolean onlyChangesResponses() {
         return false;
@@ -62,7 +65,8 @@ public interface Filter<Q extends ApiMessage, R extends ApiMessage> {
 
     /**
      * Returns whether {@link #handle} accepts requests of a version. By default these are the advertised versions. A
-     * filter can accept more versions to return an error response; otherwise the connection is closed.
+     * request in any other version closes the connection. To send an error response instead, a filter can accept more
+     * versions than it advertises.
      *
      * @param broker as in {@link #offer}
      */
@@ -72,8 +76,8 @@ public interface Filter<Q extends ApiMessage, R extends ApiMessage> {
 
     /**
      * Returns whether the filter gets requests before the broker has accepted the client. By default, this is only true
-     * for the APIs that a broker serves before a login. Other requests wait until the broker has shown that it serves
-     * the client. If it does not, the connection is closed.
+     * for the APIs that a broker serves before a login. A request of any other API waits until the broker has shown
+     * that it accepts the client. If the broker does not accept the client, the connection is closed.
      */
     default boolean runsBeforeLogin() {
         return apiKey() == ApiKeys.API_VERSIONS
@@ -98,8 +102,8 @@ public interface Filter<Q extends ApiMessage, R extends ApiMessage> {
     }
 
     /**
-     * Handles a request that is larger than {@link #maxRequestBytes()}. Only its beginning is available, and the rest
-     * is discarded as it arrives. The response is sent after the last byte of the request.
+     * Handles a request that is larger than {@link #maxRequestBytes()}. Only the beginning of the request is available,
+     * and the rest is discarded as it arrives. The response is sent after the last byte of the request.
      */
     default CompletableFuture<R> handleOversized(OversizedRequest request, Call call) {
         return CompletableFuture.failedFuture(

@@ -12,9 +12,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * Combines the filters of one API on one connection into one filter. A request passes them in order and then goes to
- * the broker. Observers see the request as the last filter sends it, and the response as the broker returns it. The
- * last filter also decides which versions are advertised, and how large a request may be.
+ * Combines the filters of one API on one connection into one filter. A request passes the filters in order, and then
+ * goes to the broker. Observers, which watch traffic without changing it, see the request as the last filter sends it,
+ * and the response as the broker returns it. The last filter also decides which versions are advertised, and how large
+ * a request may be.
  */
 public final class FilterChain implements Filter<ApiMessage, ApiMessage> {
     private final List<Filter<ApiMessage, ApiMessage>> filters = new ArrayList<>(1);
@@ -94,7 +95,10 @@ public final class FilterChain implements Filter<ApiMessage, ApiMessage> {
         return last().handleOversized(request, call);
     }
 
-    /** A call as the filter before the one at index {@code next} sees it. */
+    /**
+     * The {@code Call} that one filter of the chain gets. Its {@code proceed} passes the request to the filter at index
+     * {@code next}, or to the broker if no filter is left.
+     */
     private final class Link implements Call {
         private final Call call;
         private final int next;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** A feature that passes all calls on to another one. */
+/** A {@code Feature} that forwards all calls to a delegate. */
 public interface ForwardingFeature extends Feature {
 
     /** Returns the feature that gets the next call. */

@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** An observer that is told when a broker rejects a client's SASL login. It never sees the client's secrets. */
+/** Is notified when a broker rejects a client's SASL login. An implementation never sees the client's secrets. */
 @FunctionalInterface
 public non-sealed interface LoginObserver extends Observer {
     @Override
@@ -13,9 +13,9 @@ public non-sealed interface LoginObserver extends Observer {
     }
 
     /**
-     * Called before the client has the broker's response.
+     * Called when the broker has rejected a login, before the client receives the broker's response.
      *
-     * @param claimedUser who the client has claimed to be, which nobody has verified
+     * @param claimedUser the user name that the client has sent; it is not verified
      * @param message the broker's explanation, or empty
      */
     void loginFailed(Optional<String> claimedUser, Errors error, String message);

@@ -6,18 +6,19 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * An observer that gets each request of an API together with its response, both fully decoded. Use it for APIs whose
- * messages are small, such as heartbeats.
+ * Watches each request of an API together with its response, both fully decoded. Use this kind of observer for APIs
+ * whose messages are small, such as heartbeats.
  *
- * <p>If the API also has filters, the observer sees the broker's side of them: the request after all filters have
- * changed it, and the response before any filter has.
+ * <p>If the API also has filters, the observer sees what the broker sees: the request after all filters have changed
+ * it, and the response before any filter has changed it.
  *
  * @param <Q> the request's message class in kafka-clients
  * @param <R> the response's message class
  */
 public non-sealed interface MessageObserver<Q extends ApiMessage, R extends ApiMessage> extends Observer {
     /**
-     * Called when the broker has responded, before the client has the response. Other observers get the same objects.
+     * Called when the broker has responded, before the client receives the response. Other observers get the same
+     * objects.
      *
      * @param client the sender, and the API version that it has used
      */

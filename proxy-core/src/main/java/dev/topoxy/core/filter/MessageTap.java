@@ -10,18 +10,25 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
-/** Copies a relayed request and its response, and decodes them for message observers when both are complete. */
+/**
+ * Copies a request and its response while the proxy relays them. When both are complete, this class decodes them for
+ * each {@code MessageObserver}. The copies count against a heap share, which is a bounded part of the heap. If they do
+ * not fit, the observers miss this request.
+ */
 final class MessageTap {
-    /** The size up to which an exchange may be part of the memory that every connection has. Heartbeats are smaller. */
+    /**
+     * The combined size of a request and its response that may be exempt from the heap share, because the heap that is
+     * reserved for every connection covers it. Heartbeats are smaller than this size.
+     */
     static final int SMALL_BYTES = 2048;
 
-    /** A growing buffer has up to twice the capacity that it needs. */
+    /** The heap to reserve per copied byte. A growing buffer has up to twice the capacity that it needs. */
     private static final int HEAP_PER_BYTE = 2;
 
-    /** One request and its response may use at most the heap share divided by this. */
+    /** The capacity of the heap share is divided by this number to get the limit for one request and its response. */
     private static final int LARGEST_PART = 4;
 
-    /** Gets the decoded exchange. */
+    /** Gets the decoded request and response. */
     interface Receiver {
         void accept(RequestHeaderData header, ApiMessage request, ApiMessage response);
     }
@@ -38,7 +45,7 @@ final class MessageTap {
     private long reserved;
 
     /**
-     * @param freeBytes the size up to which the exchange is not charged to the share
+     * @param freeBytes the combined size of request and response up to which the heap share is not charged
      */
     MessageTap(ApiKeys api, HeapShare memory, int freeBytes, Receiver receiver) {
         this.api = api;
@@ -77,7 +84,7 @@ final class MessageTap {
         }
     }
 
-    /** Reserves more memory, or gives up the exchange. */
+    /** Reserves more memory. If too little is free, drops the copies and returns false. */
     private boolean tryReserve(long bytes) {
         if (reserved + bytes > memory.capacity() / LARGEST_PART || !memory.tryAcquireQuietly(bytes)) {
             memory.reject(bytes);

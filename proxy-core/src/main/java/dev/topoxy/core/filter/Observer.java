@@ -3,24 +3,33 @@ package dev.topoxy.core.filter;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Watches what a client and its broker exchange for one API. An API can have any number of observers.
+ * Watches the requests and responses of one API on a client's connection. An API can have any number of observers.
  *
- * <p>An observer cannot change, hold back or fail anything. It gets copies, from memory that is reserved for observers,
- * and its exceptions are logged and counted. In return, it may miss an exchange: one that is invalid or does not fit into that
- * memory, or whose version kafka-clients does not know. {@link Feature#observedApis} keeps clients from newer versions.
+ * <p>An observer cannot change or delay a request, or make it fail. Any copies that the observer needs come from memory
+ * that is reserved for observers. Exceptions that an observer throws are only logged and counted.
  *
- * <p>All methods are called on the connection's event loop, and must return at once. Behind a {@link Recorder}, they are
- * called later, by the thread that applies its {@link TrafficBacklog}.
+ * <p>An observer may miss a request and its response. This happens if they are invalid, if they do not fit into the
+ * reserved memory, or if kafka-clients does not know their version. To keep clients from using such newer versions,
+ * list the API in {@link Feature#observedApis}.
+ *
+ * <p>All methods are called on the connection's event loop, and must return at once. This does not apply to an observer
+ * that gets its traffic from a {@link Recorder}. The recorder queues copies of the traffic in a {@link TrafficBacklog},
+ * and another thread calls the observer later.
  */
 public sealed interface Observer permits MessageObserver, FieldObserver, LoginObserver {
     /** Returns the API that this observer watches. */
     ApiKeys apiKey();
 
-    /** Returns whether to watch a request that has just started. An exchange that nobody watches costs nothing. */
+    /**
+     * Returns whether to watch a request that has just started. If no observer is interested, the request is neither
+     * parsed nor copied for observers.
+     */
     default boolean isInterested() {
         return true;
     }
 
-    /** Called once, when the connection has ended. Requests without a response get none. */
+    /**
+     * Called once, when the connection has ended. Requests that are still waiting for a response will never get one.
+     */
     default void connectionClosed() {}
 }

@@ -8,8 +8,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.slf4j.LoggerFactory;
 
 /**
- * Catches the exceptions of observers, so that they cannot affect a client's connection, and logs and counts them.
- * Thread-safe.
+ * Catches, logs and counts the exceptions of observers, the code that watches a client's traffic. A failing observer
+ * therefore cannot affect the client's connection. Thread-safe.
  */
 public final class ObserverGuard {
 
@@ -24,7 +24,10 @@ public final class ObserverGuard {
         return FAILURES.sum();
     }
 
-    /** Runs an observation. Code that runs for each request must not allocate, and calls {@link #failed} itself. */
+    /**
+     * Runs a call to an observer, and catches its exceptions. Code that runs for each request must not allocate a
+     * lambda, so such code catches the exceptions itself and calls {@link #failed}.
+     */
     public static void run(String subject, Runnable observation) {
         try {
             observation.run();

@@ -15,17 +15,21 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the observers of one connection, and passes requests and responses to those that are interested. Their
- * exceptions are logged, and never affect the connection. Runs on the connection's event loop or, as part of a
- * {@link Playback}, on the thread that applies the backlog.
+ * Holds the observers of one connection. Observers watch the traffic without changing it. This class passes each
+ * request and response to the interested observers. The exceptions of observers are logged, and never affect the
+ * connection.
+ *
+ * <p>Runs on the connection's event loop. An instance that belongs to a {@link Playback} gets copies of the traffic
+ * instead, and runs on the thread that replays these copies.
  */
 public final class Observers {
     /**
-     * The number of concurrent requests that can be observed without charging the heap share. Java clients need five.
+     * The number of concurrent requests that can be observed without reserving heap for them. Java clients send up to
+     * five requests at a time.
      */
     private static final int FREE_TAPS = 6;
 
-    /** Heap of each further exchange, with the values of its request. */
+    /** The heap to reserve for each further concurrent request, including the field values that are kept from it. */
     private static final int BYTES_PER_TAP = 1024;
 
     private final HeapShare memory;
@@ -33,10 +37,13 @@ public final class Observers {
 
     private List<Observer> observers = List.of();
 
-    /** The API key of each observer, so that other requests pass without a call to it. */
+    /** The API key of each observer, so that requests of other APIs pass without a call to the observer. */
     private short[] apiKeys = {};
 
-    /** Null where an observer is of another kind. Asking an object for its interface is slow. */
+    /**
+     * Each observer as a {@code FieldObserver}, or null if it is of another kind. This array avoids an
+     * {@code instanceof} check per request, which is slow for interfaces.
+     */
     private @Nullable FieldObserver[] fieldObservers = {};
 
     private final FieldReader requests = new FieldReader(true);
@@ -46,7 +53,7 @@ public final class Observers {
     private @Nullable Recorder recorder;
 
     /**
-     * @param memory the share for copies of frames
+     * @param memory the bounded part of the heap that holds copies of frames
      * @param contexts returns the context of a request on this connection
      */
     public Observers(
@@ -58,7 +65,7 @@ public final class Observers {
         attach(observers);
     }
 
-    /** Adds observers before the present ones. They see the exchanges that start from now on. */
+    /** Adds observers to the front of the list. The new observers see the requests that start after this call. */
     public void attach(List<Observer> more) {
         List<Observer> all = new ArrayList<>(more);
         all.addAll(observers);
@@ -76,8 +83,9 @@ public final class Observers {
     }
 
     /**
-     * Returns a tap for a relayed request that has just started, or null if no observer is interested. The caller must
-     * release it, unless the response is complete. Allocates nothing for field observers.
+     * Returns the {@code Tap} that shows a relayed request and its response to the observers, or null if no observer is
+     * interested. Called when the request starts. The tap releases itself at the end of the response. If the response
+     * never completes, the caller must release the tap. Allocates nothing for field observers.
      */
     public @Nullable Tap tap(short apiKey, short version) {
         ApiKeys api = null;
@@ -142,7 +150,7 @@ public final class Observers {
         return tap;
     }
 
-    /** Takes back a tap whose exchange has ended. */
+    /** Takes back a tap for reuse, after its response has ended or will never arrive. */
     void released(Tap tap) {
         if (--openTaps >= FREE_TAPS) {
             memory.release(BYTES_PER_TAP);
@@ -184,7 +192,7 @@ public final class Observers {
         }
     }
 
-    /** Shows the observers an exchange between the last filter and the broker. Never throws. */
+    /** Shows the observers a request as the last filter has sent it, together with the response. Never throws. */
     void exchanged(ApiKeys api, ApiMessage request, ApiMessage response, AuthorizableRequestContext client) {
         Recorder by = recorder;
         if (by != null) {

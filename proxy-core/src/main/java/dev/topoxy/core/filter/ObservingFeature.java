@@ -2,7 +2,7 @@ package dev.topoxy.core.filter;
 
 import java.util.List;
 
-/** A feature that has no filters. It only observes traffic, and cannot change it. */
+/** A {@code Feature} that has no filters, so it can watch traffic but cannot change the traffic. */
 public interface ObservingFeature extends Feature {
 
     @Override

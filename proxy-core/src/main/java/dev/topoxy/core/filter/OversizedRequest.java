@@ -14,11 +14,14 @@ public record OversizedRequest(ByteBuffer bodyStart, int bodyBytes, int frameByt
     /** The maximum size of the beginning, including the header. Enough for three strings of the maximum length. */
     public static final int MAX_START_BYTES = 100_000;
 
-    /** The maximum size of a request that any filter gets whole. Requests in normal use are smaller. */
+    /**
+     * The maximum size of a request that a filter can get in full, whatever the filter's own limit is. Requests in
+     * normal use are smaller.
+     */
     public static final int MAX_FRAME_BYTES = 4 * 1024 * 1024;
 
     /**
-     * Returns which limit the request exceeds, and the fix.
+     * Returns a message that says which limit the request exceeds, and how to fix the problem.
      *
      * @param maxRequestBytes the {@linkplain Filter#maxRequestBytes limit of the filter}
      */

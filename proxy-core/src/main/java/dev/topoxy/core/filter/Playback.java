@@ -22,24 +22,26 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replays the traffic that a {@link Recorder} has copied from one connection to the observers, on the thread that
- * applies the {@link TrafficBacklog}.
+ * Replays copies of one connection's traffic to observers that must not run on the event loop. A {@link Recorder} makes
+ * the copies and appends them to a queue, the {@link TrafficBacklog}. The observers are called later, by the thread
+ * that processes this backlog.
  *
- * <p>A playback has no gaps. It ends when the connection closes, or at the first copy that does not fit into the
- * backlog. The recorder then starts a new playback with new observers.
+ * <p>The observers of a playback see its traffic without gaps. A playback ends when the connection closes, or at the
+ * first copy that does not fit into the backlog. In the second case, the recorder later starts a new playback with new
+ * observers.
  *
- * <p>To its observers, this object is the connection. It shows the client and the broker as they were when the current
- * entry of the backlog was appended. Queries to the broker run on the real connection, but their futures are completed
+ * <p>The observers get this object in place of the real connection. It returns the client and the broker as they were
+ * when the current copy was made. Queries to the broker are sent on the real connection. Their results also pass
  * through the backlog, so observers never run on an event loop.
  */
 final class Playback implements ClientConnection {
     /**
-     * The first entries of a playback are urgent and do not wait for a batch, because a new connection often shows
-     * something new, such as unknown topic ids.
+     * The number of entries at the start of a playback that are processed without waiting for a batch. A new connection
+     * often reveals something new, such as unknown topic ids.
      */
     private static final int URGENT_ENTRIES = 32;
 
-    /** The heap for this object and its peers. */
+    /** The heap to reserve for this object, or for a new {@code Peers} record. */
     private static final int BYTES = 1024;
 
     /** What is known about both ends of the connection. */
@@ -61,15 +63,18 @@ final class Playback implements ClientConnection {
     private final Recorder.Subscribers subscribers;
     private final TrafficBacklog.Source source;
 
-    /** Null after the end, so that the backlog keeps no closed connection. */
+    /**
+     * The real connection. Null after the playback has ended, so that the backlog does not keep a closed connection in
+     * memory.
+     */
     private volatile @Nullable ClientConnection live;
 
     private volatile boolean isOver;
 
-    /** Only used on the event loop. */
+    /** The number of entries that were appended. Only used on the event loop. */
     private long entries;
 
-    // Only used while the backlog is applied.
+    // Only used by the thread that processes the backlog.
     private Peers peers;
     private @Nullable Observers observers;
     private final List<Tap> openTaps = new ArrayList<>(0);
@@ -96,7 +101,9 @@ final class Playback implements ClientConnection {
         return live != null;
     }
 
-    /** Appends an action that holds so much heap, or ends the playback if it does not fit. */
+    /**
+     * Appends an action that holds {@code bytes} of heap to the backlog. Ends the playback if the action does not fit.
+     */
     void append(long bytes, Runnable action) {
         if (isRecording() && source.offer(bytes, entries < URGENT_ENTRIES, action)) {
             entries++;
@@ -117,7 +124,7 @@ final class Playback implements ClientConnection {
         }
     }
 
-    /** Returns whether it has ended, and nothing of it is left in the backlog. */
+    /** Returns whether this playback has ended, and all of its entries in the backlog have been processed. */
     boolean isOver() {
         return isOver;
     }
@@ -158,7 +165,10 @@ final class Playback implements ClientConnection {
         return Objects.requireNonNull(observers);
     }
 
-    /** Like {@link Observers#tap}. The end of the playback releases the tap, unless {@link #release} has. */
+    /**
+     * Like {@link Observers#tap}. If {@link #release} is not called for the tap, the tap is released when the playback
+     * ends.
+     */
     @Nullable
     Tap tap(ApiKeys api, short version) {
         Tap tap = observers().tap(api.id, version);

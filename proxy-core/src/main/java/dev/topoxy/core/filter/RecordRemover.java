@@ -11,9 +11,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leaves the records out when a {@link Recorder} copies frames, so that no key or value is ever copied. Of a Produce
- * request, only the part up to {@code acks} is kept. Of a Fetch or ShareFetch response, everything around the records
- * is kept, and for Fetch also a summary of the batch headers. Serves one connection.
+ * Leaves the records out when a {@link Recorder} copies frames, so that no key or value is ever copied. A Produce
+ * request is only copied up to its {@code acks} field. A Fetch or ShareFetch response is copied completely, except for
+ * its records. In a Fetch response, a summary of the record batch headers takes the place of the records. Each
+ * connection has its own instance.
  */
 final class RecordRemover implements FieldReader.Listener {
     private static final long PRODUCE_FIELDS =
@@ -28,10 +29,10 @@ final class RecordRemover implements FieldReader.Listener {
     private final BatchHeaders headers = new BatchHeaders();
     private @Nullable RecordedExchange exchange;
 
-    /** The index in the current chunk from which nothing has been copied or omitted yet. */
+    /** The index of the first byte in the current chunk that has been neither copied nor skipped. */
     private int position;
 
-    /** The records that have ended since the last copy. */
+    /** The summary of the records that were skipped since the last copy, or null if none were skipped. */
     private @Nullable FetchedBatchSummary omitted;
 
     static boolean isNeededFor(ApiKeys api) {
@@ -51,7 +52,7 @@ final class RecordRemover implements FieldReader.Listener {
         return requests.position();
     }
 
-    /** Starts a Fetch or ShareFetch response, and returns the reader that will walk it. */
+    /** Starts a Fetch or ShareFetch response, and returns the reader that will parse the response. */
     FieldReader startResponse(ApiKeys api, short version, RecordedExchange of) {
         exchange = of;
         omitted = null;
@@ -59,7 +60,7 @@ final class RecordRemover implements FieldReader.Listener {
         return responses;
     }
 
-    /** Passes what lies between the records of a chunk to the exchange. */
+    /** Passes all bytes of a chunk except the records to the {@code RecordedExchange}, which copies them. */
     void response(ByteBuf chunk, boolean last) {
         position = chunk.readerIndex();
         responses.read(chunk, this);

@@ -9,14 +9,17 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request and its response on their way to observers that run off the event loop. The event loop copies each chunk
- * into the backlog of a {@link Playback}. Later, the thread that applies the backlog shows these copies to the
- * observers.
+ * Carries one request and its response to observers that must not run on the event loop. The event loop copies each
+ * chunk, and a {@link Playback} appends the copy to a queue, the backlog. Later, the thread that processes the backlog
+ * shows the copies to the observers.
  */
 final class RecordedExchange {
     private static final FrameSink NOWHERE = (bytes, last) -> {};
 
-    /** The heap for this object, or for the batches before a piece. */
+    /**
+     * The heap to reserve in addition to the bytes of each copy. It covers this object, or the summary of the record
+     * batches that precede the copy.
+     */
     private static final int BYTES = 64;
 
     private final Playback playback;
@@ -27,7 +30,7 @@ final class RecordedExchange {
     private final @Nullable RecordRemover remover;
     private boolean isComplete;
 
-    // Only used while the backlog is applied.
+    // Only used by the thread that processes the backlog.
     private @Nullable Tap tap;
     private boolean hasRequest;
     private boolean hasResponse;
@@ -51,7 +54,7 @@ final class RecordedExchange {
         }
     }
 
-    /** Returns the reader that will walk the response, or null if it is copied whole. */
+    /** Returns the reader that will parse the response to skip its records, or null if the whole response is copied. */
     @Nullable
     FieldReader startResponse() {
         return remover == null || api == ApiKeys.PRODUCE ? null : remover.startResponse(api, version, this);
@@ -68,7 +71,7 @@ final class RecordedExchange {
     /**
      * Copies the next piece of the response.
      *
-     * @param omitted stands for the records between the previous piece and this one, if there are any
+     * @param omitted the summary of the records that were skipped since the previous piece; null if none were skipped
      */
     void copyResponse(@Nullable FetchedBatchSummary omitted, ByteBuf chunk, int from, int to, boolean last) {
         isComplete = last;
@@ -78,7 +81,7 @@ final class RecordedExchange {
         }
     }
 
-    /** Ends the exchange, which may have had no response. */
+    /** Stops copying. If the response was missing or incomplete, also makes the playback release the observers' tap. */
     void release() {
         if (!isComplete) {
             playback.append(0, this::releaseTap);

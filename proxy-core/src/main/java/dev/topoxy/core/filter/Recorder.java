@@ -16,21 +16,22 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the traffic of one connection for observers that must not run on the event loop. It copies requests and
- * responses into a {@link TrafficBacklog}, without the keys and values of records. Another thread later replays the
- * copies to the observers, in a {@link Playback}.
+ * Records the traffic of one connection for observers that must not run on the event loop. The recorder copies requests
+ * and responses, without the keys and values of records, into a queue, the {@link TrafficBacklog}. Another thread later
+ * replays the copies to the observers. An unbroken sequence of copies is called a {@link Playback}.
  *
- * <p>If a copy does not fit into the backlog, the playback ends. A new one begins when the backlog has been applied up
- * to that point. To observers, such a gap therefore looks like a client that has reconnected. A connection can have
- * only one recorder.
+ * <p>If a copy does not fit into the backlog, the playback ends. A new playback, with new observers, can begin once the
+ * queued copies of the previous playback have been replayed. To observers, such a gap therefore looks like a client
+ * that has reconnected. A connection can have only one recorder.
  */
 public final class Recorder implements LoginObserver {
     /**
-     * The observers that recorders copy traffic for, and the backlog that leads to them. The functions are called while
-     * the backlog is applied.
+     * Defines which traffic recorders copy, which backlog takes the copies, and which observers get them. The callbacks
+     * {@code observers} and {@code gaps} are called by the thread that processes the backlog.
      *
-     * @param apis the APIs to copy. Of a Produce request, that is only the part up to {@code acks}.
-     * @param observers returns the observers for a playback. They cannot be message observers of APIs with records.
+     * @param apis the APIs to copy; a Produce request is only copied up to its {@code acks} field
+     * @param observers returns the observers for a playback; an API with records cannot have a {@code MessageObserver},
+     *     because the records are not copied
      */
     public record Subscribers(
             TrafficBacklog backlog,
@@ -38,12 +39,18 @@ public final class Recorder implements LoginObserver {
             Function<ClientConnection, List<Observer>> observers,
             GapListener gaps) {}
 
-    /** Is told which exchanges the observers have missed. */
+    /** Is notified when the observers have missed requests or responses. */
     public interface GapListener {
-        /** Exchanges of a connection did not fit into the backlog, until about now. Empty means any connection. */
+        /**
+         * Called when the observers have missed traffic of a connection up to about this moment, because the backlog
+         * was full. An empty argument means that any connection may be affected.
+         */
         void backlogFull(Optional<ClientConnection> connection);
 
-        /** A client has sent a request in a version that kafka-clients does not know. The broker may reject it. */
+        /**
+         * Called when a client has sent a request in a version that kafka-clients does not know. The broker may reject
+         * the request.
+         */
         void unknownVersion(ClientConnection connection, ApiKeys api, short version);
     }
 
@@ -60,7 +67,10 @@ public final class Recorder implements LoginObserver {
         this.subscribers = subscribers;
     }
 
-    /** Takes what the {@link Observers} of a playback have in common with those of the connection. */
+    /**
+     * Sets the heap for copies and the source of request contexts. The {@link Observers} of the connection pass on
+     * their own, for use in each playback.
+     */
     void attach(HeapShare forCopies, Function<RequestHeaderData, AuthorizableRequestContext> ofRequests) {
         memory = forCopies;
         contexts = ofRequests;
@@ -123,7 +133,10 @@ public final class Recorder implements LoginObserver {
         }
     }
 
-    /** Returns the playback for an exchange that starts, after telling it of a new login or broker. */
+    /**
+     * Returns the playback for a request that is starting, and begins a new playback if necessary. If the client has
+     * logged in or the broker has become known, tells the playback first.
+     */
     private Playback playback() {
         if (playback == null || playback.isOver()) {
             peers = readPeers();

@@ -9,9 +9,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows the chunks of one relayed request and its response to observers while they pass. It neither consumes nor keeps
- * the buffers, and never throws. After the end of the response or {@link #release}, the object is reused for another
- * request. Runs on the same thread as its {@link Observers}.
+ * Shows one relayed request and its response to the observers that watch them, chunk by chunk, while the bytes pass
+ * through the proxy. A tap neither consumes nor keeps the buffers, and never throws. After the end of the response or
+ * {@link #release}, the object is reused for another request. Runs on the same thread as its {@link Observers}.
  */
 public final class Tap implements FrameSink {
     private final Observers owner;
@@ -46,7 +46,10 @@ public final class Tap implements FrameSink {
         recorded = exchange;
     }
 
-    /** Returns the sink for the request, which shows it to the observers and then passes it on. */
+    /**
+     * Returns the sink for the request. That sink shows each chunk to the observers, and then passes the chunk to the
+     * given sink.
+     */
     public FrameSink before(FrameSink sink) {
         next = sink;
         fields.startRequest();
@@ -75,14 +78,19 @@ public final class Tap implements FrameSink {
         Objects.requireNonNull(next).abandon();
     }
 
-    /** Starts the response. Returns the reader that {@link #response} passes each chunk to, or null if there is none. */
+    /**
+     * Starts the response. Returns the reader that {@link #response} passes each chunk to, or null if there is none.
+     */
     public @Nullable FieldReader startResponse() {
         FieldReader reader = fields.startResponse();
         FieldReader ofRecorder = recorded == null ? null : recorded.startResponse();
         return reader == null ? ofRecorder : reader;
     }
 
-    /** Continues after the records that would be next in the response. */
+    /**
+     * Skips the records that would come next in the response, because a recorded copy does not contain them. The
+     * observers get the given summary of the record batches instead.
+     */
     void omitRecords(FetchedBatchSummary batches) {
         fields.omitRecords(batches);
     }

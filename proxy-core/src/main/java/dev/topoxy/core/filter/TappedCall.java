@@ -9,8 +9,11 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Shows a request whose filters only change responses, and the broker's response, to observers as if both were relayed.
- * The decoded messages are encoded again, because a {@link Tap} reads frames.
+ * Sends a filtered request to the broker, and shows the request and the broker's response to observers as if there were
+ * no filter. Used if the filters of an API only change responses.
+ *
+ * <p>Observers get relayed traffic through a {@link Tap}, which reads frames. This class therefore encodes the decoded
+ * messages again.
  */
 final class TappedCall {
 

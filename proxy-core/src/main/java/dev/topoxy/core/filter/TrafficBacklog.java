@@ -11,40 +11,51 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /**
- * The queue that carries copied traffic from the event loops to the thread that runs observers. Each entry is an
- * action, such as showing a chunk of a response to them, and {@link #apply} runs the actions. Thread-safe.
+ * The queue that carries copied traffic from the event loops to the thread that runs observers. Observers watch the
+ * traffic without changing it. Each entry of the queue is an action, such as showing a chunk of a response to the
+ * observers. {@link #apply} runs the actions. The entries count against a heap share, which is a bounded part of the
+ * heap. Thread-safe.
  *
  * <ul>
- *   <li>Appending takes no lock. It fails if the heap share is too full, so slow observers never delay clients.
- *   <li>All event loops share one queue. A JoinGroup on one connection therefore stays ahead of the Fetch that it
- *       causes on another.
- *   <li>Actions run one at a time. Within an action, {@link #nanoTime} is the time at which it was appended, and it
- *       never goes back.
+ *   <li>Appending takes no lock. If the heap share is too full, appending fails instead of waiting, so slow observers
+ *       never delay clients.
+ *   <li>All event loops share one queue. A JoinGroup on one connection therefore stays ahead of the Fetch that follows
+ *       it on another connection.
+ *   <li>Actions run one at a time. Within an action, {@link #nanoTime} returns the time at which the action was
+ *       appended. This time never goes backwards.
  * </ul>
  *
- * <p>A busy connection must not crowd out the others. So a source must leave 16 times as much free as it holds, up to a
- * quarter of the share, and always at least as much as it holds. With a share of 16 MiB, a connection that holds 10 KiB
- * can append while 160 KiB remain free. One that holds 1 MiB needs 4 MiB free, and none can hold more than 8 MiB.
+ * <p>A busy connection must not crowd out the others. The more bytes a connection has in the queue, the more it must
+ * leave free when it appends. It must leave 16 times its own bytes free, or a quarter of the heap share if that is
+ * less. In any case, it must leave at least as many bytes free as it has in the queue.
+ *
+ * <p>For example, take a heap share of 16 MiB. A connection with 10 KiB in the queue can append while 160 KiB remain
+ * free. A connection with 1 MiB needs 4 MiB free. No connection can have more than 8 MiB in the queue.
  */
 public final class TrafficBacklog {
     /** The heap for an entry, its place in the queue, and a small action. */
     private static final int ENTRY_BYTES = 128;
 
-    /** Larger batches save no more CPU time. */
+    /**
+     * New entries count as urgent once the queue holds this many bytes, or fewer in a small heap share. Larger batches
+     * save no more CPU time.
+     */
     private static final int MAX_BATCH_BYTES = 256 * 1024;
 
     private static final int BATCHES_PER_SHARE = 16;
 
-    /** Divisor of the share for its last part, which is kept for sources that hold little. */
+    /** The heap share is divided by this number to get the part that is reserved for sources with few queued bytes. */
     private static final int RESERVED_PART = 4;
 
-    /** While only the reserved part is left, a source may hold at most the free bytes divided by this. */
+    /** While only the reserved part is left, a source may hold at most the free bytes divided by this number. */
     private static final int SMALL_PART = 16;
 
     /** Arranges for a call of {@link #apply}. Called for each entry, and must return at once. */
     @FunctionalInterface
     public interface Scheduler {
-        /** Is told whether the entry must not wait for others. */
+        /**
+         * Called after an entry was appended. An urgent entry must be processed without waiting for a batch to fill.
+         */
         void appended(boolean isUrgent);
     }
 
@@ -57,12 +68,15 @@ public final class TrafficBacklog {
     private final Scheduler scheduler;
     private final Queue<Entry> entries = new ConcurrentLinkedQueue<>();
 
-    /** Fair, so that a flood of entries does not starve a second thread that wants to catch up. */
+    /** The lock is fair, so that a flood of entries does not starve a second thread that wants to catch up. */
     private final ReentrantLock applying = new ReentrantLock(true);
 
     private long appliedNanos;
 
-    /** The wall time at which the steady time was 0. It saves event loops the reading of a second clock. */
+    /**
+     * The wall-clock time at which the monotonic clock was 0. With this value, event loops only have to read the
+     * monotonic clock.
+     */
     private Instant origin = Instant.EPOCH;
 
     private final AtomicBoolean isExhausted = new AtomicBoolean();
@@ -82,8 +96,8 @@ public final class TrafficBacklog {
     }
 
     /**
-     * A producer of entries, such as a connection. The more heap its entries hold, the more it must leave free for
-     * other sources.
+     * A producer of entries, such as a connection. The more heap a source's entries hold, the more the source must
+     * leave free for other sources.
      */
     public final class Source {
         private final AtomicLong held = new AtomicLong();
@@ -108,13 +122,19 @@ public final class TrafficBacklog {
             return true;
         }
 
-        /** Appends an urgent action even if there is no room. It must end something that was offered or applied. */
+        /**
+         * Appends an urgent action even if there is no room. Only use this method to finish work that is already under
+         * way, such as closing a playback or failing a query, so that the number of such actions stays bounded.
+         */
         void conclude(Runnable action) {
             append(new Entry(nanoTime.getAsLong(), this, 0, action), true);
         }
     }
 
-    /** Appends an action for a source that has found no room at all, unless such an action waits already. */
+    /**
+     * Appends an action that reports that a source could not append even its first entry. Does nothing if such a report
+     * is already in the queue.
+     */
     void reportExhaustion(Runnable action) {
         if (isExhausted.compareAndSet(false, true)) {
             new Source().conclude(() -> {
@@ -133,7 +153,10 @@ public final class TrafficBacklog {
         }
     }
 
-    /** Runs all actions that were appended before this call, and then the given one. Waits while another thread does so. */
+    /**
+     * Runs all actions that were appended before this call, and then the given action. If another thread is running
+     * actions, waits for that thread first.
+     */
     @SuppressWarnings("ReferenceEquality")
     public void apply(Runnable last) {
         applying.lock();
@@ -152,7 +175,10 @@ public final class TrafficBacklog {
         }
     }
 
-    /** Returns the present, or within an action the time at which it was appended. */
+    /**
+     * Returns the current time of the monotonic clock. When called from an action, returns the time at which the action
+     * was appended.
+     */
     public long nanoTime() {
         return applying.isHeldByCurrentThread() ? appliedNanos : nanoTime.getAsLong();
     }
@@ -173,7 +199,9 @@ public final class TrafficBacklog {
         }
     }
 
-    /** Drops all present and future actions. Does not wait for one that hangs. */
+    /**
+     * Drops all queued actions, and all that are appended later. Does not wait for a running action, which may hang.
+     */
     public void close() {
         closed = true;
         clear();

@@ -1,12 +1,14 @@
 /**
- * The two ways to take part in a client's requests, and the code that calls them. A {@code Filter} may answer or change
- * the requests of an API. An {@code Observer} only watches: a {@code MessageObserver} gets small messages whole, and a
- * {@code FieldObserver} gets fields of large ones, such as the error codes in Produce and Fetch responses.
+ * Filters and observers, which give features access to a client's requests, and the code that calls them. A
+ * {@code Filter} may answer or change the requests of an API. An {@code Observer} only watches: a
+ * {@code MessageObserver} gets small messages whole, and a {@code FieldObserver} gets selected fields of large
+ * messages, such as the error codes in Produce and Fetch responses.
  *
- * <p>A {@code Recorder} moves observers off the event loop: they get copies of the frames later, through a {@code TrafficBacklog}.
+ * <p>A {@code Recorder} lets observers run outside the event loop. They get copies of the frames later, through a
+ * queue, the {@code TrafficBacklog}.
  *
- * <p>A {@code Feature} attaches both to connections. {@code dev.topoxy.app.startup.ClusterFeatures} lists the features of a
- * cluster. The relay does not change for a new one.
+ * <p>A {@code Feature} attaches filters and observers to connections. {@code dev.topoxy.app.startup.ClusterFeatures}
+ * lists the features of a cluster. You can add a feature without changing the code that relays traffic.
  */
 @NullMarked
 package dev.topoxy.core.filter;

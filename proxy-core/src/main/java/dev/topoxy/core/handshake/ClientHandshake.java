@@ -49,8 +49,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Performs the steps between accepting one client and opening its session: reads the PROXY protocol header, and
- * completes the TLS handshake. It is the last handler in the client's pipeline until both are done. Runs on the
- * channel's event loop.
+ * completes the TLS handshake. This object is the last handler in the client's pipeline until both steps are done. Runs
+ * on the channel's event loop.
  */
 final class ClientHandshake extends ChannelInboundHandlerAdapter {
 
@@ -60,7 +60,10 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
     /** A TLS record with the fatal alert {@code unrecognized_name}. Source: RFC 8446, 5.1 and 6. */
     private static final byte[] UNRECOGNIZED_NAME = {21, 3, 3, 0, 2, 2, 112};
 
-    /** Much more than any client sends, and the maximum size of one TLS record. */
+    /**
+     * Maximum size of a client's first TLS message. This is the maximum size of one TLS record, and much more than any
+     * client sends.
+     */
     private static final int MAX_CLIENT_HELLO_BYTES = 16 * 1024;
 
     /** Maximum size of the TLV fields in a PROXY header. 4 KiB is enough for the names in any certificate. */
@@ -129,7 +132,7 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
 
     /**
      * Detects from the first bytes whether the connection starts with a PROXY header. If so, installs the decoder for
-     * it. Then removes itself from the pipeline and forwards the bytes unchanged.
+     * that header. Then removes itself from the pipeline and forwards the bytes unchanged.
      */
     private final class ProxyHeaderDetector extends ByteToMessageDecoder {
 
@@ -167,8 +170,8 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Reads the host name (SNI) from the client's first TLS message, and installs the {@link SslHandler} for it.
-     * Neither handler has a timeout, because the overall handshake timeout applies.
+     * Reads the host name (SNI) from the client's first TLS message, and installs the {@link SslHandler} with the
+     * certificate for that name. Neither handler has a timeout, because the overall handshake timeout applies.
      */
     private final class TlsSelector extends AbstractSniHandler<SslContext> {
 
@@ -245,7 +248,7 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Closes the connection before the handshake is complete. Has no effect after that. */
+    /** Rejects the client and closes its connection. Has no effect once the handshake has ended. */
     void reject(CloseReason.Kind kind, String reason) {
         if (step == Step.DONE) {
             return;
@@ -285,7 +288,7 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
 
     /**
      * Reads the client's address from the PROXY header. A header without an address (LOCAL, UNKNOWN) means that the
-     * other proxy is the client, for instance for a health check.
+     * sender of the header, such as a load balancer, has connected on its own behalf, for instance for a health check.
      */
     private void readSource(HAProxyMessage header) {
         byte[] source = header.sourceAddress() == null

@@ -17,9 +17,9 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
- * Performs handshakes with one cluster's clients. A handshake reads the PROXY header, if one is allowed, and
- * completes the TLS handshake. If it fails or times out, the connection is closed and one line is logged. No connection
- * to a broker is opened before the handshake is complete. Thread-safe.
+ * Performs handshakes with one cluster's clients. A handshake reads the PROXY header, if one is allowed, and completes
+ * the TLS handshake. If the handshake fails or times out, the connection is closed and one line is logged. No
+ * connection to a broker is opened before the handshake is complete. Thread-safe.
  *
  * <pre>
  * socket -> [PROXY header] -> [SNI -> SslHandler] -> ClientHandshake, removed when complete
@@ -55,12 +55,12 @@ public final class ClientHandshaker {
     }
 
     /**
-     * Starts the handshake on an accepted connection. Auto-read must be off. It is also off when {@code onComplete} is
-     * called. Called on the channel's event loop.
+     * Starts the handshake on an accepted connection. Auto-read must be off, and is off again when {@code onComplete}
+     * is called. Called on the channel's event loop.
      *
      * @param port the port that accepted the connection
      * @param mayConnect decides whether a client may connect from its address; called as soon as the address is known,
-     *     before the TLS handshake; closes the connection if not
+     *     before the TLS handshake; if it returns false, it must also close the connection
      * @param onComplete callback for a successful handshake, on the channel's event loop
      */
     public void start(Channel client, int port, Predicate<InetAddress> mayConnect, Consumer<ClientInfo> onComplete) {

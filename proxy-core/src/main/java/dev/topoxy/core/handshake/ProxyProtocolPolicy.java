@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Defines which peers may or must start a connection with a PROXY protocol header, which contains the client's address.
  *
- * @param trusted subnets that may send a header; empty for all
+ * @param trusted subnets that may send a header; if the list is empty, any peer may
  */
 public record ProxyProtocolPolicy(Mode mode, List<Subnet> trusted) {
 

@@ -50,13 +50,16 @@ public final class ClientInfo {
         return principal;
     }
 
-    /** Returns whether the client must log in again within the given time, or the broker closes the connection (KIP-368). */
+    /**
+     * Returns whether the client's login expires within the given time. The broker closes the connection if the client
+     * sends a request after that without logging in again (KIP-368).
+     */
     public boolean loginExpiresWithin(Duration time) {
         return loginLifetimeMs > 0
                 && time.plusNanos(System.nanoTime() - loggedInAt).toMillis() >= loginLifetimeMs;
     }
 
-    /** Notes for how long the broker has accepted the client, or 0 for no limit. */
+    /** Records the lifetime that the broker has given the client's login, starting now. 0 means no limit. */
     void loginLasts(long millis) {
         loggedInAt = System.nanoTime();
         loginLifetimeMs = millis;

@@ -15,26 +15,32 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Observes SASL exchanges to learn the client's principal, and forwards them unchanged. The user name comes from the
- * first token of each exchange. It becomes the connection's principal when the broker accepts the exchange. This
- * includes re-authentication.
+ * Observes SASL exchanges to learn the client's principal, and forwards the exchanges unchanged. The user name comes
+ * from the first token of each exchange. That name becomes the connection's principal when the broker accepts the
+ * exchange. The same applies when a client re-authenticates.
  */
 public final class SaslObserver {
 
     /** Twice the default of the brokers' {@code sasl.server.max.receive.size}. */
     public static final int MAX_TOKEN_REQUEST_BYTES = 1024 * 1024;
 
-    /** Tokens without a Kafka header. Clients send them after a handshake of version 0 (KIP-43). */
+    /**
+     * Switches a connection between Kafka requests and raw tokens, which have no Kafka header. Clients send raw tokens
+     * after a handshake of version 0 (KIP-43).
+     */
     public interface RawTokens {
 
-        /** Expects such tokens after the response to the handshake. */
+        /** Expects raw tokens after the response to the handshake. */
         void start();
 
-        /** Expects Kafka requests again after the response to the current token. Has no effect if they are expected. */
+        /**
+         * Expects Kafka requests again after the response to the current token. Has no effect if Kafka requests are
+         * already expected.
+         */
         void end();
     }
 
-    /** Is told when the broker rejects a login. */
+    /** Is notified when the broker rejects a login. */
     public interface Failures {
         void loginFailed(Optional<String> claimedUser, Errors error, String message);
     }
@@ -62,7 +68,7 @@ public final class SaslObserver {
 
     /**
      * Returns whether a successful response ends the exchange. A response without an error may still be a challenge.
-     * Only the last one proves the client's identity.
+     * Only the last response of an exchange proves the client's identity.
      */
     private boolean endsExchange(byte[] serverToken) {
         return mechanism.startsWith("SCRAM-")

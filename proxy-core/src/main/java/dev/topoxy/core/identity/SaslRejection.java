@@ -14,10 +14,16 @@ import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Rejects SASL logins of clients before they send a password. Used if the proxy logs in to the brokers. */
+/**
+ * Rejects a client's SASL login before the client sends its password. Used if the proxy logs in to the brokers with its
+ * own credentials.
+ */
 public final class SaslRejection {
 
-    /** Sent as the name of a mechanism: clients display these names, and the response has no field for a message. */
+    /**
+     * The explanation for the client. It is sent as the name of a supported mechanism, because clients display these
+     * names, and the SaslHandshake response has no field for a message.
+     */
     private static final String REASON =
             "none: the proxy logs in to the brokers itself, so set security.protocol to PLAINTEXT or SSL in the client";
 

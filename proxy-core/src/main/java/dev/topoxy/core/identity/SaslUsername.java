@@ -20,10 +20,16 @@ final class SaslUsername {
 
     private static final int MAX_TOKEN_BYTES = 64 * 1024;
 
-    /** Limits the memory for a name to 1 KiB. A longer name is not truncated, because that could match another user. */
+    /**
+     * Limits the memory for a name to 1 KiB. A longer name is not truncated, because the truncated name could be that
+     * of another user.
+     */
     private static final int MAX_NAME_CHARS = 512;
 
-    /** Does not keep the names of claims, which clients choose before they log in. */
+    /**
+     * The parser for the claims of a JWT. It does not cache the names of claims, because a client can send any names
+     * before it has logged in.
+     */
     private static final JsonFactory JSON = JsonFactory.builder()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .streamReadConstraints(
@@ -91,9 +97,9 @@ final class SaslUsername {
     }
 
     /**
-     * Parses an OAUTHBEARER message (RFC 7628): {@code n,a=authzid,^Akey=value^A...^A^A}. Only the field
-     * {@code auth} contains the client's credential. All others are extensions with arbitrary content. Like brokers,
-     * this method uses the last {@code auth} field and ignores the case of the scheme.
+     * Parses an OAUTHBEARER message (RFC 7628): {@code n,a=authzid,^Akey=value^A...^A^A}. Only the field {@code auth}
+     * contains the client's credential. All other fields are extensions with arbitrary content. Like brokers, this
+     * method uses the last {@code auth} field and ignores the case of the scheme.
      */
     private static Optional<String> oauthBearer(String text) {
         String[] header = text.split(",", 3);
@@ -134,7 +140,10 @@ final class SaslUsername {
         return AWS_ACCESS_KEY_ID.matcher(url).results().findFirst().map(id -> id.group(1));
     }
 
-    /** Returns the last outermost {@code sub} claim, like a broker. A nested one identifies an actor (RFC 8693). */
+    /**
+     * Returns the top-level {@code sub} claim. Like a broker, this method uses the last one if there are several. A
+     * nested {@code sub} claim is ignored, because it identifies an actor (RFC 8693).
+     */
     private static Optional<String> subject(String claims) {
         try (JsonParser json = JSON.createParser(claims)) {
             if (json.nextToken() != JsonToken.START_OBJECT) {

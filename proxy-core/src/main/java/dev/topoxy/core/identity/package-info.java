@@ -1,6 +1,6 @@
 /**
- * Identifies clients by their TLS certificates and by the SASL exchanges that the broker accepts. The proxy does not
- * authenticate SASL clients.
+ * Identifies clients by their TLS certificates and by the SASL exchanges that the broker accepts. The broker, not the
+ * proxy, verifies SASL credentials.
  */
 @NullMarked
 package dev.topoxy.core.identity;

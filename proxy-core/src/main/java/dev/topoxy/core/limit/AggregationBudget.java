@@ -7,19 +7,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the memory in which requests for filters are collected until their last byte has arrived. All connections
- * share the budget. A connection that exceeds it stops reading and waits. An eighth of the budget is reserved for small
- * requests, so that large ones do not delay them.
+ * Limits the memory for partly received requests. A filter needs a whole request, so the proxy collects the request's
+ * bytes until the last byte has arrived. All connections share the budget. When the budget is exhausted, a connection
+ * that needs more memory stops reading and waits. An eighth of the budget is reserved for small requests, so that large
+ * requests do not delay them.
  *
- * <p>Partly received requests could wait for each other forever. To prevent this, one connection at a time may exceed
- * the budget until its request has been handled: the one that has waited longest. Thread-safe.
+ * <p>Partly received requests could wait for each other forever. To prevent this, the connection that has waited
+ * longest may exceed the budget until its request has been handled. Only one connection at a time may do so.
+ * Thread-safe.
  */
 public final class AggregationBudget {
 
     /** The maximum size of a small request. Most requests that filters read are smaller. */
     private static final int SMALL_BYTES = 32 * 1024;
 
-    /** Divisor of the budget for the part that is reserved for small requests. */
+    /** The budget is divided by this number to get the part that is reserved for small requests. */
     private static final int RESERVED_PART = 8;
 
     private final Set<Share> waiting = new LinkedHashSet<>();
@@ -40,7 +42,10 @@ public final class AggregationBudget {
         return total;
     }
 
-    /** Changes the size of the budget. Waiting connections only notice this when another one releases bytes. */
+    /**
+     * Changes the size of the budget. Waiting connections only notice the change when another connection releases
+     * bytes.
+     */
     public synchronized void setTotal(long total) {
         this.total = total;
     }
@@ -51,7 +56,7 @@ public final class AggregationBudget {
     }
 
     /**
-     * Returns a new share for one connection.
+     * Returns a new object that tracks how much of the budget one connection uses.
      *
      * @param resume callback for when the connection may resume reading; runs on any thread
      */
@@ -59,7 +64,7 @@ public final class AggregationBudget {
         return new Share(resume);
     }
 
-    /** One connection's share of the budget. */
+    /** Tracks how much of the budget one connection uses. */
     public final class Share {
         private final Runnable resume;
         private long held;
@@ -71,7 +76,8 @@ public final class AggregationBudget {
         /**
          * Updates the number of bytes that the connection holds.
          *
-         * @return whether the connection may continue reading; if not, the callback runs once it may
+         * @return whether the connection may continue reading; if not, the {@code resume} callback runs as soon as the
+         *     connection may continue
          */
         public boolean resize(long bytes) {
             List<Share> next;

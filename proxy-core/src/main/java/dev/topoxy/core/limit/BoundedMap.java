@@ -19,15 +19,17 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The map for all state that clients can make the proxy keep. It measures its keys and values with {@link HeapSize}, and
- * charges them to a heap share. All maps on one share use its memory together. When the share is full, the least recently
- * used entry of all these maps is evicted.
+ * A map with a memory limit, for all state that clients can make the proxy keep. The map measures its keys and values
+ * with {@link HeapSize}, and charges their size to a heap share, which is a bounded part of the heap. Several maps can
+ * use the same share. When the share is full, the least recently used entry among all these maps is evicted.
  *
- * <p>That suits a cache, but not a map whose entries are all used in turn: each would evict the next, and none would stay.
- * Such a map is created with {@link #firstCome}.
+ * <p>This kind of eviction suits a cache. It does not suit a map whose entries are all used in turn, because each entry
+ * would be evicted just before it is needed again. For such a map, use {@link #firstCome}, which keeps its older
+ * entries and rejects new ones.
  *
  * <p>An entry is measured when it is put or computed. A mutable value may therefore only grow inside {@link #compute}.
- * Changes that keep its size, such as a new time, are cheaper after {@link #use}.
+ * For a change that keeps the size, such as a new timestamp, it is cheaper to get the value with {@link #use} and
+ * modify it directly.
  *
  * <p>Thread-safe. Every operation takes a lock for a short time.
  */
@@ -36,7 +38,10 @@ public final class BoundedMap<K, V> {
     /** Size of the objects that the map creates for each entry. */
     private static final int BYTES_PER_ENTRY = 128;
 
-    /** An entry that has not been used for this time decides nothing any more, so its eviction is not reported. */
+    /**
+     * An entry that has not been used for this time is stale. It is considered obsolete, so its eviction is not
+     * reported as a loss.
+     */
     private static final long STALE_NANOS = Duration.ofMinutes(15).toNanos();
 
     private static final class Entry<V> {
@@ -58,7 +63,10 @@ public final class BoundedMap<K, V> {
         }
     }
 
-    /** The non-empty maps of one share, and a counter of their uses. Its lock guards all maps of the share. */
+    /**
+     * The non-empty maps of one share, and a counter that orders the uses of their entries. The lock of this object
+     * guards all maps of the share.
+     */
     static final class EvictionGroup {
         private final Set<MapReference> members = new LinkedHashSet<>();
         private final ReferenceQueue<BoundedMap<?, ?>> collected = new ReferenceQueue<>();
@@ -67,7 +75,7 @@ public final class BoundedMap<K, V> {
 
     /**
      * A map and the memory of its entries. The reference is weak, because a cluster can be removed while the proxy
-     * runs. Its maps are then garbage collected, and their memory is released.
+     * runs. The cluster's maps are then garbage collected, and their memory is released.
      */
     private static final class MapReference extends WeakReference<BoundedMap<?, ?>> {
         private long bytes;
@@ -103,8 +111,9 @@ public final class BoundedMap<K, V> {
     }
 
     /**
-     * Creates a map in which an entry that does not fit displaces no established one. It only evicts stale entries, and
-     * those that were added after it and less than a minute ago. Otherwise it is not kept.
+     * Creates a map that prefers its older entries when the share is full. To make room for an entry, the map only
+     * evicts two kinds of entries: those that have not been used for 15 minutes, and those that are both newer than the
+     * entry and less than a minute old. If that frees too little memory, the entry is not kept.
      */
     public static <K, V> BoundedMap<K, V> firstCome(HeapShare share, Duration expiry, LongSupplier nanoTime) {
         return new BoundedMap<>(share, expiry, nanoTime, true);
@@ -170,12 +179,15 @@ public final class BoundedMap<K, V> {
         compute(key, known -> value);
     }
 
-    /** Adds or replaces an entry if that needs no eviction. Otherwise reports a rejection, and changes nothing. */
+    /**
+     * Adds or replaces an entry if it fits without evicting another entry. Otherwise, reports a rejection to the share
+     * and returns false, without changing the map.
+     */
     public boolean tryPut(K key, V value) {
         return tryPut(key, value, share::tryAcquire);
     }
 
-    /** Like {@link #tryPut}, but reports nothing. For owners that free memory and retry. */
+    /** Like {@link #tryPut}, but does not report a rejection. For callers that free memory and retry. */
     public boolean tryPutQuietly(K key, V value) {
         return tryPut(key, value, share::tryAcquireQuietly);
     }
@@ -219,7 +231,10 @@ public final class BoundedMap<K, V> {
         entries.put(key, entry);
     }
 
-    /** Evicts entries until the memory can be acquired. Returns false if that is impossible. Reports any loss once. */
+    /**
+     * Evicts entries until the memory can be acquired. Returns false if that is impossible. Reports one rejection to
+     * the share if the new entry does not fit, or if an entry that is not stale is evicted.
+     */
     private boolean makeRoom(Entry<V> entry) {
         long bytes = entry.bytes;
         boolean isLoss = false;
@@ -253,10 +268,14 @@ public final class BoundedMap<K, V> {
         return fits;
     }
 
-    /** Removes the entry that was added last, if that was after another one and it is not established. */
+    /**
+     * Removes the newest entry, provided that it was added after the given entry and less than a minute ago. Returns
+     * whether an entry was removed.
+     */
     private boolean removeNewcomerAfter(Entry<V> earlier) {
         if (earlier.rank == evictionGroup.uses) {
-            // A flood of new keys must not cause a search for each.
+            // The given entry has a new key, so no entry is newer. Returning early avoids a search of the map for each
+            // key in a flood of new keys.
             return false;
         }
         Optional<K> newest = entries.entrySet().stream()
@@ -271,7 +290,11 @@ public final class BoundedMap<K, V> {
         return nanoTime.getAsLong() - entry.addedNanos >= HeapShare.FULL_NANOS;
     }
 
-    /** Returns the {@linkplain HeapShare#shortage shortage} of the share, unless the entry of a key has outlasted it. */
+    /**
+     * Returns the {@linkplain HeapShare#shortage message that the share is full}, if the key's entry may have been
+     * affected. Returns empty if the entry has been in the map for at least a minute, because the message only covers
+     * rejections in the last minute.
+     */
     public Optional<String> shortage(K key) {
         return share.shortage().filter(any -> {
             synchronized (evictionGroup) {
@@ -319,7 +342,7 @@ public final class BoundedMap<K, V> {
         }
     }
 
-    /** Removes the least recently used entry if its value matches. Returns whether it has. */
+    /** Removes the least recently used entry if its value matches. Returns whether the entry was removed. */
     public boolean removeEldestIf(Predicate<V> condition) {
         synchronized (evictionGroup) {
             boolean matches = !entries.isEmpty() && condition.test(eldest().value);

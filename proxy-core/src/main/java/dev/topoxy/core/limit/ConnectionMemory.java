@@ -5,9 +5,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Limits the heap that client connections use. When the share is full, a new connection replaces the oldest one whose
- * client has not been accepted by a broker, so clients that never log in cannot keep others out. If there is none, the
- * new connection is rejected. Thread-safe.
+ * Limits the heap that client connections use. Each connection reserves bytes in a heap share, which is a bounded part
+ * of the heap.
+ *
+ * <p>When the share is full, a new connection replaces the oldest connection whose client has not been accepted by a
+ * broker yet. Clients that never log in therefore cannot keep other clients out. If brokers have accepted all clients,
+ * the new connection is rejected. Thread-safe.
  */
 public final class ConnectionMemory {
 
@@ -16,7 +19,7 @@ public final class ConnectionMemory {
 
     private final HeapShare share;
 
-    /** The oldest lease comes first. */
+    /** The leases of connections whose clients no broker has accepted yet, oldest first. */
     private final Set<Lease> evictable = new LinkedHashSet<>();
 
     public ConnectionMemory(HeapShare share) {
@@ -26,7 +29,8 @@ public final class ConnectionMemory {
     /**
      * Reserves heap for a new connection.
      *
-     * @param close closes the connection to make room for another one; runs on any thread and must not block
+     * @param close callback that closes this connection if another connection needs its memory; runs on any thread and
+     *     must not block
      * @return the lease, which the caller releases when the connection is closed; empty if the share is full
      */
     public Optional<Lease> tryAcquire(long bytes, Runnable close) {
@@ -48,7 +52,10 @@ public final class ConnectionMemory {
         return oldest;
     }
 
-    /** The heap of one connection. Except for {@link #release}, methods are called on the connection's event loop. */
+    /**
+     * The heap that is reserved for one connection. Except for {@link #release}, methods are called on the connection's
+     * event loop.
+     */
     public final class Lease {
         private volatile Runnable close;
         private boolean clientAccepted;
@@ -73,7 +80,7 @@ public final class ConnectionMemory {
             }
         }
 
-        /** Replaces the callback that closes the connection to make room for another one. */
+        /** Replaces the callback that closes this connection if another connection needs its memory. */
         public void onEviction(Runnable close) {
             this.close = close;
         }

@@ -10,46 +10,59 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Limits the heap that filters use while they handle requests. All connections share the budget. An array of
- * empty strings takes one byte per string on the wire but dozens of bytes when decoded, and clients can send it before
- * they log in.
+ * Limits the heap that filters use while they handle requests. All connections share the budget. A limit is needed
+ * because a decoded request can be far larger than its frame. For example, an empty string takes one byte on the wire
+ * but dozens of bytes when decoded. A client can send a long array of such strings even before it logs in.
  *
- * <p>A request that does not fit waits. To limit the wait, smaller requests may overtake it only until their total cost
- * reaches the size of the budget. Very small requests, such as heartbeats, are exempt. Clients that their broker has
- * not accepted yet share a quarter of the budget. A single connection is also limited to a quarter, unless it holds
- * nothing else. Thread-safe.
+ * <p>The cost of a request is the heap that it may need when decoded. A request whose cost does not fit into the budget
+ * waits. Other requests may overtake the waiting request, but only until their total cost reaches the size of the
+ * budget. Small requests, such as heartbeats, may always overtake.
  *
- * <p>For example, with a budget of 32 MiB, a request is small if it costs at most 128 KiB. Larger requests may hold 28
- * MiB together, and all clients that are not accepted yet 8 MiB. A frame of 1,000 bytes, of which 100 could be short
- * lengths, costs 8 * 1,000 + 96 * 100 = 17,600 bytes.
+ * <p>All clients that a broker has not accepted yet may use a quarter of the budget together. A single connection may
+ * also use only a quarter, but this limit does not apply to a connection that holds just one request. Thread-safe.
+ *
+ * <p>For example, with a budget of 32 MiB, a request is small if it costs at most 128 KiB. The larger requests may use
+ * 28 MiB together. The clients that are not accepted yet may use 8 MiB together.
+ *
+ * <p>The cost is estimated from the frame: 8 bytes for each byte, plus 96 bytes for each byte whose value could be the
+ * length of a short string or array. A frame of 1,000 bytes with 100 such bytes costs 8 * 1,000 + 96 * 100 = 17,600
+ * bytes.
  */
 public final class DecodeBudget {
 
-    /** Maximum heap per element: an object with its header, its reference in a list and the garbage from reading it. */
+    /**
+     * Maximum heap per decoded string or array: an object with its header, its reference in a list and the garbage from
+     * reading it.
+     */
     private static final int BYTES_PER_ELEMENT = 96;
 
     /**
-     * Maximum heap per byte of the frame. Four bytes of a large number become an object in a list. Text needs far less.
+     * Maximum heap per byte of the frame. The worst case is an array of large integers, in which every four bytes
+     * become an object in a list. Text needs far less.
      */
     private static final int BYTES_PER_BYTE = 8;
 
     /** Strings and arrays below this length become objects that are large compared to their size on the wire. */
     private static final int SHORT_LENGTH = 0x20;
 
-    /** A connection's only request is not counted if it costs at most this much. */
+    /**
+     * A request is not charged to the budget if it costs at most this much, and its connection has no other decoded
+     * request.
+     */
     private static final int FREE_BYTES = 4096;
 
     /**
-     * Divisor of the budget for the maximum cost of a small request. Heartbeats must not wait behind large requests.
+     * The budget is divided by this number to get the maximum cost of a small request. Heartbeats must not wait behind
+     * large requests.
      */
     private static final int SMALL_PART = 256;
 
-    /** Divisor of the budget for the part that is reserved for small requests. */
+    /** The budget is divided by this number to get the part that is reserved for small requests. */
     private static final int RESERVED_PART = 8;
 
     /**
-     * Divisor of the budget for the limit of one connection, and for the combined limit of all clients that are not
-     * accepted yet.
+     * The budget is divided by this number to get the limit of one connection, and also the combined limit of all
+     * clients that are not accepted yet.
      */
     private static final int LIMITED_PART = 4;
 
@@ -59,7 +72,7 @@ public final class DecodeBudget {
     private long usedByLarge;
     private long usedByUnaccepted;
 
-    /** Creates a budget in a share of the heap that nothing else uses. */
+    /** Creates a budget that manages the given part of the heap. No other code may use that part. */
     public DecodeBudget(HeapShare share) {
         this.share = share;
     }
@@ -70,8 +83,8 @@ public final class DecodeBudget {
     }
 
     /**
-     * Returns an upper bound for the heap that a frame uses when decoded. Counts every small byte as the length of a
-     * short string or array.
+     * Returns an upper bound for the heap that a frame uses when decoded. Assumes that every byte with a value below 32
+     * is the length of a short string or array.
      */
     public static long cost(ByteBuf frame) {
         int[] elements = {0};
@@ -86,7 +99,7 @@ public final class DecodeBudget {
 
     /**
      * Returns the heap for the beginning of an oversized request: a copy of its bytes, and the strings that a filter
-     * reads from it. Any client may use this much.
+     * reads from the copy. The result never exceeds the limit for clients that are not accepted yet.
      */
     public long costOfBeginning(int bytes) {
         return Math.min(limited(), (long) (Byte.BYTES + Character.BYTES) * bytes);
@@ -109,21 +122,21 @@ public final class DecodeBudget {
         return share.capacity() / LIMITED_PART;
     }
 
-    /** Returns the limit for how often a client may use much of this budget. */
+    /** Returns the throttle, which limits how often a client may have large requests decoded. */
     public Throttle throttle() {
         return throttle;
     }
 
-    /** Returns the share that this budget manages. */
+    /** Returns the part of the heap that this budget manages. */
     public HeapShare share() {
         return share;
     }
 
     /**
-     * Reserves more heap for a request that is being handled. It neither waits nor queues, because that request holds
-     * memory that others may be waiting for.
+     * Reserves more heap for a request that is being handled. This method never waits, because the request already
+     * holds memory that other requests may be waiting for.
      *
-     * @return empty if there is too little, or if it would take more than half of the budget
+     * @return empty if too little heap is free, or if the reservation would take more than half of the budget
      */
     public synchronized Optional<Reservation> tryReserve(long bytes) {
         Reservation reservation = new Reservation(new Account(), bytes, true);
@@ -167,7 +180,7 @@ public final class DecodeBudget {
         }
     }
 
-    /** A reservation of heap for one request. It may still be waiting. */
+    /** A reservation of heap for one request. The reservation may not have been granted yet. */
     public final class Reservation {
         private final Account account;
         private final long cost;
@@ -183,8 +196,8 @@ public final class DecodeBudget {
         }
 
         /**
-         * Returns a future that completes when the request may be decoded. It may complete on a thread that released
-         * another reservation.
+         * Returns a future that completes when the request may be decoded. The future may complete on a thread that
+         * released another reservation.
          */
         public CompletableFuture<Void> granted() {
             return granted;

@@ -7,15 +7,18 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Monitors the direct memory that the buffers of all connections use. It is checked only while some connections have
- * full buffers, because these hold their memory for as long as a slow peer does not read. Thread-safe.
+ * Monitors the direct memory that the buffers of all connections use. The usage is only checked while some connections
+ * have full buffers, because such connections hold their memory for as long as a slow peer does not read. Thread-safe.
  */
 public final class DirectMemory {
 
-    /** Fraction in use above which memory must be freed. The rest serves clients that read their responses promptly. */
+    /**
+     * If more than this fraction of the direct memory is in use, memory must be freed. The rest serves clients that
+     * read their responses promptly.
+     */
     private static final double LOW = 0.75;
 
-    /** Fraction in use that freeing memory aims for. */
+    /** Memory is freed until only this fraction is in use. */
     private static final double ENOUGH = 0.625;
 
     private static final int CHECK_DELAY_MS = 10;
@@ -34,7 +37,7 @@ public final class DirectMemory {
         this.total = total;
     }
 
-    /** Sets the callback for low memory. It receives the number of bytes to free. */
+    /** Sets the callback for low memory. The callback receives the number of bytes to free. */
     public void onLow(LongConsumer relief) {
         onLow = relief;
     }

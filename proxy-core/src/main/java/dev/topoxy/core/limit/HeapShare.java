@@ -13,9 +13,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * A budget of heap bytes for one purpose, such as connections, which all clusters use together. Users acquire bytes
- * before they keep something, and release them afterwards. Most users only pass the share to a {@link BoundedMap},
- * which does that for them. The program divides the heap into shares once. Thread-safe; no method blocks.
+ * A bounded part of the heap for one purpose, such as client connections. All clusters use the same shares, and the
+ * program divides the heap into these shares once.
+ *
+ * <p>Acquire bytes from the share before you keep an object, and release the bytes when you drop the object. Most code
+ * only passes the share to a {@link BoundedMap}, which acquires and releases the bytes itself. Thread-safe; no method
+ * blocks.
  */
 public final class HeapShare {
     private static final RateLimitedLog log =
@@ -38,9 +41,9 @@ public final class HeapShare {
     /**
      * Creates a share.
      *
-     * @param name its name in metrics and logs
-     * @param capacity its size in bytes
-     * @param effect what happens while it is full, as a sentence without the period
+     * @param name the share's name in metrics and logs
+     * @param capacity the share's size in bytes
+     * @param effect what happens while the share is full, as a sentence without the period
      */
     public HeapShare(String name, long capacity, String effect) {
         this(name, capacity, effect, Loss.EVIDENCE, null);
@@ -54,7 +57,7 @@ public final class HeapShare {
         this.whole = whole;
     }
 
-    /** Returns a share of the given size in bytes that is not part of the program's heap. For tests. */
+    /** Returns a share of the given size in bytes that is independent of the program's shares. For tests. */
     public static HeapShare ofBytes(long capacity) {
         return new HeapShare("tests", capacity, "Data is dropped");
     }
@@ -65,8 +68,9 @@ public final class HeapShare {
     }
 
     /**
-     * Returns a part of this share, which all callers use together. Its memory counts in this share too, and its maps only
-     * evict each other's entries.
+     * Returns a smaller share within this share. All callers that pass the same part get the same object. Memory that
+     * is acquired from the part is also charged to this share. A map on the part only evicts entries of maps on the
+     * same part.
      */
     public HeapShare part(HeapPart part) {
         return parts.computeIfAbsent(
@@ -82,7 +86,10 @@ public final class HeapShare {
         return false;
     }
 
-    /** Reserves memory, or returns false if the share has too little left. For owners that free memory and retry. */
+    /**
+     * Reserves memory, or returns false if the share has too little left. Does not report a rejection. For callers that
+     * free memory and retry.
+     */
     public boolean tryAcquireQuietly(long bytes) {
         return tryAcquireQuietly(bytes, 0);
     }
@@ -115,7 +122,10 @@ public final class HeapShare {
         }
     }
 
-    /** Counts and logs that something of the given size did not fit, unless that is harmless in this part. */
+    /**
+     * Counts and logs that something of the given size did not fit. Does nothing if this share is a part whose losses
+     * are declared harmless.
+     */
     public void reject(long bytes) {
         if (loss == Loss.HARMLESS) {
             return;
@@ -135,12 +145,17 @@ public final class HeapShare {
                 effect);
     }
 
-    /** Returns whether something did not fit during the last minute, regardless of the parts. */
+    /**
+     * Returns whether this share has rejected something during the last minute. Rejections by its parts do not count.
+     */
     public boolean isFull() {
         return System.nanoTime() - rejectedAt < FULL_NANOS;
     }
 
-    /** Returns the effect and the fix if this share is full, or one of its parts that hold evidence. */
+    /**
+     * Returns a message with the effect and the fix if this share is full. Also returns such a message if a part with
+     * the loss {@code EVIDENCE} is full, because a problem of any application may then go unnoticed.
+     */
     public Optional<String> shortage() {
         if (isFull()) {
             return Optional.of("The heap share for " + name + " is full. " + effect + ". Raise -Xmx.");

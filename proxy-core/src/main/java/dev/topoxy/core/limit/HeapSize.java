@@ -18,11 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Measures how much heap plain data uses: records and other classes of the program and its libraries, strings, arrays,
- * buffers, collections, maps and optionals. Other objects of the JDK and lambdas count as small, and are not followed.
- * The result errs on the high side. The time depends on the number of objects, not on their size.
+ * buffers, collections, maps and optionals. Lambdas and all other JDK objects count as small objects, and their
+ * references are not followed. The result errs on the high side. The time that a measurement takes depends on the
+ * number of objects, not on their size.
  *
- * <p>Mark a field as {@code transient} if it refers to something that the object does not own. A mutable object is
- * measured while its monitor is held.
+ * <p>Mark a field as {@code transient} if it refers to something that the object does not own. This class synchronizes
+ * on a mutable object while it measures that object.
  */
 public final class HeapSize {
     private static final int HEADER_BYTES = 16;
@@ -34,7 +35,7 @@ public final class HeapSize {
     private static final int HASH_ENTRY_BYTES = 48;
     private static final char LAST_LATIN1 = 0xFF;
 
-    /** The size of an object itself, and the fields that refer to others. */
+    /** The size of an object itself, and its fields that refer to other objects. */
     private record Shape(long bytes, List<Field> references, boolean isContainer) {}
 
     private static final ClassValue<Shape> SHAPES = new ClassValue<>() {
@@ -76,7 +77,7 @@ public final class HeapSize {
         } else if (value instanceof MeasuredMap<?, ?> map) {
             return 2L * CONTAINER_BYTES + map.bytes();
         }
-        // Failing checks for interfaces are slow, so each class has them once.
+        // An instanceof check for an interface is slow if it fails, so these checks are made once per class and cached.
         Shape shape = SHAPES.get(value.getClass());
         if (shape.isContainer) {
             return measureContainer(value);

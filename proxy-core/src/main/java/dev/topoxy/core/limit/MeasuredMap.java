@@ -7,8 +7,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map with many entries inside the value of a {@link BoundedMap}. It measures each entry when it is put, so that a
- * change of one entry does not measure all of them again. Values must be immutable. Not thread-safe.
+ * A map that keeps track of its own heap size. Use it for a large map inside a value of a {@link BoundedMap}, which
+ * measures the whole value after each change. This map measures each entry once, when the entry is put, so a change to
+ * one entry does not cause all entries to be measured again. Values must be immutable. Not thread-safe.
  */
 public final class MeasuredMap<K, V> {
     private static final int BYTES_PER_ENTRY = 48;
@@ -26,7 +27,7 @@ public final class MeasuredMap<K, V> {
         replace(key, value);
     }
 
-    /** Adds an entry, or replaces it in its place. */
+    /** Adds an entry at the end. If the key exists, replaces its value and keeps its position. */
     public void replace(K key, V value) {
         bytes += sizeOf(key, value) - sizeOf(key, entries.put(key, value));
     }

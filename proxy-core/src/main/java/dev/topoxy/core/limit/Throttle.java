@@ -9,15 +9,17 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.slf4j.LoggerFactory;
 
 /**
- * Slows down clients whose large requests keep the garbage collector busy. Heap shares limit the memory in use at one
- * time, but a client that fills its share again and again still causes pauses, which delay all other clients.
+ * Slows down clients whose large requests keep the garbage collector busy. Other limits bound the heap that requests
+ * use at one time. But a client that allocates up to those limits again and again still causes garbage collection
+ * pauses, which delay all other clients.
  *
  * <p>While the pauses are within their budget, nothing is throttled. Otherwise, each client gets a token bucket for the
- * heap that its large requests need: 200 MB at once, and then 1 MB per second. The bucket is that large because a busy
- * machine prolongs pauses too, and many instances behind one address may restart and push their topology descriptions
- * together. Thread-safe.
+ * heap that its large requests need: 200 MB at once, and then 1 MB per second. The bucket is large for two reasons.
+ * First, a busy machine also prolongs the pauses, through no fault of a client. Second, many application instances
+ * behind one IP address may restart together, and then all send their topology descriptions at once. Thread-safe.
  *
- * <p>Requests that are only relayed are never throttled, but can wait behind a throttled one on the same connection.
+ * <p>Requests that the proxy forwards without decoding are never throttled, but they can wait behind a throttled
+ * request on the same connection.
  */
 public final class Throttle {
 
@@ -33,7 +35,9 @@ public final class Throttle {
     /** The time in which an empty bucket fills up. */
     private static final long REFILL_NANOS = Duration.ofSeconds(200).toNanos();
 
-    /** Clients are assigned to buckets by their hash codes, so that their number does not affect memory use. */
+    /**
+     * Clients are assigned to buckets by their hash codes, so that the number of clients does not affect memory use.
+     */
     private static final int BUCKETS = 1024;
 
     private static final double NANOS_PER_MINUTE = Duration.ofMinutes(1).toNanos();
@@ -50,18 +54,26 @@ public final class Throttle {
 
     private double maxPauseMsPerMinute;
 
-    /** The pauses that have not been made up for yet. At most twice the budget of one minute. */
+    /**
+     * The accumulated pause time. It grows with each pause, and shrinks over time at the rate of the budget. Clients
+     * are throttled while it exceeds the budget of one minute. It is capped at twice that budget.
+     */
     private double debtMs;
 
     private long lastPausesMs;
     private long lastUpdate;
 
-    /** Creates a throttle for the pauses of this process. It is disabled until it gets a budget. */
+    /**
+     * Creates a throttle for the pauses of this process. Throttling is disabled until {@code setMaxPausePerMinute} sets
+     * a budget.
+     */
     public Throttle() {
         this(new GcPauses(), System::nanoTime);
     }
 
-    /** @param pausesMs as {@link GcPauses} */
+    /**
+     * @param pausesMs supplier of the total pause time in milliseconds, like {@link GcPauses}
+     */
     Throttle(LongSupplier pausesMs, LongSupplier nanoTime) {
         this.pausesMs = pausesMs;
         this.nanoTime = nanoTime;
@@ -80,9 +92,9 @@ public final class Throttle {
     }
 
     /**
-     * Returns whether a client may start work that needs this much heap. If not, it should try again later.
+     * Returns whether a client may start work that needs this much heap. If not, the caller should try again later.
      *
-     * @param client the name of the client, which is safe to log
+     * @param client the name of the client; must be safe to log
      */
     public boolean tryAcquire(String client, long heapBytes) {
         if (isSmall(heapBytes) || tryTakeTokens(client, heapBytes)) {
@@ -129,7 +141,10 @@ public final class Throttle {
         return debtMs > maxPauseMsPerMinute;
     }
 
-    /** Returns whether a client is throttled: it was refused, its bucket has not filled up, and the pauses go on. */
+    /**
+     * Returns whether any client is being throttled. This is true while the pauses exceed their budget, and the bucket
+     * of a client that was refused has not filled up again.
+     */
     public synchronized boolean isActive() {
         long now = nanoTime.getAsLong() - startNanos;
         return arePausesOverBudget(now) && now < throttledUntil;

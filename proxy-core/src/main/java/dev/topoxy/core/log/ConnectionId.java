@@ -1,6 +1,9 @@
 package dev.topoxy.core.log;
 
-/** Identifies a client connection in logs. Short, and unique within the process. JSON logs contain it as a field. */
+/**
+ * Identifies a client connection in logs. The id is short, and unique within the process. JSON logs contain the id as a
+ * field.
+ */
 public record ConnectionId(String text) {
 
     @Override

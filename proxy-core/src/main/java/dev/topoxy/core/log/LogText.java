@@ -13,7 +13,7 @@ public final class LogText {
     public static String escape(String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
-            // Surrogates need a closer look, because only unpaired ones are unsafe.
+            // Every surrogate looks unsafe here, although only unpaired surrogates are. escapeFrom tells them apart.
             if (isUnsafe(c)) {
                 return escapeFrom(i, text);
             }

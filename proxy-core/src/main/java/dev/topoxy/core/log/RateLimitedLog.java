@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * Logs identical messages once per interval. The next message reports how many were suppressed. The total number of
- * messages per interval is also limited. Thread-safe.
+ * Logs each distinct message at most once per interval. When a message is logged again, it says how many repetitions
+ * were suppressed. The total number of messages per interval is also limited. Thread-safe.
  */
 public final class RateLimitedLog {
 
@@ -21,7 +21,9 @@ public final class RateLimitedLog {
     private final int maxMessages;
     private final LongSupplier nanoClock;
 
-    /** Messages by their hash codes, because clients can make messages long. */
+    /**
+     * The recently logged messages. The keys are hash codes rather than texts, because clients can make messages long.
+     */
     private final LRUCache<Long, Message> messages = new LRUCache<>(MAX_REMEMBERED);
 
     private long intervalStart;

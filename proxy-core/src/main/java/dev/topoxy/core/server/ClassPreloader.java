@@ -5,8 +5,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Speeds up startup. Loads the classes of Netty and Kafka that every proxy needs on a background thread. Start it early,
- * for instance before the configuration is read.
+ * Speeds up startup by loading classes on a background thread. These are the classes of Netty and Kafka that every
+ * proxy needs. Start the preloading early, for instance before the configuration is read.
  */
 public final class ClassPreloader {
     private static final CompletableFuture<Transport> transport = new CompletableFuture<>();
@@ -30,7 +30,8 @@ public final class ClassPreloader {
         } catch (RuntimeException | Error e) {
             transport.completeExceptionally(e);
         }
-        // These load classes for each API and each error, for which an event loop would have to wait otherwise.
+        // These calls load the classes for each API and each error. Otherwise, an event loop would have to wait while
+        // they load.
         ApiKeys.API_VERSIONS.latestVersion();
         Errors.forCode(Errors.NONE.code());
     }

@@ -53,7 +53,7 @@ final class ClusterProxy {
     private final Listeners listeners;
     private volatile SessionSettings sessionSettings;
 
-    /** The reason why the cluster no longer accepts connections. */
+    /** The reason why the cluster no longer accepts connections. Null while it accepts them. */
     private volatile @Nullable CloseReason closing;
 
     ClusterProxy(
@@ -79,8 +79,10 @@ final class ClusterProxy {
      * Binds the brokers' ports, including those of brokers that are not known yet, and then the bootstrap port. In this
      * order, a client that can connect to the bootstrap port can also connect to the brokers' ports.
      *
-     * @param replaced clusters whose sockets this one may use; call {@link #takeOver} afterwards
-     * @throws BindFailedException if a port cannot be bound; call {@link #stopAccepting} to close the others
+     * @param replaced the clusters of the previous configuration, whose listening sockets this cluster may reuse; call
+     *     {@link #takeOver} afterwards
+     * @throws BindFailedException if a port cannot be bound; call {@link #stopAccepting} to close the ports that were
+     *     bound
      */
     void bind(ServerBootstrap template, List<ClusterProxy> replaced) throws BindFailedException {
         List<Integer> ports = cluster.listen().access().ports();
@@ -104,8 +106,8 @@ final class ClusterProxy {
     }
 
     /**
-     * Closes the sockets of replaced clusters if they prevent this one from binding its ports. A wildcard address and
-     * another address cannot be bound to the same port at the same time.
+     * Closes the sockets of replaced clusters if these sockets prevent this cluster from binding its ports. A wildcard
+     * address and another address cannot be bound to the same port at the same time.
      */
     void closeConflicting(List<ClusterProxy> replaced) {
         List<Integer> ports = new ArrayList<>(cluster.listen().access().ports());
@@ -138,7 +140,10 @@ final class ClusterProxy {
         return sessionSettings.addresses();
     }
 
-    /** Keeps the clients with their cluster across a change of the configuration, unless it has other bootstrap servers. */
+    /**
+     * Copies the Kafka cluster's id and broker addresses from the previous configuration, so that clients stay with the
+     * same Kafka cluster. Copies nothing if the name or the bootstrap servers have changed.
+     */
     void inheritCluster(List<ClusterProxy> replaced) {
         Set<HostPort> servers = Set.copyOf(cluster.upstream().bootstrapServers());
         replaced.stream()
@@ -224,14 +229,15 @@ final class ClusterProxy {
         if (!client.isOpen()) {
             sessions.remove(session);
         } else if (reason != null) {
-            // The handshake outlasted the listeners. A drain may be over already and would not close this session.
+            // The cluster stopped accepting connections during the handshake. The graceful shutdown may have finished
+            // already, and would then never close this session.
             session.close(reason);
         }
     }
 
     /**
-     * Closes the sessions for a node that are connected to another address, because the node's address was unknown or
-     * has changed since.
+     * Closes the sessions that are meant for the given node, but are not connected to its current address. When they
+     * connected, the node's address was either unknown or different.
      */
     private void closeOutdated(AddressBook.NodeMoved moved) {
         AddressBook addresses = sessionSettings.addresses();
@@ -266,7 +272,7 @@ final class ClusterProxy {
         sessions.forEach(session -> session.eventLoop().execute(() -> session.abort(reason)));
     }
 
-    /** Releases the resources that connections use. Call this after they are closed. */
+    /** Releases the resources that connections use. Call this method after all connections are closed. */
     void closeResources() {
         resources.close();
     }

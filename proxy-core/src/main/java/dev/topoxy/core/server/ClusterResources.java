@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Owns what the connections of one cluster share and what must be closed after them: the TLS contexts for clients and
- * brokers, the proxy's own login, and the resolver of host names.
+ * Owns the resources that all connections of one cluster share, and that must be closed after those connections. The
+ * resources are the TLS contexts for clients and brokers, the proxy's own login, and the resolver of host names.
  */
 final class ClusterResources implements AutoCloseable {
 

@@ -8,7 +8,7 @@ import dev.topoxy.core.filter.Feature;
  *
  * @param name the cluster's name in the configuration
  * @param maxConnections maximum number of open client connections; 0 for no limit
- * @param features attaches the filters and observers of each connection
+ * @param features provides the code that changes (filters) or watches (observers) the requests of each connection
  * @param listener listener for events of the cluster's connections
  */
 public record ClusterSettings(

@@ -22,11 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes all connections with as little disruption as the deadline allows. Sessions are drained in waves, which
- * prevents their clients from all reconnecting elsewhere at the same moment. A session works normally until its wave
- * starts. It then accepts no further requests and closes after its last response.
+ * Closes all connections with as little disruption as the deadline allows. The connections (sessions) are closed in
+ * waves, so that their clients do not all reconnect to another proxy at the same moment. A session works normally until
+ * its wave starts. The session then accepts no further requests, and closes after its last response.
  *
- * <p>Clients that have no other proxy are not sent away. They are served, also on new connections, until they have gone.
+ * <p>If the clients have no other proxy to move to, there are no waves. The proxy keeps serving these clients, also on
+ * new connections, until they have disconnected or the deadline has passed.
  *
  * <pre>
  * accepting --delay--> draining in waves, within half the deadline --deadline--> closing --grace--> aborted
@@ -55,7 +56,7 @@ final class Drain {
 
     /**
      * @param sessions supplier of the open sessions
-     * @param reason reason why they are closed
+     * @param reason reason why the sessions are closed
      */
     Drain(DrainSettings settings, Supplier<? extends Collection<Session>> sessions, CloseReason reason) {
         this.settings = settings;
@@ -116,15 +117,15 @@ final class Drain {
     }
 
     /**
-     * Returns the number of sessions per wave. All sessions are notified within half the deadline, which leaves the
-     * other half to the last ones.
+     * Returns the number of sessions per wave. All sessions are told to close within the first half of the deadline, so
+     * that the last wave has the second half to finish.
      */
     private int waveSize(int connections) {
         long waves = Math.max(1, settings.deadline().toMillis() / 2 / MEAN_PAUSE_MILLIS);
         return Math.max(SMALL_WAVE, (int) Math.ceil((double) connections / waves));
     }
 
-    /** Returns the time until the next check. Checks are more frequent once all sessions are notified. */
+    /** Returns the time until the next check. Checks are more frequent once all sessions have been told to close. */
     private long pauseNanos() {
         boolean allNotified = notified.containsAll(sessions.get());
         int mean = allNotified ? MEAN_PAUSE_MILLIS / 10 : MEAN_PAUSE_MILLIS;
@@ -177,7 +178,7 @@ final class Drain {
         }
     }
 
-    /** Returns whether all event loops reported in time. */
+    /** Waits until the event loops have closed their sessions. Returns whether they all finished before {@code end}. */
     private static boolean awaitAll(CompletableFuture<?>[] cuts, long end) throws InterruptedException {
         try {
             CompletableFuture.allOf(cuts).get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
@@ -189,7 +190,7 @@ final class Drain {
         }
     }
 
-    /** Returns the sum of a number that each session reports on its event loop. */
+    /** Reads a number from each session, on the session's event loop, and returns the sum. */
     private static int sum(Collection<Session> left, ToIntFunction<Session> number) throws InterruptedException {
         AtomicInteger sum = new AtomicInteger();
         List<Session> polled = List.copyOf(left);
@@ -200,7 +201,7 @@ final class Drain {
                 reported.countDown();
             });
         }
-        // A progress message is not worth a longer wait for a busy event loop.
+        // The sum is only logged, so do not wait long for a busy event loop.
         reported.await(1, TimeUnit.SECONDS);
         return sum.get();
     }

@@ -44,7 +44,10 @@ final class Listeners implements AutoCloseable {
         this.receiver = receiver;
     }
 
-    /** Lets this cluster use the sockets of another one after the next call of {@link #takeOver}. */
+    /**
+     * Lets this cluster reuse the sockets of a cluster that it replaces. The sockets change their owner at the next
+     * call of {@link #takeOver}.
+     */
     void inheritFrom(Listeners other) {
         inheritable.putAll(other.listeners);
     }
@@ -58,7 +61,7 @@ final class Listeners implements AutoCloseable {
     /**
      * Binds all ports that are not bound or inherited yet.
      *
-     * @throws BindFailedException if a port cannot be bound; the others stay bound until {@link #close}
+     * @throws BindFailedException if a port cannot be bound; the other ports stay bound until {@link #close}
      */
     void bindAll(ServerBootstrap template, List<Integer> ports) throws BindFailedException {
         Optional<Map.Entry<Integer, Throwable>> failure =
@@ -72,7 +75,10 @@ final class Listeners implements AutoCloseable {
         }
     }
 
-    /** Binds all ports that can be bound. Returns the others, grouped by the reason. */
+    /**
+     * Binds all ports that can be bound. Returns the remaining ports, grouped by the reason why they could not be
+     * bound.
+     */
     Map<String, List<Integer>> bindPossible(ServerBootstrap template, List<Integer> ports) throws BindFailedException {
         Map<String, List<Integer>> unbound = new TreeMap<>();
         bind(template, ports)
@@ -127,7 +133,10 @@ final class Listeners implements AutoCloseable {
         return "cluster " + cluster + ": cannot listen on " + new HostPort(host, port) + ": ";
     }
 
-    /** Receives the connections of all sockets from now on. Until then, those of new sockets wait in the backlog. */
+    /**
+     * Starts to accept connections on all sockets, including the inherited sockets. Before this call, connections to
+     * newly bound sockets wait in the kernel's accept queue.
+     */
     void takeOver() {
         for (Listener listener : listeners.values()) {
             listener.owner = this;
@@ -151,7 +160,7 @@ final class Listeners implements AutoCloseable {
         listeners.clear();
     }
 
-    /** Passes the connections of one socket to the cluster that owns it. */
+    /** Passes the connections of one socket to the cluster that owns the socket. */
     private static final class Listener extends ChannelInitializer<Channel> {
 
         private final int port;
@@ -171,7 +180,8 @@ final class Listeners implements AutoCloseable {
 
     /**
      * Logs that a listener cannot accept connections, most likely because the process has no file descriptors left.
-     * This is the last handler in a listener's pipeline. Netty's handler before it resumes accepting after a second.
+     * This is the last handler in a listener's pipeline. The preceding handler, which is Netty's, resumes accepting
+     * after a second.
      */
     private static final class AcceptFailureLogger extends ChannelInboundHandlerAdapter {
 

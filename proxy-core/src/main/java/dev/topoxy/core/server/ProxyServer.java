@@ -34,7 +34,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/** A running proxy for one or more clusters, which share one group of event loops. */
+/** A running proxy for one or more Kafka clusters. The connections of all clusters share one group of event loops. */
 public final class ProxyServer implements AutoCloseable {
 
     private static final CloseReason SHUTDOWN = new CloseReason(CloseReason.Kind.SHUTDOWN, "the proxy is stopping");
@@ -128,7 +128,10 @@ public final class ProxyServer implements AutoCloseable {
         }
     }
 
-    /** A prepared replacement of the clusters. Closing it without a commit leaves everything as it was. */
+    /**
+     * A prepared replacement of the clusters. If the update is closed without a commit, the running clusters stay as
+     * they were.
+     */
     public final class Update implements AutoCloseable {
         private final List<ClusterSettings> settings;
         private final ClientLimits limits;
@@ -163,8 +166,9 @@ public final class ProxyServer implements AutoCloseable {
         }
 
         /**
-         * Switches to the new clusters. Those with the same settings are not affected; only their limits may differ. The
-         * others stop accepting connections, and their existing connections are closed gracefully in the background.
+         * Switches to the new clusters. A cluster whose settings are unchanged, apart from its limits, keeps running.
+         * Clusters that were changed or removed stop accepting connections, and their existing connections are closed
+         * gracefully in the background.
          *
          * @param deadline time that the connections of removed clusters have to finish
          */
@@ -288,7 +292,7 @@ public final class ProxyServer implements AutoCloseable {
                 .map(ClusterProxy::addresses);
     }
 
-    /** Returns what watches the event loops. */
+    /** Returns the detector for event loops that are late with their work. */
     public StallDetector stalls() {
         return stalls;
     }
@@ -298,7 +302,7 @@ public final class ProxyServer implements AutoCloseable {
         return directMemory;
     }
 
-    /** Returns the memory budget for aggregated requests, which all clusters share. */
+    /** Returns the memory budget for partly received requests, which all clusters share. */
     public AggregationBudget aggregationBudget() {
         return aggregationBudget;
     }

@@ -4,10 +4,10 @@ import dev.topoxy.core.limit.DecodeBudget;
 import dev.topoxy.core.limit.HeapShare;
 
 /**
- * The shares of the heap that the relay uses.
+ * The bounded parts of the heap that the proxy uses to relay traffic.
  *
- * @param connections for connections and their pending requests
- * @param requests for what filters hold while they handle a request
- * @param observers for the copies of frames that observers get
+ * @param connections the heap for connections and their pending requests
+ * @param requests the heap for decoded requests, and for other data that filters hold while they handle a request
+ * @param observers the heap for the copies of frames that are made for observers, which watch the traffic
  */
 public record RelayHeap(HeapShare connections, DecodeBudget requests, HeapShare observers) {}

@@ -4,7 +4,7 @@ import dev.topoxy.core.limit.ClientLimits;
 import java.time.Duration;
 
 /**
- * Relay settings that apply to all clusters of the process.
+ * Settings for relaying traffic. They apply to all clusters of the process.
  *
  * @param connectTimeout timeout for resolving a broker's host name, and for connecting to each of its addresses
  * @param handshakeTimeout timeout for a handshake with a client or a broker, and for a client's first complete request

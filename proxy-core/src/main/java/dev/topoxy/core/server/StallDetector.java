@@ -16,14 +16,17 @@ import java.util.function.LongConsumer;
  */
 public final class StallDetector {
 
-    /** The time between two runs of a timer, and the shortest stall. */
+    /** The time between two runs of a timer. This is also the shortest delay that counts as a stall. */
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final List<Timer> timers = new ArrayList<>();
     private final Consumer<Duration> stallListener;
     private volatile LongConsumer delayListener = nanos -> {};
 
-    /** Tells a listener the length of each stall: at each counted second while it lasts, and when it has ended. */
+    /**
+     * Starts a timer on each event loop. The listener gets the length of each stall when the stall has ended. During a
+     * long stall, the listener also gets the length so far at each call of {@code countSecond}.
+     */
     StallDetector(Iterable<EventExecutor> loops, Consumer<Duration> stallListener) {
         this.stallListener = stallListener;
         for (EventExecutor loop : loops) {
@@ -33,15 +36,21 @@ public final class StallDetector {
         }
     }
 
-    /** Sets the listener that gets the delay of each run of a timer, in nanoseconds. It must not block or throw. */
+    /**
+     * Sets the listener that gets the delay of each run of a timer, in nanoseconds. The listener must not block or
+     * throw.
+     */
     public void onDelay(LongConsumer listener) {
         delayListener = listener;
     }
 
     /**
-     * Counts a second in which the process has run. Another thread calls this, with at least a second between calls. A
-     * clock would also count the time in which the process is paused, collects garbage or gets no CPU time. That time
-     * must not make an event loop look stuck, because a restart would not help.
+     * Counts a second in which the process has run. A thread other than the event loops calls this method, with at
+     * least a second between calls.
+     *
+     * <p>Counting calls is better than reading a clock, because a clock also advances while the process is paused,
+     * collects garbage or gets no CPU time. That time must not make an event loop look stuck. The health check would
+     * fail, although a restart would not help.
      */
     public void countSecond() {
         timers.forEach(timer -> timer.missedCounts.incrementAndGet());
@@ -57,7 +66,7 @@ public final class StallDetector {
                 .mapToInt(timer -> timer.missedCounts.get())
                 .max()
                 .orElse(0);
-        // A whole second only lies between two counts.
+        // The first count may come right after the timer's last run, so n counts only prove n - 1 seconds.
         return Duration.ofSeconds(Math.max(0, counts - 1));
     }
 

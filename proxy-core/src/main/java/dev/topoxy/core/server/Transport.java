@@ -26,11 +26,12 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Chooses how Netty does its I/O, and sets the socket options and buffer sizes of all channels. It uses native epoll if
- * the platform supports it, and otherwise NIO.
+ * Chooses how Netty does its I/O, and sets the socket options and buffer sizes of all channels. The proxy uses native
+ * epoll if the platform supports it, and otherwise NIO.
  *
- * <p>io_uring saved no CPU time over epoll, and cost more during the warm-up. Reads above 128 KiB saved nothing. splice
- * saved HAProxy little, and the proxy has to read the frames anyway.
+ * <p>Three alternatives were measured and rejected. The io_uring transport saved no CPU time compared with epoll, and
+ * cost more during the warm-up. Reads larger than 128 KiB saved nothing. The {@code splice} system call saved little
+ * CPU time in HAProxy, and this proxy has to read the frames anyway.
  */
 enum Transport {
     EPOLL {
@@ -85,16 +86,17 @@ enum Transport {
     private static final int FIRST_READ_BYTES = 2048;
 
     /**
-     * Large reads save CPU time, especially before the JIT has compiled the code. Each slow reader keeps up to four.
+     * Maximum size of one read. Large reads save CPU time, especially before the JIT has compiled the code. Each slow
+     * reader keeps up to four buffers of this size in memory.
      */
     private static final int MAX_READ_BYTES = 128 * 1024;
 
     private static final int READS_PER_EVENT = 2;
 
     /**
-     * Limits for unsent bytes on one channel. Above the high mark, reading from the other side pauses. The high mark
-     * exceeds the reads of one event. Otherwise, every event would pause and resume reading, which costs four system
-     * calls. Both sides use the same buffer sizes, because each side's input is the other's output.
+     * Limits for unsent bytes on one channel. Above the high mark, reading from the other side pauses. The high mark is
+     * more than the bytes that one read event can deliver. Otherwise, every event would pause and resume reading, which
+     * costs four system calls. Both sides use the same buffer sizes, because each side's input is the other's output.
      */
     private static final WriteBufferWaterMark WRITE_WATER_MARK =
             new WriteBufferWaterMark(MAX_READ_BYTES, READS_PER_EVENT * MAX_READ_BYTES + MAX_READ_BYTES / 2);
@@ -118,7 +120,7 @@ enum Transport {
         try {
             best.newServerChannel().unsafe().closeForcibly();
         } catch (ChannelException e) {
-            // Binding the listeners fails for the same reason and reports it.
+            // Ignored, because binding the listeners will fail for the same reason, and report the error.
         }
         return best;
     }

@@ -20,13 +20,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Adjusts the broker's ApiVersions response, so that clients only use versions that the proxy can handle. If the proxy
- * has to read an API, versions that are too new for it are not advertised. For example, a broker has JoinGroup 0-10,
- * and kafka-clients knows 0-9. Clients are offered 0-9 while groups are observed, and otherwise 0-10.
+ * has to parse the messages of an API, it does not advertise versions that are too new for it to parse. For example, a
+ * broker supports JoinGroup 0-10, and the proxy's kafka-clients library knows 0-9. Clients are offered 0-9 if the proxy
+ * monitors groups, and 0-10 otherwise.
  *
  * <ul>
- *   <li>A filter decides about the versions of its API.
+ *   <li>If a filter handles an API, the filter chooses the advertised versions.
  *   <li>If responses of an API contain broker addresses, only the versions that the proxy can rewrite are advertised.
- *   <li>An observed API loses its newer versions, unless none would be left: observers never make a client fail.
+ *   <li>If the proxy only watches an API, the versions that kafka-clients does not know are removed. If no version
+ *       would be left, nothing is removed, because monitoring must never make a client fail.
  *   <li>All other APIs are advertised unchanged, even if kafka-clients does not know them.
  * </ul>
  */
@@ -34,7 +36,7 @@ final class ApiVersionsFilter implements Filter<ApiVersionsRequestData, ApiVersi
 
     private static final int MAX_REQUEST_BYTES = 128 * 1024;
 
-    /** Logs once for each cluster and release of its brokers. */
+    /** Logs each warning only once, which means once for each cluster and broker release. */
     private static final RateLimitedLog log = new RateLimitedLog(
             LoggerFactory.getLogger(ApiVersionsFilter.class), ChronoUnit.CENTURIES.getDuration(), Integer.MAX_VALUE);
 
@@ -63,7 +65,8 @@ final class ApiVersionsFilter implements Filter<ApiVersionsRequestData, ApiVersi
     public CompletableFuture<ApiVersionsResponseData> handle(ApiVersionsRequestData request, Call call) {
         connection.setClientSoftware(request.clientSoftwareName());
         if (!relay.isAtRequestedNode()) {
-            // Another broker would tell the client to start again from its bootstrap servers (KIP-1242).
+            // The request names the node that the client wants, but the connection may lead to a different broker. That
+            // broker would tell the client to start again from its bootstrap servers (KIP-1242).
             request.setClusterId(null).setNodeId(-1);
         }
         relay.askedForApiVersions();
@@ -72,8 +75,8 @@ final class ApiVersionsFilter implements Filter<ApiVersionsRequestData, ApiVersi
     }
 
     /**
-     * Returns the response to a request whose version is too new for the proxy. It matches what a broker of the same
-     * age would send, and the client retries with a supported version. Source: KIP-35, KIP-511.
+     * Returns the response to a request whose version is too new for the proxy. A broker sends the same response for a
+     * version that it does not know, and the client then retries with a supported version. Source: KIP-35, KIP-511.
      */
     static ApiVersionsResponseData unsupportedVersion() {
         ApiVersionsResponseData response =

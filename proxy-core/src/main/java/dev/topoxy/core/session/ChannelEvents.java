@@ -24,7 +24,7 @@ final class ChannelEvents {
 
     private ChannelEvents() {}
 
-    /** Returns whether the peer has sent its last byte. It may still read. */
+    /** Returns whether the peer has sent its last byte. The peer may still be reading. */
     static boolean isEndOfInput(Object event) {
         return event == ChannelInputShutdownEvent.INSTANCE || event == SslCloseCompletionEvent.SUCCESS;
     }
@@ -35,7 +35,7 @@ final class ChannelEvents {
      * @param side the side whose channel failed
      */
     static CloseReason closeReason(Throwable thrown, Side side) {
-        // Netty wraps what a decoder throws, such as the TLS handler's errors.
+        // Netty wraps the exceptions of decoders, such as the TLS handler, in a DecoderException.
         Throwable cause = thrown instanceof DecoderException && thrown.getCause() != null ? thrown.getCause() : thrown;
         boolean causedByClient = side == Side.CLIENT;
         String message = String.valueOf(cause.getMessage());
@@ -58,7 +58,8 @@ final class ChannelEvents {
                                     + " tcp.broker.user.timeout.ms): " + message);
         }
         if (cause instanceof SSLException && !causedByClient) {
-            // With TLS 1.3, the handshake ends for the proxy before the broker has verified its certificate.
+            // With TLS 1.3, the proxy completes the handshake before the broker has verified the proxy's certificate. A
+            // rejected certificate therefore shows up here, after the handshake.
             return new CloseReason(
                     CloseReason.Kind.BROKER_LOGIN_FAILED,
                     "the broker ended the TLS session: " + message

@@ -13,7 +13,8 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.slf4j.Logger;
 
 /**
- * Summary of a connection that has ended. It is logged as one line, with its parts as fields for structured logs.
+ * Summary of a connection that has ended. The summary is logged as one line. In structured logs, its values also appear
+ * as separate fields.
  *
  * @param openNanos time since the connection was accepted
  * @param relayed the broker and the relayed traffic, or empty if no broker was connected

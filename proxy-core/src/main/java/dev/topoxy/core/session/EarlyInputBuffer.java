@@ -12,14 +12,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Buffers the client's input until its broker is connected. Reads once to detect that the client has sent something.
- * After that, the channel must not be read until the broker is connected. However, the native transport still reads
- * when the peer shuts down its output. Without this handler, those bytes would be lost and the end of the input would
- * go unnoticed. Buffers at most the content of the socket's receive buffer. Runs on the channel's event loop.
+ * Buffers the client's input until its broker is connected. This handler reads once, to detect that the client has sent
+ * something. After that, the proxy does not read from the client until the broker is connected.
+ *
+ * <p>However, Netty's native transport still reads when the client shuts down its output. Without this handler, those
+ * bytes would be lost, and the end of the input would go unnoticed. Buffers at most the content of the socket's receive
+ * buffer. Runs on the channel's event loop.
  */
 final class EarlyInputBuffer extends ChannelInboundHandlerAdapter {
 
-    /** Time that a broker may still take to accept after the client has closed its side. */
+    /**
+     * How long the proxy keeps trying to connect to a broker after the client has closed its side of the connection.
+     */
     private static final int MAX_CONNECT_AFTER_END_MILLIS = 1000;
 
     private final Session session;
@@ -58,8 +62,9 @@ final class EarlyInputBuffer extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Limits the time to connect to the broker. Most clients that close their side are gone. A client that has only
-     * sent its last request still gets the response if the broker accepts soon.
+     * Limits the time to connect to the broker. Most clients that close their side are gone. But a client may also
+     * close its side after its last request, and wait for the response. Such a client still gets the response if the
+     * broker accepts the connection soon.
      */
     private void limitConnecting(ChannelHandlerContext ctx) {
         if (connectTimeout == null) {

@@ -7,9 +7,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A future that an event loop completes. Waiting for it on the same event loop would block that event loop and all its
- * connections forever. The blocking methods throw an exception instead. The same applies to all futures derived from
- * this one.
+ * A future that an event loop completes. Waiting for this future on the same event loop would block that event loop and
+ * all its connections forever. If {@code get} or {@code join} would block the event loop, they throw an exception
+ * instead. The same applies to all futures derived from this one.
  */
 final class EventLoopFuture<T> extends CompletableFuture<T> {
 

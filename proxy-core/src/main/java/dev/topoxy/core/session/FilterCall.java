@@ -31,22 +31,25 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * The relay's implementation of {@link Call}, for one request. It decodes the request, passes it to the filter, and
- * encodes the filter's response, or an error response if the filter fails. It holds the heap that the filter reserves
- * until the response is sent.
+ * Runs a filter for one request, and is the {@link Call} that the filter gets. This class decodes the request, passes
+ * it to the filter, and encodes the filter's response. If the filter fails, an error response is encoded instead. Any
+ * heap that the filter reserves stays reserved until the response is sent.
  */
 final class FilterCall implements Call {
 
     private static final RateLimitedLog log =
             new RateLimitedLog(LoggerFactory.getLogger(FilterCall.class), Duration.ofSeconds(30));
 
-    /** Broker responses up to this size are not counted. They are part of the memory that every connection uses. */
+    /**
+     * No heap is reserved for broker responses up to this size. They count as part of the memory that every connection
+     * uses.
+     */
     private static final int SMALL_RESPONSE_BYTES = 16 * 1024;
 
     /** Heap used by a broker response and its decoded objects, for each byte of the frame. */
     private static final int HEAP_PER_BYTE = 4;
 
-    /** Heap that a filter has used temporarily, for each byte that it keeps. */
+    /** The estimated garbage that a filter creates for each byte that it reserves. The throttle counts this garbage. */
     private static final int GARBAGE_PER_BYTE = 8;
 
     private final Session session;
@@ -81,7 +84,7 @@ final class FilterCall implements Call {
         return guard(() -> filter.handle(decoded, this));
     }
 
-    /** Passes the beginning of an oversized request to the filter. Otherwise like {@link #handle}. */
+    /** Like {@link #handle}, but passes only the beginning of an oversized request to the filter. */
     <Q extends ApiMessage, R extends ApiMessage> CompletableFuture<R> handleOversized(
             Filter<Q, R> filter, ByteBuf body, int frameBytes) {
         int headerBytes = body.readerIndex() - Integer.BYTES;
@@ -202,7 +205,10 @@ final class FilterCall implements Call {
         return (CompletableFuture<R>) relay.send(message, version, header.clientId(), this::tryReserveResponse);
     }
 
-    /** Clients can make responses large, because they choose the groups and the data that the broker stores about them. */
+    /**
+     * Reserves heap for a broker's response, unless the response is small. Clients can make these responses large,
+     * because they choose the groups and the data that the broker stores about the groups.
+     */
     private boolean tryReserveResponse(int frameBytes) {
         return frameBytes <= SMALL_RESPONSE_BYTES || tryHold((long) HEAP_PER_BYTE * frameBytes);
     }

@@ -40,10 +40,10 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The relay's implementation of {@link ClientConnection}. It holds the filters and observers of one connection, and
- * gives them information about the client and the broker. API versions and the cluster id are taken from the responses
- * to the client's requests. If the client has not asked for them, the proxy asks the broker on demand. Runs on the
- * connection's event loop.
+ * The {@link ClientConnection} of one client. This class holds the connection's filters, which can change or answer
+ * requests, and its observers, which only watch. It gives both of them information about the client and the broker. The
+ * broker's API versions and the cluster id are taken from the responses to the client's requests. If the client has not
+ * asked for them, the proxy asks the broker on demand. Runs on the connection's event loop.
  */
 final class FilteredConnection implements ClientConnection {
 
@@ -53,18 +53,24 @@ final class FilteredConnection implements ClientConnection {
     /** The first version of Metadata in which brokers find a topic by its id. */
     private static final short METADATA_BY_ID = 12;
 
-    /** A version of Metadata with the cluster id that all brokers since Kafka 1.0 support. */
+    /** A version of Metadata that all brokers since Kafka 1.0 support, and whose response contains the cluster id. */
     private static final short METADATA_OF_ALL_BROKERS = 4;
 
-    /** Enough for a topic with thousands of partitions. */
+    /** Maximum size of the response to a topic lookup. This is enough for a topic with thousands of partitions. */
     private static final int MAX_TOPIC_BYTES = 256 * 1024;
 
-    /** The client's requests wait for each lookup of a topic, so there are at most this many in one period. */
+    /**
+     * Maximum number of topic lookups per period. Lookups are limited because each of them delays the client's
+     * requests.
+     */
     private static final int MAX_LOOKUPS = 100;
 
     private static final long LOOKUP_PERIOD_NANOS = 10_000_000_000L;
 
-    /** A request of the proxy may wait this long behind those of the client. */
+    /**
+     * How long a request of the proxy may have to wait at the broker behind the client's earlier requests. The client's
+     * login must stay valid for at least this long.
+     */
     private static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
 
     private final Relay relay;
@@ -93,10 +99,13 @@ final class FilteredConnection implements ClientConnection {
     private long lookupsSince;
     private @Nullable FilteredRequest waiting;
 
-    /** Completes with the client's next request that is no login. Null unless requests of the proxy wait for that. */
+    /**
+     * Completes when the client next sends a request that is not a SASL request. Null unless requests of the proxy are
+     * waiting for that moment.
+     */
     private @Nullable CompletableFuture<Void> nextRequest;
 
-    /** Creates the filters of a connection. They can send requests to the broker immediately. */
+    /** Creates the filters of a connection. The filters can send requests to the broker immediately. */
     FilteredConnection(Session session, Relay relay) {
         this.session = session;
         this.relay = relay;
@@ -122,7 +131,10 @@ final class FilteredConnection implements ClientConnection {
         return observers;
     }
 
-    /** Notes a request that has just started at the given index. */
+    /**
+     * Called when the first bytes of a request have arrived, starting at the given index. Attaches the observers if
+     * necessary, and reads the client id.
+     */
     void requestArrived(short apiKey, ByteBuf bytes, int index) {
         if (!observed && apiKey != ApiKeys.API_VERSIONS.id) {
             // Health checks and idle connections never get this far, and need no memory for observers.
@@ -136,11 +148,12 @@ final class FilteredConnection implements ClientConnection {
         int text = index + FrameDecoder.REQUEST_HEADER_BYTES + Short.BYTES;
         if (!clientIdSettled && text <= bytes.writerIndex()) {
             int length = Math.max(0, Math.min(bytes.getShort(text - Short.BYTES), Client.MAX_ID_LENGTH));
-            // If the header arrives in pieces, a later request has the id too.
+            // If the client id has not arrived completely, skip it. A later request has the id too.
             if (text + length <= bytes.writerIndex()) {
                 clientId = length == 0 ? clientId : bytes.toString(text, length, StandardCharsets.UTF_8);
                 client = null;
-                // A gateway in front of this proxy may open the connection in its own name.
+                // Another proxy in front of this one may send the ApiVersions and SASL requests with its own client id.
+                // Only the id in the first request of any other API is final.
                 clientIdSettled = !loggingIn && apiKey != ApiKeys.API_VERSIONS.id;
             }
         }
@@ -158,7 +171,7 @@ final class FilteredConnection implements ClientConnection {
         return null;
     }
 
-    /** Returns the heap that this connection's decoded requests use. */
+    /** Returns the account that tracks how much heap this connection's decoded requests use. */
     DecodeBudget.Account decodeAccount() {
         return decodeAccount;
     }
@@ -178,13 +191,17 @@ final class FilteredConnection implements ClientConnection {
 
     /**
      * Returns whether the client is known to have logged in, or to need no login. After a SASL handshake, a response
-     * alone does not prove that: a broker responds to any API with an error before it closes the connection.
+     * alone does not prove a login, because a broker that is still waiting for the login answers any API with an error
+     * before it closes the connection.
      */
     boolean isLoggedIn() {
         return loginVerified || settings.connector().logsIn() || (relay.hasAcceptedClient() && !saslStarted);
     }
 
-    /** Asks the broker for something that needs a login, and completes with whether it was served. */
+    /**
+     * Checks the client's login by asking the broker for metadata, which requires a login. The future completes with
+     * whether the broker has returned the metadata.
+     */
     CompletableFuture<Boolean> verifyLogin() {
         return learnAddresses().handle((metadata, failure) -> {
             loginVerified = failure == null
@@ -202,7 +219,10 @@ final class FilteredConnection implements ClientConnection {
         return pendingRequests == 0;
     }
 
-    /** Sets the request that waits for heap, or null when it no longer waits. Later requests wait for it. */
+    /**
+     * Sets the request that waits for heap, or null when that request no longer waits. The client's later requests wait
+     * behind it.
+     */
     void setWaiting(@Nullable FilteredRequest request) {
         waiting = request;
     }
@@ -229,7 +249,7 @@ final class FilteredConnection implements ClientConnection {
                 session.clientInfo().address().getAddress(),
                 header.requestApiKey(),
                 header.requestApiVersion(),
-                // With KIP-1313, only the first request of a connection has the id.
+                // With KIP-1313, only the first request of a connection has the client id.
                 header.clientId() == null ? clientId : header.clientId(),
                 header.correlationId());
     }
@@ -335,8 +355,8 @@ final class FilteredConnection implements ClientConnection {
     }
 
     /**
-     * Asks the broker for its cluster id, ahead of the request that has just arrived. If it belongs to another cluster,
-     * the session ends before the response to that request is read.
+     * Asks the broker for its cluster id, ahead of the request that has just arrived. If the broker belongs to a
+     * different cluster, the session ends before the response to that request is read.
      */
     void checkCluster() {
         Optional<Short> version = brokerApis == null
@@ -399,7 +419,7 @@ final class FilteredConnection implements ClientConnection {
     /**
      * Sends a request of the proxy from a task of the event loop, once the client's login is valid. A broker closes the
      * connection if it gets a request during a SASL login, or after the login has expired. An idle client only logs in
-     * again before its next request, so the proxy's request may have to wait for that one.
+     * again before its next request, so the proxy's request may have to wait until the client sends a request.
      */
     private <R> CompletableFuture<R> whenLoginHolds(Supplier<CompletableFuture<R>> send) {
         return proofOfLogin()
@@ -429,8 +449,8 @@ final class FilteredConnection implements ClientConnection {
     }
 
     /**
-     * Looks up a topic by its id, within the limit for lookups. The broker must be known to support that version of
-     * Metadata, because it closes the connection if it gets an unknown version.
+     * Looks up a topic by its id, within the limit for lookups. The broker must be known to support Metadata version
+     * 12, because a broker closes the connection if it gets an unknown version.
      */
     private CompletableFuture<ApiMessage> sendIfHarmless(MetadataRequestData request) {
         boolean supported = knownBrokerApis()
@@ -452,7 +472,10 @@ final class FilteredConnection implements ClientConnection {
         return ++lookups <= MAX_LOOKUPS;
     }
 
-    /** Sends a request whose response size no client can influence. */
+    /**
+     * Sends a request without a limit for the size of the response. Only use this method if no client can influence
+     * that size.
+     */
     private CompletableFuture<ApiMessage> send(ApiMessage request, short version) {
         return relay.send(request, version, "", frameBytes -> true);
     }

@@ -19,9 +19,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request that filters handle. Its frame is aggregated, waits while there is no heap to decode it, and is passed to the
- * filters. The response takes its place in the response queue. Runs on the connection's event loop. Filters may complete
- * their responses on any thread.
+ * A request that is passed to filters, which can change or answer it. The bytes of the request are collected until the
+ * frame is complete. The request then waits until enough heap is free to decode it, and goes to the filters. The
+ * filters' response is sent to the client after the responses to all earlier requests. Runs on the connection's event
+ * loop. Filters may complete their responses on any thread.
  */
 final class FilteredRequest extends PendingRequest {
 
@@ -80,7 +81,8 @@ final class FilteredRequest extends PendingRequest {
             int frameBytes) {
         boolean apiVersions = filter.apiKey() == ApiKeys.API_VERSIONS;
         boolean accepted = apiVersions
-                // Includes versions that the broker does not support: its error response lists the supported ones.
+                // Also accept versions that the broker does not support. The broker's error response tells the client
+                // which versions to use.
                 ? ApiVersionRange.supported(ApiKeys.API_VERSIONS).contains(version)
                 : filter.accepts(version, connection.supportedApis());
         if (accepted) {
@@ -138,7 +140,10 @@ final class FilteredRequest extends PendingRequest {
         });
     }
 
-    /** Returns whether the filter, or this much heap, requires a login that the broker has not confirmed yet. */
+    /**
+     * Returns whether the request must wait until the broker has confirmed the client's login. This is the case if the
+     * filter requires a login, or if only a logged-in client may use this much heap.
+     */
     private boolean needsLogin(long cost) {
         return (!connection.isLoggedIn() && !filter.runsBeforeLogin())
                 || (!budget.canHold(cost, relay.hasAcceptedClient()) && budget.canHold(cost, true));
@@ -173,7 +178,10 @@ final class FilteredRequest extends PendingRequest {
         var unused = reserved.granted().thenRunAsync(() -> resume(() -> handle(reserved)), session.eventLoop());
     }
 
-    /** A throttled request may wait for a long time, so it must not keep memory that other clients need. */
+    /**
+     * Retries a throttled request. Such a request may wait for a long time, so the session is closed instead if other
+     * connections are waiting for the memory that the request holds.
+     */
     private void retryThrottled(long cost) {
         if (relay.isBlockingOthers()) {
             session.close(new CloseReason(

@@ -19,7 +19,10 @@ final class FlowControl {
     private final RelayListener listener;
     private final Set<PauseReason> reasons = EnumSet.noneOf(PauseReason.class);
 
-    /** Whether there is any reason. Every read asks, and this spares it a look at the set. */
+    /**
+     * Whether {@code reasons} is not empty. This is checked for every read, and a field is cheaper to check than the
+     * set.
+     */
     private boolean paused;
 
     private int resumeCount;
@@ -52,7 +55,7 @@ final class FlowControl {
         }
     }
 
-    /** Clears all pause reasons without resuming, and ignores later ones. Called when the channel is closing. */
+    /** Clears all pause reasons without resuming, and ignores later reasons. Called when the channel is closing. */
     void release() {
         released = true;
         reasons.forEach(reason -> listener.readingResumed(side, reason));
@@ -64,7 +67,7 @@ final class FlowControl {
         return !paused;
     }
 
-    /** Returns whether reading is only paused for the given reason. */
+    /** Returns whether reading is paused, and the given reason is the only reason. */
     boolean isPausedOnlyFor(PauseReason reason) {
         return reasons.size() == 1 && reasons.contains(reason);
     }

@@ -3,18 +3,25 @@ package dev.topoxy.core.session;
 import dev.topoxy.core.limit.ConnectionMemory;
 
 /**
- * The number of pending requests that a connection may have. It starts low, and doubles up to the configured maximum
- * while there is heap for the additional requests. Runs on the connection's event loop.
+ * Limits the number of requests on one connection that are waiting for a response. The limit starts low. When the
+ * client reaches the limit, the limit is doubled, up to the configured maximum, provided that there is heap for the
+ * additional requests. Runs on the connection's event loop.
  */
 final class InFlightLimit {
 
-    /** Needs no additional heap. Kafka's Java clients send at most five requests at a time by default. */
+    /**
+     * The initial limit, for which no additional heap is reserved. Kafka's Java clients send at most five requests at a
+     * time by default.
+     */
     private static final int INITIAL = 6;
 
     /** Heap of a pending request, including the buffer of a response that waits for its turn. */
     private static final int BYTES_PER_REQUEST = 256;
 
-    /** Heap that remains in use after a request is complete, because the queues of the connection never shrink. */
+    /**
+     * Heap per request that remains in use after a request is complete, because the queues of the connection never
+     * shrink.
+     */
     private static final int BYTES_PER_QUEUE_SLOT = 16;
 
     private final int max;
@@ -37,12 +44,15 @@ final class InFlightLimit {
         return limit == max;
     }
 
-    /** Doubles the limit. Returns false if it is at the maximum, or if there is too little heap. */
+    /** Doubles the limit. Returns false if the limit is already at the maximum, or if there is too little heap. */
     boolean tryRaise() {
         return !isAtMax() && trySet(Math.min(max, 2 * limit));
     }
 
-    /** Releases the heap of additional requests. Called when no request is pending. */
+    /**
+     * Returns to the initial limit, and releases the heap for the additional requests. Called when no request is
+     * pending.
+     */
     void reset() {
         if (limit > INITIAL) {
             boolean unused = trySet(INITIAL);

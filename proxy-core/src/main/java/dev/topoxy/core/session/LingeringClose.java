@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Closes a client's connection without losing data that was written to it. If a socket is closed while it has unread
- * input, the kernel resets the connection and drops the output that it has not sent yet. This handler therefore
- * discards the client's input, shuts down the output after the last flush, and closes the socket when the client has
- * closed its side too. Runs on the event loop.
+ * input, the kernel resets the connection and drops the output that it has not sent yet. This handler therefore reads
+ * and discards the client's input. It shuts down the output after the last flush, and closes the socket when the client
+ * has closed its side too. Runs on the event loop.
  */
 final class LingeringClose extends ChannelInboundHandlerAdapter {
 
     /**
-     * Time limit for a client that sends nothing. Such a client has no requests in flight, so it may not read from its
-     * connection for minutes, and it loses nothing when the socket is closed.
+     * How long to wait for a client to close its side, if the client sends nothing. Such a client has no requests in
+     * flight, so it may not read from its connection for minutes, and it loses nothing when the socket is closed.
      */
     private static final int QUIET_CLIENT_LIMIT_SECONDS = 5;
 
@@ -49,7 +49,10 @@ final class LingeringClose extends ChannelInboundHandlerAdapter {
         return closing;
     }
 
-    /** Flushes the output and shuts it down. The caller limits the time that the client may take to read it. */
+    /**
+     * Flushes the output and shuts it down. The caller limits the time that the client may take to read the remaining
+     * data.
+     */
     void endOutput() {
         client.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(flushed -> {
             if (clientEnded || !client.isActive()) {
@@ -59,8 +62,8 @@ final class LingeringClose extends ChannelInboundHandlerAdapter {
             SslHandler tls = client.pipeline().get(SslHandler.class);
             if (tls != null) {
                 tls.closeOutbound();
-                // Later input is discarded without being decrypted. The handler would keep everything that the client
-                // sends after the end of its TLS session.
+                // Later input is discarded without being decrypted. If the TLS handler stayed in the pipeline, it would
+                // buffer everything that the client sends after the end of the TLS session.
                 client.pipeline().remove(tls);
             }
             client.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> ((DuplexChannel) client).shutdownOutput());
@@ -81,8 +84,8 @@ final class LingeringClose extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ReferenceCountUtil.release(message);
-        // An active client will notice the end of the output. If the socket were closed earlier, the client would get a
-        // reset and lose the data that it has not read.
+        // A client that is still sending will notice the end of the output and close its side, so wait for that. If the
+        // proxy closed the socket first, the client would get a reset and lose the data that it has not read.
         clientSends = true;
         cancelLimit();
     }
@@ -94,7 +97,7 @@ final class LingeringClose extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        // Not forwarded either.
+        // Not forwarded, for the same reason as in channelReadComplete.
     }
 
     @Override

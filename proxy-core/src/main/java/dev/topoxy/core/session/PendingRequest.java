@@ -5,8 +5,8 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client request whose response is not complete yet. Responses are sent in the order of the requests. Parts of a
- * response that arrive before its turn are held here.
+ * A client request whose response is not complete yet. Responses are sent in the order of the requests. If parts of
+ * this request's response arrive before all earlier responses have been sent, this object buffers those parts.
  */
 class PendingRequest {
 
@@ -41,7 +41,10 @@ class PendingRequest {
         unanswerable = true;
     }
 
-    /** Returns whether a filter still has to respond. That does not require the broker's connection. */
+    /**
+     * Returns whether a filter still has to respond. A filter may be able to respond even after the broker's connection
+     * has closed.
+     */
     boolean awaitsFilter() {
         return !unanswerable;
     }
@@ -53,7 +56,9 @@ class PendingRequest {
         held.addLast(bytes);
     }
 
-    /** Returns the next held buffer, or null if there is none. The caller takes ownership. */
+    /**
+     * Removes and returns the next buffered part of the response, or null if there is none. The caller takes ownership.
+     */
     @Nullable
     ByteBuf pollHeld() {
         return held == null ? null : held.pollFirst();

@@ -8,7 +8,8 @@ import io.netty.buffer.ByteBuf;
 
 /**
  * Reads the acks field of a Produce request while the first bytes of its frame stream by. If {@code acks=0}, the broker
- * sends no response. Reading can resume at any byte. Sources: RequestHeader.json and ProduceRequest.json.
+ * sends no response. The frame may be split into chunks at any byte. Sources: RequestHeader.json and
+ * ProduceRequest.json.
  */
 final class ProduceAcksReader {
 

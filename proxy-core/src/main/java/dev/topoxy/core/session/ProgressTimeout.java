@@ -8,9 +8,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A timeout that restarts whenever a measure of progress, such as a count of reads, changes. The value is only sampled
- * once per limit, so the action runs between one and two times the limit after the last change, and again after each
- * further limit. Runs on the event loop.
+ * A timeout that restarts whenever a measure of progress, such as a count of reads, changes. The measure is only
+ * sampled once per time limit. For example, with a limit of 10 seconds, the action runs 10 to 20 seconds after the last
+ * change. It then runs again every 10 seconds while nothing changes. Runs on the event loop.
  */
 final class ProgressTimeout {
 

@@ -13,14 +13,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Re-authenticates the proxy on a connection before the broker closes it (KIP-368). The client's requests wait during
- * the login, but the client notices nothing else. Runs on the connection's event loop.
+ * Renews the proxy's own SASL login on a broker connection before the login expires, so that the broker does not close
+ * the connection (KIP-368). The client's requests wait during the login, but the client notices nothing else. Runs on
+ * the connection's event loop.
  */
 final class ProxyReauthentication {
 
     private static final Logger log = LoggerFactory.getLogger(ProxyReauthentication.class);
 
-    /** Like Kafka's clients, the proxy logs in late in the lifetime, and at a random time to spread the logins. */
+    /**
+     * The earliest time for a new login, as a fraction of the current login's lifetime. Like Kafka's clients, the proxy
+     * chooses a random time late in the lifetime, so that its connections do not all log in at once.
+     */
     private static final double EARLIEST = 0.85;
 
     private static final double LATEST = 0.95;

@@ -13,9 +13,9 @@ import org.apache.kafka.common.errors.IllegalSaslStateException;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Supports clients that log in with SaslHandshake version 0. They send and expect tokens without a Kafka header
- * (KIP-43). During such a login, a handler translates each token to a SaslAuthenticate request, and each response
- * back to a token:
+ * Supports clients that log in with SaslHandshake version 0. These clients send and expect SASL tokens without a Kafka
+ * header (KIP-43). During such a login, a handler translates each token to a SaslAuthenticate request, and each
+ * response back to a token:
  *
  * <pre>
  * client: [size | token] -> [size | header | size | token]
@@ -39,7 +39,7 @@ final class RawSaslTokens implements SaslObserver.RawTokens {
     @Override
     public void start() {
         if (relay.pendingRequests() > 1) {
-            // They would be translated, too.
+            // The responses to the other pending requests would be mistaken for SASL responses, and be translated too.
             throw new IllegalSaslStateException("SaslHandshake version 0 requires that no other request is pending.");
         }
         isLast = false;
@@ -95,7 +95,7 @@ final class RawSaslTokens implements SaslObserver.RawTokens {
             ByteBuf response = (ByteBuf) message;
             response.skipBytes(Integer.BYTES + Integer.BYTES);
             if (response.readShort() != 0) {
-                // The format cannot express errors. Brokers close the connection, too.
+                // A raw token cannot express an error, so close the connection, as a broker does.
                 response.release();
                 ctx.close();
                 return;

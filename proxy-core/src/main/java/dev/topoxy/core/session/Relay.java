@@ -29,8 +29,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects a client to a broker. Routes each request, decides which side may be read, and ends the connection after the
- * last response. Runs on the connection's event loop.
+ * Relays the traffic between one client and its broker. This class passes each request either to the broker or to a
+ * filter, which can change or answer the request. It also decides when to pause reading from either side, and ends the
+ * connection after the last response. Runs on the connection's event loop.
  *
  * <pre>
  * client -> RequestReader -> RelayedRequest ----------------> BrokerConnection -> broker
@@ -42,19 +43,23 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>The client gets its responses in the order of its requests, whether they come from the broker or a filter.
- *   <li>Each {@link #holdRequests} needs one {@link #resumeRequests}. In between, no further request of the client
- *       starts.
- *   <li>Reading from the broker pauses while more than 1 MiB of responses wait for their turn, unless requests are
- *       held. A filter may then be waiting for a response behind those, and a pause would never end.
+ *   <li>{@link #holdRequests} keeps the client's further requests from starting. Each call must be matched by one call
+ *       of {@link #resumeRequests}.
+ *   <li>Reading from the broker pauses while more than 1 MiB of responses are buffered behind an earlier response.
+ *       There is no such pause while the client's requests are held back. A filter may then be waiting for a broker
+ *       response that comes after the buffered responses, so the pause would never end.
  * </ul>
  *
  * <p>For example, a client sends a heartbeat and then a Fetch, and the heartbeat's filter waits for a plugin. The Fetch
- * goes to the broker, but its response is held. After 1 MiB of it, the proxy stops reading from the broker until the
- * filter has responded.
+ * goes to the broker, but the Fetch response is buffered, because the heartbeat's response must be sent first. After 1
+ * MiB of the Fetch response, the proxy stops reading from the broker until the filter has responded.
  */
 final class Relay {
 
-    /** Maximum size of the responses held behind an earlier one. Above it, reading from the broker pauses. */
+    /**
+     * Maximum size of the responses that are buffered behind an earlier response. Above this size, reading from the
+     * broker pauses.
+     */
     private static final int MAX_HELD_BYTES = 1024 * 1024;
 
     private static final int MAX_FILTERED_IN_A_ROW = 16;
@@ -63,7 +68,8 @@ final class Relay {
             new CloseReason(CloseReason.Kind.CLIENT_CLOSED, "the client closed the connection");
 
     /**
-     * Progress of a session. While it changes, the session is getting closer to its end.
+     * A measure of a closing session's progress. As long as these numbers change, data is still flowing, and the
+     * session does not time out.
      *
      * @param received the number of bytes received from the broker
      * @param unsent the number of bytes not yet sent to a peer
@@ -82,7 +88,7 @@ final class Relay {
     private final FlowControl brokerFlow;
     private final ProxyReauthentication reauthentication;
 
-    /** Created with the first request, when the relay is complete. */
+    /** Created when the first request arrives, because the filters need a fully constructed relay. */
     private @Nullable FilteredConnection filters;
 
     private long requestCount;
@@ -150,7 +156,10 @@ final class Relay {
                     session, Relay.this, connection, filter, version, correlationId, frameBytes);
         }
 
-        /** Lets the event loop serve other connections. One read can contain thousands of requests for filters. */
+        /**
+         * Pauses briefly after every 16 filtered requests of one read, so that the event loop can serve other
+         * connections. One read can contain thousands of such requests.
+         */
         private void yieldIfBusy() {
             if (++filteredSinceRead % MAX_FILTERED_IN_A_ROW == 0) {
                 holdRequests();
@@ -167,8 +176,8 @@ final class Relay {
     }
 
     /**
-     * Returns whether the client may send all of its requests to the connected broker. False if it has connected to the
-     * endpoint of another node, whose address is unknown.
+     * Returns whether the client may send all of its requests to the connected broker. False if the client has
+     * connected to the proxy's endpoint for a specific node, but the connected broker is not known to be that node.
      */
     boolean isAtRequestedNode() {
         return settings.addresses().leadsTo(session.endpoint(), broker.address());
@@ -182,12 +191,12 @@ final class Relay {
         return addresses;
     }
 
-    /** Makes later connections prefer the other addresses of the broker's name. */
+    /** Makes later connections try the other IP addresses of the broker's host name first. */
     void avoidBrokerAddress() {
         settings.connector().avoidAddressOf(broker);
     }
 
-    /** Returns whether the broker owes a response. */
+    /** Returns whether the client or the proxy is waiting for a response from the broker. */
     boolean awaitsBroker() {
         return !broker.isIdle();
     }
@@ -206,17 +215,20 @@ final class Relay {
         return responses.size();
     }
 
-    /** Lets a handler translate the client's bytes before they are split into frames, and those of the responses. */
+    /**
+     * Installs a handler that translates the client's input before the input is split into frames. The handler also
+     * translates the responses to the client.
+     */
     void translateClient(ChannelHandler translator) {
         client.pipeline().addBefore(client.pipeline().context(requests.decoder).name(), null, translator);
     }
 
-    /** Sets the size of the request that is aggregated or waits for a filter. */
+    /** Reports the memory that a request for a filter uses, while its bytes are being collected or while it waits. */
     void aggregationResized(int bytes) {
         requests.aggregationResized(bytes);
     }
 
-    /** Returns whether other connections wait for the memory of the aggregated request. */
+    /** Returns whether other connections are waiting for memory that this connection's collected request uses. */
     boolean isBlockingOthers() {
         return requests.isBlockingOthers();
     }
@@ -239,7 +251,10 @@ final class Relay {
         broker.expect(request);
     }
 
-    /** Writes part of a broker's response, or holds it until its turn. Takes ownership of the bytes. */
+    /**
+     * Writes part of a broker's response, or buffers it until all earlier responses have been sent. Takes ownership of
+     * the bytes.
+     */
     void deliver(RelayedRequest request, ByteBuf bytes) {
         responses.deliver(request, bytes);
     }
@@ -264,7 +279,7 @@ final class Relay {
         requests.requestAdded(responses.size());
     }
 
-    /** Sends a filter's response, or holds it until earlier responses have been sent. */
+    /** Sends a filter's response, or buffers it until earlier responses have been sent. */
     void respond(PendingRequest request, ByteBuf frame) {
         assert client.eventLoop().inEventLoop();
         responses.deliver(request, frame);
@@ -281,12 +296,13 @@ final class Relay {
     /**
      * Sends a filter's request to the broker. The client's later requests wait for the response.
      *
-     * @param memory as in {@link BrokerConnection#send}
+     * @param memory reserves memory for the response, as in {@link BrokerConnection#send}
      */
     CompletableFuture<ApiMessage> send(ApiMessage message, short version, String clientId, IntPredicate memory) {
         assert client.eventLoop().inEventLoop();
         if (session.isClosed()) {
-            // In that case the filter cannot respond to the client, and the responses behind it cannot be sent either.
+            // Without the broker, the filter cannot respond to the client. The responses that are queued after the
+            // filter's response cannot be sent either.
             responses.release();
             endClient();
             return CompletableFuture.failedFuture(new DisconnectException("The connection has ended."));
@@ -335,8 +351,8 @@ final class Relay {
 
     private void updateBrokerFlow() {
         boolean full = responses.heldBytes() > MAX_HELD_BYTES;
-        // A filter that waits for the broker needs the response after the held ones. Until then, only the limit for the
-        // buffers of all connections applies.
+        // While requests are held back, a filter may be waiting for a broker response that comes after the buffered
+        // responses, so reading must continue. Only the limit for the direct memory of all connections applies then.
         brokerFlow.set(PauseReason.RESPONSES_HELD, full && !requests.isHeld());
         if (full) {
             settings.directMemory().scheduleCheck(client.eventLoop());
@@ -372,7 +388,10 @@ final class Relay {
         return requests.decoder.hasDecodedFrame();
     }
 
-    /** Returns whether the broker has sent nothing, although it has got a valid request that every broker answers. */
+    /**
+     * Returns whether the broker has sent nothing yet, although it was sent an ApiVersions request, which every broker
+     * answers.
+     */
     boolean awaitsApiVersions() {
         return bytesFromBroker == 0 && askedForApiVersions;
     }
@@ -386,7 +405,7 @@ final class Relay {
                 bytesFromBroker, responses.heldBytes() + UnsentData.bytes(client) + UnsentData.bytes(broker.channel()));
     }
 
-    /** Returns the broker and the traffic, which is final after {@link #stop}. */
+    /** Returns the broker's address and the traffic counters. The counters no longer change after {@link #stop}. */
     ConnectionSummary.Relayed summary() {
         return new ConnectionSummary.Relayed(broker.address(), requestCount, bytesFromClient, bytesFromBroker);
     }
@@ -417,8 +436,9 @@ final class Relay {
     }
 
     /**
-     * Sends the client the responses received before {@link #stop()}, and ends its connection. Responses that are held
-     * behind a filter's response wait for it, unless the filter needs the broker.
+     * Sends the client the responses received before {@link #stop()}, and ends its connection. If a filter has yet to
+     * respond, the later responses wait for the filter's response. If a filter is waiting for the broker, however, it
+     * can never respond, and the pending responses are dropped.
      */
     void deliverReceivedResponses() {
         closing = LingeringClose.start(client, clientEnded);
@@ -472,7 +492,8 @@ final class Relay {
             }
             clientEnded = true;
             if (filters != null && filters.isWaitingForHeap()) {
-                // Kafka's clients never close only one direction, and heap memory is scarce.
+                // A request is waiting for heap. Kafka's clients never close only one direction, so this client is
+                // gone, and its request should not take heap from other clients.
                 session.abort(CLIENT_CLOSED);
                 return;
             }
@@ -551,7 +572,10 @@ final class Relay {
             }
         }
 
-        /** Keeps reading after an I/O error, because there may be more responses. The end of the input follows. */
+        /**
+         * Keeps reading after an I/O error, because there may be more responses. Netty reports the end of the input
+         * afterwards, which closes the session.
+         */
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
             if (!(cause instanceof IOException)) {

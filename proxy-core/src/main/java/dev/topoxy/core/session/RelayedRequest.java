@@ -15,8 +15,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request that is forwarded to the broker unchanged. Its response is forwarded to the client as it arrives, with
- * rewritten addresses. Runs on the connection's event loop.
+ * A request that is forwarded to the broker unchanged. Its response is forwarded to the client as it arrives. Any
+ * broker addresses in the response are replaced with addresses of the proxy. Runs on the connection's event loop.
  */
 final class RelayedRequest extends PendingRequest implements ExpectedResponse, FrameSink {
 
@@ -27,7 +27,10 @@ final class RelayedRequest extends PendingRequest implements ExpectedResponse, F
     /** Null if the response contains no addresses. */
     private @Nullable FrameRewriter rewriter;
 
-    /** Null if no observer watches this request, and after its end, when the tap serves another one. */
+    /**
+     * Shows this request and its response to observers. Null if no observer watches the request. Also null after the
+     * response has ended, because the tap is then reused for another request.
+     */
     private @Nullable Tap tap;
 
     private RelayedRequest(Relay relay, @Nullable Tap tap, short apiKey, short apiVersion, int correlationId) {
@@ -41,8 +44,8 @@ final class RelayedRequest extends PendingRequest implements ExpectedResponse, F
     /**
      * Returns the sink for the frame of a request that has just started.
      *
-     * @throws UnsupportedVersionException if the response would have addresses in an unknown format, which would reach
-     *     the client without being rewritten
+     * @throws UnsupportedVersionException if the response would have addresses in an unknown format, because these
+     *     addresses would reach the client without being rewritten
      */
     static FrameSink forward(
             Relay relay, Observers observers, short apiKey, short apiVersion, int correlationId, int frameBytes) {
@@ -89,7 +92,8 @@ final class RelayedRequest extends PendingRequest implements ExpectedResponse, F
             rewriter.rewrite(bytes, new Delivery());
         }
         if (last) {
-            // The broker connection refers to this request until the next response, which may take days.
+            // Drop the rewriter to free its memory. The broker connection refers to this request until the next
+            // response, which may take days.
             rewriter = null;
             relay.complete(this);
         }
@@ -109,7 +113,7 @@ final class RelayedRequest extends PendingRequest implements ExpectedResponse, F
 
     @Override
     public void disconnected() {
-        // The client notices this when its own connection is closed.
+        // No error response is needed. The client notices the failure when its own connection is closed.
         releaseTap();
     }
 
@@ -120,7 +124,10 @@ final class RelayedRequest extends PendingRequest implements ExpectedResponse, F
         }
     }
 
-    /** Delivers rewritten bytes. Not a lambda, because C1 allocates capturing ones with a native call. */
+    /**
+     * Delivers rewritten bytes. This is a class rather than a lambda, because code from the JVM's C1 compiler needs a
+     * native call to allocate a capturing lambda.
+     */
     private final class Delivery implements Consumer<ByteBuf> {
 
         @Override

@@ -13,9 +13,10 @@ import java.time.Duration;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the client's requests. Reading pauses while later requests have to wait for a filter or a login, while too many
- * requests are pending, and while there is no memory to aggregate a request. It stops when the session is about to end.
- * A request that has started is always read to its end. Runs on the connection's event loop.
+ * Reads the client's requests. Reading pauses in three cases: while later requests have to wait for a filter or a
+ * login, while too many requests are waiting for a response, and while there is no memory to collect a request for a
+ * filter. Reading stops for good when the session is about to end. A request that has started is always read to its
+ * end. Runs on the connection's event loop.
  */
 final class RequestReader implements FrameAggregator.MemoryListener {
 
@@ -116,7 +117,10 @@ final class RequestReader implements FrameAggregator.MemoryListener {
         return stopped;
     }
 
-    /** Updates flow control. A started frame is read to its end, because a filter's request may wait for that. */
+    /**
+     * Updates flow control. A started frame is read to its end, because a filter's request to the broker may be waiting
+     * for the end of that frame.
+     */
     private void updateFlow() {
         boolean withinFrame = decoder.withinFrame();
         flow.set(PauseReason.REQUESTS_HELD, (stopped || holds > 0) && !withinFrame);
@@ -124,8 +128,8 @@ final class RequestReader implements FrameAggregator.MemoryListener {
     }
 
     /**
-     * Sets the size of the request that is being aggregated for a filter. There is at most one. Reading pauses while
-     * the requests of all connections together use too much memory.
+     * Sets the size of the request that is being aggregated for a filter. A connection has at most one such request.
+     * Reading pauses while the requests of all connections together use too much memory.
      */
     @Override
     public void aggregationResized(int bytes) {

@@ -7,7 +7,8 @@ import java.util.ArrayDeque;
 
 /**
  * The pending responses for a client, in the order of its requests. The bytes of the oldest response are written to the
- * client immediately. Other responses are held until their turn. Runs on the connection's event loop.
+ * client immediately. Each later response is buffered (held) until all responses before it have been written. Runs on
+ * the connection's event loop.
  */
 final class ResponseQueue {
 
@@ -28,7 +29,10 @@ final class ResponseQueue {
         pending.addLast(request);
     }
 
-    /** Writes or holds part of a response. Takes ownership of the bytes. */
+    /**
+     * Writes part of a response to the client, or buffers that part if an earlier response is incomplete. Takes
+     * ownership of the bytes.
+     */
     void deliver(PendingRequest request, ByteBuf bytes) {
         if (ended) {
             bytes.release();
@@ -41,7 +45,7 @@ final class ResponseQueue {
         }
     }
 
-    /** Marks a response as complete, and writes the held part of the next one. */
+    /** Marks a response as complete, and writes the buffered part of the next response. */
     void complete(PendingRequest request) {
         request.markComplete();
         while (!pending.isEmpty() && pending.peekFirst().isComplete()) {
@@ -78,7 +82,7 @@ final class ResponseQueue {
         return pending.size();
     }
 
-    /** Returns whether the oldest response has to come from a filter. Other responses may be held behind it. */
+    /** Returns whether the oldest response has to come from a filter. Later responses may be buffered until then. */
     boolean awaitsFilter() {
         PendingRequest first = pending.peekFirst();
         return first != null && first.awaitsFilter();
@@ -89,12 +93,12 @@ final class ResponseQueue {
         return ended;
     }
 
-    /** Returns the number of bytes held for responses that wait for their turn. */
+    /** Returns the number of buffered bytes of responses that are waiting for an earlier response. */
     long heldBytes() {
         return heldBytes;
     }
 
-    /** Drops all held responses and all later ones. Called when the connection has ended. */
+    /** Drops all buffered responses, and all responses that arrive later. Called when the connection has ended. */
     void release() {
         ended = true;
         for (PendingRequest request = pending.pollFirst(); request != null; request = pending.pollFirst()) {

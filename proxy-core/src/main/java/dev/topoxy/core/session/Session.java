@@ -35,7 +35,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * A client connection and its broker connection. Both use the same event loop, and the session runs on it.
+ * A client connection and its broker connection. Both connections use the same event loop, and the session runs on that
+ * event loop. A session goes through these phases:
  *
  * <pre>
  * Silent --first byte--> Connecting --broker connected--> Relaying --broker disconnected or error--> Closing --> Closed
@@ -43,8 +44,9 @@ import org.slf4j.event.Level;
  *      \-----------------------\-------------------------------------------------------------------------------/
  * </pre>
  *
- * <p>Only this class changes the phase. Others ask it to end in one of three ways: after the last response ({@link
- * #closeWhenIdle}), after the responses that have arrived ({@link #close}), or at once ({@link #abort}).
+ * <p>Only this class changes the phase. Other classes can end a session in one of three ways: after all pending
+ * requests have been answered ({@link #closeWhenIdle}), after the responses that have already arrived have been
+ * delivered ({@link #close}), or at once ({@link #abort}).
  */
 public final class Session {
 
@@ -62,7 +64,10 @@ public final class Session {
             CloseReason.Kind.TOO_MANY_CONNECTIONS,
             "a new connection needed its memory, and the broker had not accepted the client yet");
 
-    /** Less than any client waits for its first response. */
+    /**
+     * The time after which a broker that has not sent its first response is reported. This is shorter than any client's
+     * timeout for that response.
+     */
     private static final Duration NO_RESPONSE = Duration.ofSeconds(5);
 
     private sealed interface Phase {
@@ -91,13 +96,19 @@ public final class Session {
     private @Nullable Future<?> firstRequestTimeout;
     private @Nullable Future<?> firstResponseTimeout;
 
-    /** The reason to end the session after its last response. Reported unless an unexpected event ends it first. */
+    /**
+     * The reason why the session was asked to end after its last response. This reason is reported, unless an
+     * unexpected event ends the session first.
+     */
     private @Nullable CloseReason requestedReason;
 
-    /** Whether the session ends because of a problem with a broker that has already been logged. */
+    /** Whether the session ends because of a broker problem, and that problem has already been logged. */
     private boolean knownProblem;
 
-    /** Whether the server limits the time until the session ends. Otherwise, {@link #closeTimeout} does. */
+    /**
+     * Whether the session is part of a graceful shutdown, which has its own deadline. Otherwise, {@link #closeTimeout}
+     * limits the time until the session ends.
+     */
     private boolean draining;
 
     private Session(
@@ -116,11 +127,12 @@ public final class Session {
     }
 
     /**
-     * Starts a session for an accepted connection, which must not have been read from. The session connects to a broker
-     * when the client sends its first bytes. A port check therefore causes no broker connection.
+     * Starts a session for an accepted connection. No Kafka request may have been read from the connection yet. The
+     * session connects to a broker when the client sends its first bytes. A port check therefore causes no broker
+     * connection.
      *
      * @param clientInfo the client and the endpoint that it connected to
-     * @param memory the heap of the connection; the caller releases it
+     * @param memory the heap that is reserved for the connection; the caller releases it
      * @param onClosed the callback that runs once, when the client's connection is closed
      */
     public static Session open(
@@ -172,7 +184,8 @@ public final class Session {
     }
 
     private void allFailed(List<Attempt> attempts) {
-        // A name has one problem, whatever the order in which its addresses were tried.
+        // Report one problem per host name. Sorting selects the same problem each time, whatever the order in which the
+        // host's IP addresses were tried.
         Map<HostPort, Attempt> byBroker = new LinkedHashMap<>();
         attempts.stream()
                 .sorted(Comparator.comparing(Attempt::kind).thenComparing(Attempt::reason))
@@ -224,7 +237,10 @@ public final class Session {
         }
     }
 
-    /** Reports a broker that accepts connections but does not respond, for as long as the client waits. */
+    /**
+     * Checks every five seconds whether the broker has sent its first response, and reports the broker each time that
+     * it has not. The checks continue for as long as the client waits.
+     */
     private void expectFirstResponse(Relay relay) {
         Runnable check = () -> {
             if (relay.awaitsApiVersions()) {
@@ -249,7 +265,7 @@ public final class Session {
     /** Closes the connection if the client has not sent a complete request in time. */
     private void checkFirstRequest() {
         if (phase instanceof Phase.Connecting) {
-            // The client is not the cause of the delay.
+            // The proxy is still connecting to a broker. That delay is not the client's fault, so restart the timer.
             limitFirstRequest();
         } else if (!(phase instanceof Phase.Relaying relaying && relaying.relay.hasReadRequest())) {
             close(new CloseReason(
@@ -331,7 +347,10 @@ public final class Session {
         settings.listener().connectionClosed(reason.kind());
     }
 
-    /** Lets the client's retry go to another address, if this one has failed it. */
+    /**
+     * Records a failure of the broker's address if the broker may have caused the end of the session. The client's
+     * retry then goes to another address first.
+     */
     private void reportBrokerFault(Relay relay, CloseReason reason) {
         switch (reason.kind()) {
             case BROKER_CLOSED, BROKER_IO_ERROR -> {
@@ -350,7 +369,8 @@ public final class Session {
             }
             case BROKER_LOGIN_FAILED, MALFORMED_RESPONSE -> {
                 if (relay.hasAcceptedClient() && reason.kind() == CloseReason.Kind.MALFORMED_RESPONSE) {
-                    // The address works. A client can cause this with its request.
+                    // The address works, because the broker has accepted the client. A client's request can cause a
+                    // response that the proxy rejects.
                     return;
                 }
                 Attempt attempt =
@@ -505,8 +525,8 @@ public final class Session {
     }
 
     /**
-     * Returns whether the session may use a broker at another address. This includes sessions that are still
-     * connecting.
+     * Returns whether the session may be connected to a broker address other than the given address. Also true while
+     * the session is still connecting, because its address is not known yet.
      */
     public boolean isConnectedElsewhere(HostPort address) {
         assert eventLoop().inEventLoop();

@@ -16,7 +16,7 @@ import java.time.Duration;
  *
  * @param clusterName the cluster's name in the configuration
  * @param addresses the known addresses of the cluster's brokers
- * @param features attaches the filters and observers of each connection
+ * @param features provides the code that changes (filters) or watches (observers) the requests of each connection
  * @param limits the limits for clients
  * @param firstRequestTimeout the maximum time until a client's first request is complete
  * @param directMemory the memory for the buffers of all connections

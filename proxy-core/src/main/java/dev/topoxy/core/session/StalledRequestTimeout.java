@@ -11,16 +11,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects clients that stop sending in the middle of a request. While others wait for memory, also detects clients
- * whose incomplete request holds some of it but barely grows. Time does not count while reading is paused, unless the
- * client does not read its responses. The timer only runs while a request is incomplete. Runs on the connection's event
- * loop.
+ * Detects clients that stop sending in the middle of a request. While other connections are waiting for memory, this
+ * class also detects a client that uses some of that memory for an incomplete request, but sends the rest very slowly.
+ *
+ * <p>A client is not blamed for the time in which the proxy has paused reading from it. There is one exception: the
+ * check for slow sending still applies if reading is paused because the client does not read its responses. The timer
+ * only runs while a request is incomplete. Runs on the connection's event loop.
  */
 final class StalledRequestTimeout {
 
     private static final long CHECK_MS = 1_000;
 
-    /** The bytes that must arrive between two checks while others wait for memory. Any usable network is faster. */
+    /**
+     * The bytes that must arrive between two checks while other connections wait for memory. Any usable network is
+     * faster.
+     */
     private static final int LEAST_BYTES = 16 * 1024;
 
     private final EventLoop eventLoop;

@@ -7,14 +7,16 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Prevents a bootstrap server from serving requests that are meant for a specific broker. While the proxy does not know
- * a node's address, clients of that node are connected to a bootstrap server. They may only send requests there that
- * any broker can answer, such as Metadata.
+ * Prevents a bootstrap server from serving requests that are meant for a specific broker. Each broker has its own port
+ * or host name on the proxy. While the proxy does not know a broker's address, it connects the clients of that port or
+ * host name to a bootstrap server instead. These clients may only send requests that any broker can answer, such as
+ * Metadata.
  *
- * <p>Some responses, such as that of FindCoordinator, are only valid in their own cluster but contain no cluster id.
- * Before the first such request, this class makes the proxy check which cluster the broker belongs to. That also
- * applies to the known address of a node, because the addresses in a response redirect all clients of the proxy. Runs
- * on the connection's event loop.
+ * <p>This class also guards against a broker that belongs to a different cluster. Some responses, such as that of
+ * FindCoordinator, are only valid in their own cluster but contain no cluster id. Before the first request with such a
+ * response, the proxy therefore asks the broker for its cluster id. It even asks a broker whose address the cluster has
+ * advertised, because the addresses in one response redirect all clients of the proxy. Runs on the connection's event
+ * loop.
  */
 final class UnknownNodeGuard {
 
@@ -26,7 +28,8 @@ final class UnknownNodeGuard {
                     ApiKeys.METADATA,
                     ApiKeys.DESCRIBE_CLUSTER,
                     ApiKeys.FIND_COORDINATOR,
-                    // A client may stop sending metrics if its connection closes instead.
+                    // These two are allowed because a client may stop sending metrics if its connection is closed
+                    // instead.
                     ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS,
                     ApiKeys.PUSH_TELEMETRY)
             .map(api -> api.id)
@@ -40,7 +43,7 @@ final class UnknownNodeGuard {
     private boolean atNode;
     private boolean failed;
 
-    /** Whether nothing is left to check, so that a request costs only this field. */
+    /** Whether all checks have passed. Later requests then only need to read this field. */
     private boolean passed;
 
     UnknownNodeGuard(Session session, Relay relay) {
@@ -49,9 +52,10 @@ final class UnknownNodeGuard {
     }
 
     /**
-     * Returns whether the connected broker may serve a request. If not, the request must be dropped. The first time,
-     * this method also looks up the node's address and ends the session. The client then reconnects and retries the
-     * request, which no broker has received. Only records with {@code acks=0} are lost, as with any closed connection.
+     * Returns whether the connected broker may serve a request. If not, the request must be dropped. When this method
+     * first rejects a request, it also looks up the node's address and ends the session. The client then reconnects and
+     * retries the request, which no broker has received. Only records with {@code acks=0} are lost, as with any closed
+     * connection.
      */
     boolean allows(short apiKey, short version, FilteredConnection connection) {
         if (passed) {
@@ -66,7 +70,8 @@ final class UnknownNodeGuard {
         if (atNode || FOR_ANY_NODE.contains(apiKey)) {
             return true;
         }
-        // A failure is final, because no later request may overtake the one that was dropped.
+        // After one rejection, all later requests for a specific broker are rejected too, because they must not
+        // overtake the request that was dropped.
         if (!failed) {
             atNode = relay.isAtRequestedNode();
             passed = atNode && (clusterChecked || relay.addresses().hasReportedClusterId());
@@ -81,8 +86,9 @@ final class UnknownNodeGuard {
     }
 
     /**
-     * Returns whether the response has no cluster id, but something that is only valid in its cluster: addresses, or a
-     * producer id. With the id of another producer, records would be dropped as duplicates.
+     * Returns whether the response to this request lacks a cluster id, but contains data that is only valid in one
+     * cluster. Such data is a broker address or a producer id. A producer id from a different cluster may belong to
+     * another producer in this cluster, and records would then be dropped as duplicates.
      */
     private static boolean needsClusterCheck(short apiKey, short version) {
         return apiKey == ApiKeys.FIND_COORDINATOR.id

@@ -59,7 +59,10 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
         }
     }
 
-    /** Keeps the batch open while earlier data is waiting, because the socket could not take it anyway. */
+    /**
+     * Flushes the channel. While earlier data is waiting, the batch of small writes is kept back and can grow further,
+     * because the socket could not take the batch anyway.
+     */
     @Override
     public void flush(ChannelHandlerContext ctx) {
         if (batch != null && UnsentData.buffers(ctx.channel()) > 0) {

@@ -1,13 +1,15 @@
 /**
  * A client's session: request routing, response order, flow control, timeouts and the end of the connection.
  *
- * <p>{@code Session} is the life cycle and {@code Relay} connects the two channels. A request is either a
- * {@code RelayedRequest}, which is forwarded unchanged, or a {@code FilteredRequest}, which a filter handles. Code that
- * needs only the broker's side belongs in {@code broker}. Features belong in filters.
+ * <p>{@code Session} manages the life cycle, and {@code Relay} passes the traffic between the client's channel and the
+ * broker's channel. A request is either a {@code RelayedRequest}, which is forwarded unchanged, or a
+ * {@code FilteredRequest}, which a filter handles. Code that needs only the broker's side belongs in {@code broker}.
+ * Features belong in filters.
  *
- * <p>To end a session, the proxy ends its output to the broker, and waits for the broker to close or stall. Received
- * responses are delivered however a session ends ({@code LingeringClose}). The exceptions are clients that have left or
- * do not read, and a shortage of memory.
+ * <p>To end a session, the proxy shuts down its output to the broker. It then waits until the broker closes the
+ * connection or stops making progress. Whatever ends a session, the client still gets the responses that the proxy has
+ * received ({@code LingeringClose}). These responses are dropped if the client has disconnected, if the client does not
+ * read, or if memory is short. They are also dropped if a filter is still waiting for the broker.
  */
 @NullMarked
 package dev.topoxy.core.session;

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManagerFactory;
 
-/** TLS for connections to brokers. Reloads its files when they change. Thread-safe. */
+/** Provides TLS for connections to brokers. Reloads the key and certificate files when they change. Thread-safe. */
 public final class BrokerTls implements AutoCloseable {
 
     /** A client context and its first client certificate, if any. */
@@ -67,7 +67,7 @@ public final class BrokerTls implements AutoCloseable {
     private static KeyManagerFactory keyManagers(List<KeyAndCertificates> keys) throws TlsFileException {
         char[] noPassword = {};
         try {
-            // This store stays in memory. PKCS12 would spend time on encrypting each key.
+            // This keystore only exists in memory. It uses JKS, because PKCS12 would spend time on encrypting each key.
             KeyStore store = KeyStore.getInstance("JKS");
             store.load(null, null);
             for (int i = 0; i < keys.size(); i++) {
@@ -89,13 +89,13 @@ public final class BrokerTls implements AutoCloseable {
     /**
      * Checks that the files can be loaded and that the settings work together.
      *
-     * @throws IOException if not, with a message for the user
+     * @throws IOException if the check fails, with a message for the user
      */
     public static void checkFiles(BrokerTlsSettings settings) throws IOException {
         load(settings);
     }
 
-    /** Loads the files once, for code that needs the engines of the JDK. */
+    /** Loads the files once, for code that needs the JDK's TLS implementation rather than OpenSSL. */
     public static SslContext jdkContext(BrokerTlsSettings settings) throws IOException {
         return load(settings, SslProvider.JDK).context;
     }
@@ -112,7 +112,7 @@ public final class BrokerTls implements AutoCloseable {
     }
 
     /**
-     * Returns a host as SNI and certificates name it: without the dot that ends an absolute DNS name (RFC 6066). With the
+     * Returns a host name without a trailing dot, which is the form that SNI and certificates use (RFC 6066). With the
      * dot, Netty would send no SNI.
      */
     public static String peerName(String host) {

@@ -10,7 +10,7 @@ import java.util.Optional;
  */
 public record BrokerTlsSettings(TlsSettings tls, boolean verifyHostname) {
 
-    /** Trusts the CAs of the JDK, and has no client certificate. */
+    /** The default settings, which trust the JDK's default CAs and have no client certificate. */
     public static final BrokerTlsSettings DEFAULT = new BrokerTlsSettings(
             new TlsSettings(List.of(), Optional.empty(), TlsSettings.DEFAULT_PROTOCOLS, List.of()), true);
 

@@ -48,7 +48,10 @@ public final class HttpClientTls {
         return ((JdkSslContext) client.context()).context();
     }
 
-    /** Returns the protocols and cipher suites, which a context does not contain. */
+    /**
+     * Returns the configured protocols and cipher suites. The HTTP client needs them separately, because an
+     * {@code SSLContext} does not contain them.
+     */
     public static SSLParameters parameters(TlsSettings tls) {
         return new SSLParameters(
                 tls.cipherSuites().isEmpty() ? null : tls.cipherSuites().toArray(String[]::new),

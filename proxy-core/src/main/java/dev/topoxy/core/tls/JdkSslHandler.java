@@ -11,8 +11,9 @@ import javax.net.ssl.SSLEngine;
 import org.slf4j.LoggerFactory;
 
 /**
- * Server-side TLS with the JDK's provider. The JDK responds to every key update (RFC 8446, 4.6.3), and flow control
- * does not see these responses. This handler closes the connection if a client requests many without reading them.
+ * Handles the server side of TLS with the JDK's provider, and limits key updates. The JDK responds to every key update
+ * that a client requests (RFC 8446, 4.6.3). These responses bypass the proxy's flow control, so they pile up in memory
+ * if the client does not read them. This handler closes the connection if more than 32 such responses are unsent.
  * BoringSSL has a similar limit.
  */
 final class JdkSslHandler extends SslHandler {
@@ -25,7 +26,10 @@ final class JdkSslHandler extends SslHandler {
     /** The response to a key update has less than 50 bytes. */
     private static final int MAX_RESPONSE_BYTES = 128;
 
-    /** Application data is encrypted during a flush. The responses of the TLS engine are written during a read. */
+    /**
+     * Whether a flush is in progress. This tells two kinds of writes apart: application data is written during a flush,
+     * whereas the TLS engine writes its own responses during a read.
+     */
     private boolean flushing;
 
     JdkSslHandler(SSLEngine engine) {

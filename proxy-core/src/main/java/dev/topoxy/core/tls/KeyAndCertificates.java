@@ -28,9 +28,9 @@ public record KeyAndCertificates(PrivateKey key, List<X509Certificate> chain) {
     }
 
     /**
-     * Returns these credentials if they belong together.
+     * Checks that the private key belongs to the first certificate, and returns this object.
      *
-     * @param files the files that contain them, for the error message
+     * @param files the files that contain the key and the certificates, for the error message
      * @throws TlsFileException if the private key does not belong to the first certificate
      */
     KeyAndCertificates requireMatching(String files) throws TlsFileException {

@@ -67,7 +67,7 @@ public sealed interface KeySource {
      * A keystore in PKCS12, JKS or PEM format. The format is detected from the content. A PEM file contains both the
      * chain and the key.
      *
-     * @param keyPassword the password of the keys, if it differs from the store's
+     * @param keyPassword the password of the keys, if it differs from the keystore's password
      */
     record Store(Path file, Optional<Secret> password, Optional<Secret> keyPassword) implements KeySource {
         @Override

@@ -6,7 +6,10 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/** Wraps the older formats of private keys in PKCS8 (RFC 5208), the only one that the JDK reads. All input is DER. */
+/**
+ * Wraps the older formats of private keys in PKCS8 (RFC 5208), because the JDK reads only that format. All input is
+ * DER-encoded.
+ */
 final class Pkcs8 {
 
     private static final byte OCTET_STRING = 0x04;
@@ -24,7 +27,7 @@ final class Pkcs8 {
         return wrap(element(SEQUENCE, RSA_WITHOUT_PARAMETERS), key);
     }
 
-    /** Wraps an {@code EC PRIVATE KEY} (RFC 5915). Returns empty if it is malformed or does not name its curve. */
+    /** Wraps an {@code EC PRIVATE KEY} (RFC 5915). Returns empty if the key is malformed or does not name its curve. */
     static Optional<byte[]> ofSec1(byte[] key) {
         return curve(key).map(curve -> wrap(element(SEQUENCE, EC_PUBLIC_KEY, curve), key));
     }

@@ -28,7 +28,10 @@ final class Reloadable<T> {
     private static final Duration WARN_BEFORE_EXPIRATION = Duration.ofDays(14);
     private static final Duration WARNING_INTERVAL = Duration.ofDays(1);
 
-    /** The time until unusable files are read again, because a change of their permissions cannot be detected. */
+    /**
+     * The time after which unusable files are read again, even if they look unchanged. The fix may be a change of their
+     * permissions, which cannot be detected.
+     */
     private static final Duration RETRY = Duration.ofSeconds(10);
 
     private final String name;
@@ -75,7 +78,8 @@ final class Reloadable<T> {
     /**
      * Reloads the value if the files have changed and are no longer being written.
      *
-     * @return the exception if the changed files cannot be used; empty if the same exception was returned before
+     * @return the exception if the changed files cannot be used; empty otherwise, and also if a retry fails with the
+     *     same message as before
      */
     Optional<IOException> reloadIfChanged() {
         warnBeforeExpiration();

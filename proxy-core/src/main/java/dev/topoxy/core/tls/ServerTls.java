@@ -20,7 +20,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 
 /**
- * TLS for a listener. Reloads its files when they change. Thread-safe.
+ * Provides TLS for a listener. Reloads the key and certificate files when they change. Thread-safe.
  *
  * <pre>{@code
  * ServerTls tls = ServerTls.open("admin: tls", settings, reloader);
@@ -80,7 +80,7 @@ public final class ServerTls implements AutoCloseable {
     /**
      * Checks that the files can be loaded and that the settings work together.
      *
-     * @throws IOException if not, with a message for the user
+     * @throws IOException if the check fails, with a message for the user
      */
     public static void checkFiles(ServerTlsSettings settings) throws IOException {
         load(settings);

@@ -32,8 +32,9 @@ final class SslContexts {
     private SslContexts() {}
 
     /**
-     * Returns OpenSSL if it is available. BoringSSL ignores a choice of TLS 1.3 cipher suites, so the JDK's provider is
-     * used if the settings contain one.
+     * Returns OpenSSL if it is available, and otherwise the JDK's provider. The JDK's provider is also used if the
+     * settings enable TLS 1.3 and list cipher suites, because BoringSSL, Netty's variant of OpenSSL, ignores a choice
+     * of TLS 1.3 cipher suites.
      */
     static SslProvider provider(TlsSettings settings) {
         boolean choosesTls13Suites =
@@ -41,7 +42,10 @@ final class SslContexts {
         return OpenSsl.isAvailable() && !choosesTls13Suites ? SslProvider.OPENSSL : SslProvider.JDK;
     }
 
-    /** Returns the heap that an engine needs. Unlike OpenSSL, the JDK keeps keys and handshake messages on the heap. */
+    /**
+     * Returns the heap that the TLS engine of one connection needs. Unlike OpenSSL, the JDK keeps keys and handshake
+     * messages on the heap.
+     */
     static int bytesPerConnection(SslContext context) {
         return context instanceof JdkSslContext ? JDK_ENGINE_BYTES : OPENSSL_ENGINE_BYTES;
     }

@@ -45,7 +45,9 @@ final class TlsFile {
         }
     }
 
-    /** The path, or the setting that contains the text. */
+    /**
+     * The name to use in error messages: the path of the file, or the name of the setting that contains the PEM text.
+     */
     private final String file;
 
     private final byte[] content;
@@ -85,7 +87,7 @@ final class TlsFile {
         }
     }
 
-    /** Returns PEM text that is the value of a setting. */
+    /** Parses PEM text that is given as the value of a setting instead of in a file. */
     static TlsFile ofText(String setting, String pem) throws TlsFileException {
         return new TlsFile(setting, pem.getBytes(StandardCharsets.ISO_8859_1));
     }
@@ -97,7 +99,7 @@ final class TlsFile {
     /**
      * Opens a PKCS12 or JKS store.
      *
-     * @param passwordKey the setting of the password, for error messages
+     * @param passwordKey the name of the password's setting, for error messages
      */
     KeyStore keyStore(Optional<Secret> password, String passwordKey) throws IOException {
         char @Nullable [] secret =
@@ -188,7 +190,7 @@ final class TlsFile {
         String secret = password.get().reveal();
         try {
             EncryptedPrivateKeyInfo info = new EncryptedPrivateKeyInfo(der);
-            // For PBES2, only the parameters contain the full name.
+            // For PBES2, only the parameters contain the full name of the algorithm.
             String named = info.getAlgParameters() == null
                     ? info.getAlgName()
                     : info.getAlgParameters().toString();
@@ -200,7 +202,7 @@ final class TlsFile {
                     info.getAlgParameters());
             return info.getKeySpec(cipher);
         } catch (GeneralSecurityException | IOException e) {
-            // No cause, because it may contain parts of the key.
+            // The original exception is not attached, because its message may contain parts of the key.
             throw new TlsFileException(file
                     + ": the private key cannot be decrypted: ssl.key.password is wrong, or the encryption is not"
                     + " supported: if so, encrypt the key again with openssl pkcs8 -topk8");

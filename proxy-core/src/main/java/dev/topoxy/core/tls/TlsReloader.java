@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reloads keys and certificates when their files change. It polls the files, because file system notifications miss
- * changes on network file systems and behind the symbolic links of a mounted Kubernetes secret. Thread-safe.
+ * Reloads keys and certificates when their files change. This class polls the files, because file system notifications
+ * miss changes on network file systems and behind the symbolic links of a mounted Kubernetes secret. Thread-safe.
  */
 public final class TlsReloader implements AutoCloseable {
 
@@ -37,7 +37,8 @@ public final class TlsReloader implements AutoCloseable {
      * Loads a value from files, and reloads it when they change, until {@link #unwatch}.
      *
      * @param name identifies the value in logs and metrics
-     * @param expiration returns when the first certificate in the value expires, if there is any
+     * @param expiration returns when the first certificate in the value expires, or empty if the value has no
+     *     certificate
      * @throws TlsFileException if the files cannot be used
      */
     <T> Reloadable<T> watch(

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * Trusted CAs, as PEM text or in a file in PKCS12, JKS or PEM format. The format is detected from the content.
  *
  * @param password the truststore's password, if it has one
- * @param pem the certificates if there is no file
+ * @param pem the certificates as PEM text; only used if there is no file
  */
 public record TrustSource(Optional<Path> file, Optional<Secret> password, String pem) {
 

@@ -6,14 +6,14 @@ import java.util.Arrays;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Reads the headers of the record batches in one partition of a Fetch response, and sums them up in {@link FetchedBatchSummary}. It
- * tells the records that a consumer passes to its application from transaction markers and aborted records. Like the
- * consumer, it needs only the headers and the broker's list of aborted transactions for that. The records themselves
- * are skipped.
+ * Reads the headers of the record batches in one partition of a Fetch response, and summarizes them in a
+ * {@link FetchedBatchSummary}. The summary distinguishes the records that a consumer passes to its application from
+ * transaction markers and aborted records. Like a consumer, this class needs only the batch headers and the broker's
+ * list of aborted transactions to make that distinction. The records themselves are skipped.
  */
 public final class BatchHeaders {
 
-    /** Comes before the records of each partition. */
+    /** The list of a partition's aborted transactions. It precedes the partition's records in the response. */
     public static final Field ABORTED = inPartition("aborted_transactions");
 
     public static final Field RECORDS = inPartition("records");
@@ -36,7 +36,10 @@ public final class BatchHeaders {
     private static final int TRANSACTIONAL = 0x10;
     private static final int CONTROL = 0x20;
 
-    /** Further aborted transactions in one response count as records. */
+    /**
+     * Maximum number of aborted transactions that are tracked for one partition of a response. The records of any
+     * further aborted transactions are counted as normal records.
+     */
     private static final int MAX_ABORTED = 64;
 
     private static final long[] NONE = {};
@@ -44,7 +47,7 @@ public final class BatchHeaders {
     private final byte[] bytes = new byte[HEADER_BYTES];
     private final ByteBuffer header = ByteBuffer.wrap(bytes);
 
-    /** Pairs of a producer id and a first offset. */
+    /** The aborted transactions, each as two elements: the producer id and the first offset. */
     private long[] aborted = NONE;
 
     private int abortedEnd;
@@ -64,19 +67,22 @@ public final class BatchHeaders {
         batches.clear();
     }
 
-    /** Returns what has been read since the last reset. The object changes with the next call of another method. */
+    /**
+     * Returns the summary of the batches that were read since the last reset. Later calls of other methods modify the
+     * returned object.
+     */
     public FetchedBatchSummary batches() {
         return batches;
     }
 
-    /** Returns the {@link #batches} for the caller to keep. */
+    /** Like {@link #batches}, but the caller may keep the summary, because this reader continues with a new object. */
     public FetchedBatchSummary take() {
         FetchedBatchSummary taken = batches;
         batches = new FetchedBatchSummary();
         return taken;
     }
 
-    /** Continues with the result of another reader, in place of reading. */
+    /** Uses the summary that another instance has made, instead of reading the batches again. */
     public void adopt(FetchedBatchSummary taken) {
         batches = taken;
     }
@@ -86,7 +92,10 @@ public final class BatchHeaders {
         aborted(response.number(ABORTED_PRODUCER), response.number(ABORTED_OFFSET));
     }
 
-    /** Adds a transaction that the broker has listed as aborted. It only lists them for {@code read_committed}. */
+    /**
+     * Adds a transaction that the broker has listed as aborted. The broker only lists aborted transactions for
+     * {@code read_committed}.
+     */
     void aborted(long producerId, long firstOffset) {
         if (abortedEnd == aborted.length && abortedEnd < 2 * MAX_ABORTED) {
             aborted = Arrays.copyOf(aborted, Math.max(8, 2 * abortedEnd));
@@ -129,7 +138,7 @@ public final class BatchHeaders {
         boolean isTransactional = (attributes & TRANSACTIONAL) != 0;
         int transaction = isTransactional ? findAborted(header.getLong(PRODUCER_ID), first + delta) : -1;
         if (control && transaction >= 0) {
-            // The producer's next marker ends its aborted transaction.
+            // This marker ends the producer's aborted transaction, so the producer's later batches must not match it.
             aborted[transaction + 1] = Long.MAX_VALUE;
         }
         if (control) {

@@ -1,9 +1,11 @@
 package dev.topoxy.core.wire;
 
 /**
- * A summary of the record batches of one partition in a Fetch response: which offsets they cover, and how many of these
- * are records for the application rather than transaction markers or aborted records. {@link BatchHeaders} fills it. An
- * offset is -1 if there is no such batch.
+ * A summary of the record batches of one partition in a Fetch response. The summary says which offsets the batches
+ * cover. It also says how many of these offsets hold records for the application, and how many hold transaction markers
+ * or aborted records. {@link BatchHeaders} fills in the summary.
+ *
+ * <p>A method that returns an offset returns -1 if the response has no batch of that kind.
  */
 public final class FetchedBatchSummary {
     private long from = -1;
@@ -45,12 +47,17 @@ public final class FetchedBatchSummary {
         return emptyOffsets;
     }
 
-    /** Returns whether records of a transaction follow the last marker or aborted batch. */
+    /**
+     * Returns whether a transaction marker is still to come, because the batches contain transactional records after
+     * the last marker or aborted batch.
+     */
     public boolean expectsMarker() {
         return expectsMarker;
     }
 
-    /** Returns whether bytes in an unknown format follow, which may be records. */
+    /**
+     * Returns whether the summarized batches are followed by bytes in an unknown format. Those bytes may be records.
+     */
     public boolean hasUnreadRest() {
         return hasUnreadRest;
     }

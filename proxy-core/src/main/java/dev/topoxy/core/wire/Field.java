@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * fields with {@code ==}.
  */
 public final class Field {
-    /** The fields that the program uses, in the order of their slots. */
+    /** The fields that the program uses, for each API, in the order of their {@code slot} numbers. */
     private static final Map<ApiKeys, List<Field>> IN_USE = new EnumMap<>(ApiKeys.class);
 
     private final ApiKeys api;
@@ -27,12 +27,12 @@ public final class Field {
         this.slot = slot;
     }
 
-    /** Returns a field of requests. It must exist in some version. */
+    /** Returns a field of the API's requests. The field must exist in at least one version. */
     public static Field inRequest(ApiKeys api, String path) {
         return of(api, true, path);
     }
 
-    /** Returns a field of responses. It must exist in some version. */
+    /** Returns a field of the API's responses. The field must exist in at least one version. */
     public static Field inResponse(ApiKeys api, String path) {
         return of(api, false, path);
     }
@@ -73,7 +73,9 @@ public final class Field {
         return path;
     }
 
-    /** Returns a small number that no other field of this message has. */
+    /**
+     * Returns the field's index, from 0 to 63. The index is unique among the fields of the same request or response.
+     */
     int slot() {
         return slot;
     }

@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells a {@link FieldReader} how to find the selected fields in one version of a request or response, and how to skip
- * the others. It ends at the last selected field. It is compiled from the schemas in kafka-clients, so it covers all
- * versions that this library knows. Immutable.
+ * the other fields. A layout ends at the last selected field. Layouts are compiled from the schemas in kafka-clients,
+ * so they exist for all versions that this library knows. Immutable.
  */
 final class FieldLayout {
-    /** Why the walker has stopped. */
+    /** The reason why the {@code LayoutWalker}, which parses a frame, has stopped at a selected field. */
     enum Event {
         TEXT,
         BYTES,
@@ -40,7 +40,10 @@ final class FieldLayout {
             Type.FLOAT64, 8,
             Type.UUID, 16);
 
-    /** The layouts built so far. There are few, because the program has few selections. Copied on write. */
+    /**
+     * The layouts built so far. There are few layouts, because the program selects only a few different sets of fields.
+     * The array is copied on write.
+     */
     private static volatile FieldLayout[] built = {};
 
     private final ApiKeys api;
@@ -102,7 +105,7 @@ final class FieldLayout {
         return layout;
     }
 
-    /** Returns whether any version has a field. */
+    /** Returns whether any version of the request or response has a field with the given path. */
     static boolean exists(ApiKeys api, boolean inRequest, String path) {
         for (short version = api.latestVersion(); version >= api.oldestVersion(); version--) {
             Type type = schema(api, inRequest, version);
@@ -135,7 +138,7 @@ final class FieldLayout {
         return instructions;
     }
 
-    /** Returns the meaning of an instruction at which the walker stops. */
+    /** Returns the field and the event that belong to an instruction at which the walker stops. */
     Stop stopAt(int instruction) {
         return stops[instruction];
     }
@@ -155,7 +158,7 @@ final class FieldLayout {
         return topLevel;
     }
 
-    /** Returns whether only the message's tagged fields follow this layout. */
+    /** Returns whether this layout ends right before the tagged fields at the end of the message. */
     boolean endsAtTags() {
         return endsAtTags;
     }

@@ -6,12 +6,16 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads selected fields from Kafka frames while their chunks pass, without decoding the rest, and keeps the latest
- * value of each field. One reader serves either the requests or the responses of a connection. It only allocates for
- * the first frame of each API, version and selection. Not thread-safe.
+ * Reads selected fields from Kafka frames, chunk by chunk, while the frames pass through the proxy. The reader skips
+ * all other fields, and keeps the latest value of each selected field. One reader serves either the requests or the
+ * responses of a connection. A reader only allocates memory for the first frame of each combination of API, version and
+ * selected fields. Not thread-safe.
  */
 public final class FieldReader {
-    /** Is told where the reader is. The values of all earlier fields are then available. */
+    /**
+     * Is called when the reader reaches a selected array, or a selected field of bytes. During a call, the values of
+     * all selected fields before that position are available.
+     */
     public interface Listener {
         default void arrayStarted(Field array) {}
 
@@ -21,7 +25,7 @@ public final class FieldReader {
         default void content(Field field, ByteBuf chunk, int from, int to) {}
     }
 
-    /** A UUID takes two numbers. */
+    /** Each field has two elements in {@code numbers}, because a UUID needs two longs. */
     private static final int NUMBERS_PER_FIELD = 2;
 
     private final boolean ofRequests;
@@ -32,7 +36,7 @@ public final class FieldReader {
     private long[] numbers = {};
     private @Nullable FieldText[] texts = {};
 
-    /** The string or bytes that the reader is within. */
+    /** The field of type string or bytes whose content is being read. */
     private FieldLayout.@Nullable Stop content;
 
     private int contentLeft;
@@ -44,13 +48,13 @@ public final class FieldReader {
         this.ofRequests = ofRequests;
     }
 
-    /** Returns where the value of a field is among the numbers. */
+    /** Returns the index of a field's value in {@code numbers}. */
     static int index(Field field) {
         return NUMBERS_PER_FIELD * field.slot();
     }
 
     /**
-     * Starts a frame in a version that kafka-clients knows.
+     * Starts to read a new frame. Its version must be one that kafka-clients knows.
      *
      * @param fields the {@link FieldSelection#bits} of all fields to read
      */
@@ -142,7 +146,10 @@ public final class FieldReader {
         }
     }
 
-    /** Continues after the field of bytes whose length was the end of the last chunk. Its content will not follow. */
+    /**
+     * Skips the content of a field of bytes, because that content was removed from the frame. The last chunk must have
+     * ended with the field's length. The next chunk starts with the following field.
+     */
     public void omitContent() {
         bytesLeft -= walker.length();
         contentLeft = 0;
@@ -168,7 +175,10 @@ public final class FieldReader {
         return (present & field.bit()) != 0;
     }
 
-    /** Returns a number, the high bits of a UUID, or the length of anything else. 0 if there is no such field. */
+    /**
+     * Returns the value of a numeric field, or the high bits of a UUID. For any other field, returns its length.
+     * Returns 0 if the frame's version does not have the field.
+     */
     public long number(Field field) {
         return has(field) ? numbers[index(field)] : 0;
     }
@@ -178,7 +188,7 @@ public final class FieldReader {
         return has(field) ? numbers[index(field) + 1] : 0;
     }
 
-    /** Returns the first 500 bytes of a string, or an empty one for null. */
+    /** Returns the first 500 bytes of a string, or an empty string for null. */
     public String text(Field field) {
         return number(field) > 0 ? textOf(field).decode() : "";
     }
@@ -193,13 +203,14 @@ public final class FieldReader {
         return number(field) > 0 ? textOf(field).hash() : 0;
     }
 
-    /** Returns whether only the frame's tagged fields follow what this reader reads. */
+    /** Returns whether this reader stops right before the tagged fields at the end of the frame. */
     public boolean endsAtTags() {
         return layout != null && layout.endsAtTags();
     }
 
     /**
-     * Returns whether all selected fields have been read. They end at {@link #position}.
+     * Returns whether all selected fields have been read. If so, {@link #position} is the index after the last of these
+     * fields.
      *
      * @throws MalformedFrameException if {@link #read} has failed for this frame
      */

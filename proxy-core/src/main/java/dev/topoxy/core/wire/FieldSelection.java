@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** The set of fields that an observer wants to read from the requests and responses of one API. Immutable. */
+/**
+ * The set of fields that a {@code FieldObserver} wants to read from the requests and responses of one API. Immutable.
+ */
 public final class FieldSelection {
     private final ApiKeys api;
     private final long inRequest;
@@ -49,12 +51,18 @@ public final class FieldSelection {
         return (bits(field.isInRequest()) & field.bit()) != 0;
     }
 
-    /** Returns the fields of one direction as a set of bits. Combine several with {@code |} for a {@link FieldReader}. */
+    /**
+     * Returns the selected fields of either the request or the response, as a set of bits. You can combine several sets
+     * with {@code |} for a {@link FieldReader}.
+     */
     public long bits(boolean ofRequest) {
         return ofRequest ? inRequest : inResponse;
     }
 
-    /** Selects each field that it returns, so that an observer names its fields only once. */
+    /**
+     * Builds a selection from all fields that its methods {@code request} and {@code response} have returned. An
+     * observer therefore declares each field once, and need not list the fields again.
+     */
     public static final class Builder {
 
         private final ApiKeys api;

@@ -7,7 +7,7 @@ import java.util.Arrays;
 
 /**
  * A reusable buffer for the first 500 bytes of a string field that a {@link FieldReader} reads. Values such as topic
- * names mostly repeat, so it only creates a new {@link String} when the bytes have changed.
+ * names mostly repeat, so this class only creates a new {@link String} when the bytes have changed.
  */
 final class FieldText {
     private static final int MAX_BYTES = 500;
@@ -29,7 +29,7 @@ final class FieldText {
         length += count;
     }
 
-    /** Returns whether this is the given ASCII text. */
+    /** Returns whether the buffer contains the given ASCII text. */
     boolean is(String text) {
         if (text.length() != length) {
             return false;

@@ -24,13 +24,14 @@ public final class FrameAggregator implements FrameSink {
     public interface MemoryListener {
         MemoryListener NONE = bytes -> {};
 
-        /** Called when the incomplete frame occupies {@code bytes} in total. */
+        /** Called after each chunk, with the total number of bytes that the frame's buffer occupies. */
         void aggregationResized(int bytes);
     }
 
     /**
      * @param maxBytes how many bytes of the frame to keep, including the size field
-     * @param memoryListener is not called when the frame is handed over
+     * @param memoryListener gets the size of the buffer as it grows; it is not told when the complete frame is passed
+     *     to {@code onComplete}
      * @param onComplete receives the frame, including the size field, after its last byte has arrived; takes ownership
      */
     public FrameAggregator(

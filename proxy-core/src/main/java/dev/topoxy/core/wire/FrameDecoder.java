@@ -69,7 +69,7 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
         paused = true;
     }
 
-    /** Continues with the bytes that were read before the pause. Errors in them are reported to the pipeline. */
+    /** Continues with the bytes that were read before the pause. Errors in these bytes are reported to the pipeline. */
     public void resume() {
         paused = false;
         ChannelHandlerContext ctx = context;
@@ -167,7 +167,9 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** A sink may close the channel. No more bytes are routed after that. */
+    /**
+     * Returns whether the channel is still open. A sink may close the channel, and no more bytes are routed after that.
+     */
     private boolean isOpen() {
         return context != null && context.channel().isOpen();
     }
@@ -222,7 +224,8 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
             partialHeader = header;
         }
         in.readBytes(header, Math.min(header.writableBytes(), in.readableBytes()));
-        // Another protocol can only be recognized with one more byte.
+        // Check the size field as soon as it is complete. In the first frame, wait for a fifth byte, which the router
+        // needs to recognize other protocols.
         if (header.readableBytes() >= (hasDecodedFrame ? Integer.BYTES : Integer.BYTES + 1)) {
             readSize(header, 0);
         }

@@ -17,8 +17,8 @@ public interface FrameRouter {
     FrameSink route(ByteBuf bytes, int index, int frameBytes);
 
     /**
-     * Checks the first bytes of a connection, before their size field is validated. An implementation that recognizes
-     * another protocol throws a {@link MalformedFrameException} that names it.
+     * Checks the first bytes of a connection, before the first size field is validated. An implementation that
+     * recognizes another protocol throws a {@link MalformedFrameException} that names the protocol.
      *
      * @param bytes as in {@link #route}
      */

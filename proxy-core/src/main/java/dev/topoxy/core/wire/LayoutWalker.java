@@ -3,9 +3,10 @@ package dev.topoxy.core.wire;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Parses one frame according to a {@link MessageLayout}, chunk by chunk. It can stop and resume at any byte, keeps no
- * buffers and allocates nothing while parsing. It skips strings, records and payloads without reading them, so the cost
- * depends on the number of fields and not on their size.
+ * Parses one frame according to a {@link MessageLayout}, chunk by chunk. The layout lists the types of the frame's
+ * fields. The walker can stop and resume at any byte, keeps no buffers, and allocates nothing while parsing. It skips
+ * strings, records and payloads without reading them, so the cost depends on the number of fields and not on their
+ * size.
  */
 public final class LayoutWalker {
 
@@ -13,7 +14,7 @@ public final class LayoutWalker {
     public enum Stop {
         /** The chunk has no more bytes. */
         NEEDS_MORE_DATA,
-        /** The walker has reached a mark of the layout, or read an int16. */
+        /** The walker has reached a point at which the layout tells it to stop, or has read an int16 for the caller. */
         MARKED,
         /** The walker has reached the end of the layout. */
         DONE
@@ -54,7 +55,10 @@ public final class LayoutWalker {
         restart(layout, NO_NUMBERS);
     }
 
-    /** Starts over with another layout, and stores the numbers that it selects in the given array. */
+    /**
+     * Starts over with another layout, and stores the values of the layout's selected numeric fields in the given
+     * array.
+     */
     void restart(MessageLayout layout, long[] values) {
         instructions = layout.instructions();
         if (elementsLeft.length < layout.depth()) {
@@ -193,7 +197,7 @@ public final class LayoutWalker {
         }
     }
 
-    /** Continues after the string or bytes that the walker is within, as if they had passed. */
+    /** Continues with the next field, without waiting for the content of the current string or bytes. */
     void omitContent() {
         skip = 0;
     }
@@ -203,7 +207,7 @@ public final class LayoutWalker {
         return position;
     }
 
-    /** Returns the index of the instruction whose flag has stopped the walker. */
+    /** Returns the index of the instruction whose {@code STOPS} flag has stopped the walker. */
     int stoppedAt() {
         return stoppedAt;
     }

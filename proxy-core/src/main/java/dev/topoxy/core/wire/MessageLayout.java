@@ -4,15 +4,19 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * The layout of a request or response as a list of instructions for {@link LayoutWalker}. A layout is built once per
- * API and version and shared by all frames. Each instruction is an int with the kind in the low four bits, then the flag
- * {@link #STOPS}, and the operand in the others.
+ * Describes how a request or response is encoded, as a list of instructions that a {@link LayoutWalker} follows to
+ * parse a frame. A layout is built once per API and version and shared by all frames. Each instruction is an int. The
+ * lowest four bits hold the kind of instruction, the next bit is the flag {@link #STOPS}, and the remaining bits hold
+ * the operand.
  */
 public final class MessageLayout {
 
     static final int KIND_MASK = 0xf;
 
-    /** Makes the walker return to its caller after the instruction, but before it skips any content. */
+    /**
+     * Makes the walker return to its caller after the instruction. For a string or bytes, the walker returns after it
+     * has read the length, and before it skips the content.
+     */
     static final int STOPS = 0x10;
 
     static final int OPERAND_SHIFT = 5;
@@ -50,7 +54,10 @@ public final class MessageLayout {
     /** Bytes or records in the older format: the length as an int32, then the bytes. */
     static final int CLASSIC_BYTES = 13;
 
-    /** An integer that the walker keeps. The operand has its index among the numbers, and its width in bytes. */
+    /**
+     * An integer that the walker stores in an array for its caller. The operand holds the index in that array, and the
+     * integer's width in bytes.
+     */
     static final int NUMBER = 14;
 
     /** The end of the layout. */
@@ -143,7 +150,10 @@ public final class MessageLayout {
                     TAG_COUNT, tag -> tag.add(TAG_NUMBER, 0).add(TAG_SIZE, 0).add(TAG_PAYLOAD, 0));
         }
 
-        /** Adds a section of tagged fields with a mark before each tag and before each payload. */
+        /**
+         * Adds a section of tagged fields in which the walker returns to its caller before each tag and before each
+         * payload.
+         */
         public Builder markedTags() {
             return repeated(
                     TAG_COUNT,

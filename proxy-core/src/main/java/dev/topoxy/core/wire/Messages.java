@@ -52,7 +52,7 @@ public final class Messages {
 
     /**
      * Decodes a request header and advances the reader index past it. Skips tagged fields without allocating anything,
-     * because none are defined, but a client can send any number of them.
+     * because a client can send any number of them, although Kafka defines none for the request header.
      *
      * @throws MalformedFrameException if the header is invalid
      */
@@ -103,8 +103,8 @@ public final class Messages {
     }
 
     /**
-     * A broker that does not support the requested version responds with version 0, which every client can decode
-     * (KIP-35).
+     * Returns the version in which an ApiVersions response is encoded. A broker that does not support the requested
+     * version responds with version 0, which every client can decode (KIP-35).
      */
     private static short apiVersionsBodyVersion(short errorCode, short version) {
         return errorCode == Errors.UNSUPPORTED_VERSION.code() ? 0 : version;

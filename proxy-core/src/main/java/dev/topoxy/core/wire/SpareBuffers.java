@@ -11,9 +11,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The allocator of the relay's channels. Each event loop keeps a few buffers out of Netty's pool, and lends them again
- * and again for reading, decrypting and encrypting. Most buffers live for microseconds, and a loop that has just woken up
- * finds little of the pool in the processor's caches. Thread-safe.
+ * The buffer allocator for the connections to clients and brokers. Each event loop takes a few buffers from Netty's
+ * pool once. It reuses these spare buffers for reading, decrypting and encrypting, and only uses the pool if no spare
+ * buffer is suitable and free.
+ *
+ * <p>This saves CPU time. Most buffers are only needed for microseconds, and the pool's data structures are rarely in
+ * the processor's caches when an event loop has just woken up. Thread-safe.
  */
 public final class SpareBuffers extends AbstractByteBufAllocator {
 
@@ -24,7 +27,10 @@ public final class SpareBuffers extends AbstractByteBufAllocator {
 
     static final int PER_THREAD = 8;
 
-    /** A spare buffer is free while it has only these references. With two, a stray release cannot reach the pool. */
+    /**
+     * The reference count of a spare buffer that is not in use. The count is two rather than one, so that one release
+     * too many cannot return the buffer to Netty's pool.
+     */
     private static final int OWN_REFERENCES = 2;
 
     private static final PooledByteBufAllocator POOL = PooledByteBufAllocator.DEFAULT;
@@ -37,7 +43,8 @@ public final class SpareBuffers extends AbstractByteBufAllocator {
             if (!FastThreadLocalThread.currentThreadWillCleanupFastThreadLocals()) {
                 return new ByteBuf[0];
             }
-            // All at once. Taken during a burst, they would lie between large buffers and fragment the pool for good.
+            // Allocate all spare buffers at once. If they were allocated on demand during a burst of traffic, they
+            // would lie between large buffers and fragment the pool permanently.
             ByteBuf[] spares = new ByteBuf[PER_THREAD];
             Arrays.setAll(spares, any -> POOL.directBuffer(BYTES).retain());
             OF_ALL_THREADS.add(spares);
@@ -57,7 +64,10 @@ public final class SpareBuffers extends AbstractByteBufAllocator {
         super(true);
     }
 
-    /** Returns an empty spare buffer, which is released like any other, or null if all of this thread's are in use. */
+    /**
+     * Returns an empty spare buffer, or null if all spare buffers of this thread are in use. Release the buffer like
+     * any other buffer.
+     */
     static @Nullable ByteBuf borrow() {
         for (ByteBuf spare : SPARES.get()) {
             int references = spare.refCnt();
@@ -69,12 +79,15 @@ public final class SpareBuffers extends AbstractByteBufAllocator {
         return null;
     }
 
-    /** Returns the direct memory that the pool cannot hand out, which includes all spare buffers. */
+    /**
+     * Returns the direct memory that has been taken from Netty's pool. This includes all spare buffers, whether or not
+     * they are in use.
+     */
     public static long heldDirectMemory() {
         return POOL.pinnedDirectMemory();
     }
 
-    /** Returns the direct memory of all buffers that are in use. A spare buffer only counts while it is lent. */
+    /** Returns the direct memory of all buffers that are in use. A spare buffer only counts while it is borrowed. */
     public static long usedDirectMemory() {
         long used = heldDirectMemory();
         for (ByteBuf[] spares : OF_ALL_THREADS) {
@@ -96,7 +109,10 @@ public final class SpareBuffers extends AbstractByteBufAllocator {
         return POOL.heapBuffer(initialCapacity, maxCapacity);
     }
 
-    /** Never lends a spare, because the proxy's own buffers may grow, and a spare would then stay large. */
+    /**
+     * Returns a buffer from Netty's pool, never a spare buffer. The proxy calls this method for buffers that may grow,
+     * and a spare buffer that had grown would stay large.
+     */
     @Override
     public ByteBuf buffer() {
         return POOL.buffer();

@@ -4,7 +4,8 @@ import io.netty.buffer.ByteBuf;
 
 /**
  * Reads and writes Kafka's unsigned varints: seven bits per byte, low bits first. Rejects encodings that are longer
- * than necessary. Otherwise a tag would have a second encoding, and its addresses would reach the client unnoticed.
+ * than necessary. Otherwise, the tag of the field that holds broker addresses could have a second encoding. The proxy
+ * would not recognize that tag, and the addresses would reach the client unchanged.
  */
 public final class Varints {
 

@@ -1,6 +1,6 @@
 /**
- * The Kafka protocol: frames, which are streamed unless they are small, and the messages and fields in them. Depends on no
- * other package of the proxy.
+ * Reads and writes the frames, messages and fields of the Kafka protocol. Large frames are streamed chunk by chunk
+ * instead of being buffered. Depends on no other package of the proxy.
  */
 @NullMarked
 package dev.topoxy.core.wire;

@@ -3,8 +3,9 @@ package dev.topoxy.plugin.internal;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The state machine that decides when a group is asked to push the description of one topology, with its timeout and
- * backoff. A new topology gets a new state.
+ * Decides when a member of a group is asked to send (push) the description of the group's topology. This state machine
+ * also handles the timeout and the backoff. Each instance belongs to one topology, so a new topology gets a new
+ * instance. A lookup checks whether the description is already stored.
  *
  * <pre>
  *          not found           a member is asked             accepted
@@ -15,8 +16,9 @@ import org.apache.kafka.common.Uuid;
  *    +------------------------------- found -------------------------------------+
  * </pre>
  *
- * <p>Any lookup, request or push can be lost, so each starts the backoff, and is repeated when that has passed. STORED and
- * REJECTED wait for nothing. Their owner leaves them with {@link #enter}, for example if the store loses the description.
+ * <p>A lookup, a request for a push, or the push itself can get lost. Each of these steps therefore starts a waiting
+ * time, after which the lookup or the request is repeated. The phases STORED and REJECTED have no timeout. The caller
+ * can leave these two phases with {@link #enter}, for example because the stored description was lost.
  *
  * <p>With the default settings, a member is asked at 0 s, and again at 30 s and 90 s if no push arrives. Times are in
  * milliseconds on a monotonic clock. Not thread-safe.
@@ -62,14 +64,17 @@ public final class PushState {
         return phase == Phase.UNKNOWN && tryAttempt(settings, now);
     }
 
-    /** Records the result of a lookup, unless a push has overtaken it. */
+    /**
+     * Records the result of a lookup, but ignores the result if the phase has changed in the meantime, for example
+     * because a push has arrived.
+     */
     public void lookedUp(boolean found) {
         if (phase == Phase.UNKNOWN) {
             enter(found ? Phase.STORED : Phase.WANTED);
         }
     }
 
-    /** Returns whether the caller must ask a member now. */
+    /** Returns whether the caller must ask a member to push the description now. */
     public boolean tryRequest(StoreSettings settings, long now) {
         boolean isDue = (phase == Phase.WANTED || phase == Phase.REQUESTED) && tryAttempt(settings, now);
         if (isDue) {
@@ -78,12 +83,12 @@ public final class PushState {
         return isDue;
     }
 
-    /** Returns whether a request or a push is on its way, and has not timed out. */
+    /** Returns whether a member was asked for a push or is pushing, and the waiting time has not passed yet. */
     public boolean isAwaitingPush(long now) {
         return phase == Phase.REQUESTED && now < waitUntil;
     }
 
-    /** Records that a push has arrived. No member is asked until it ends or times out. */
+    /** Records that a push has arrived. No member is asked until this push ends or times out. */
     public void pushStarted(StoreSettings settings, long now) {
         if (phase != Phase.REJECTED) {
             phase = Phase.REQUESTED;
@@ -99,7 +104,10 @@ public final class PushState {
         }
     }
 
-    /** Starts the backoff from the beginning, but gives a push that is on its way the time to arrive. */
+    /**
+     * Resets the backoff to its initial length. The current waiting time is shortened to at most the push timeout, so
+     * that a push that is on its way can still arrive.
+     */
     public void restartBackoff(StoreSettings settings, long now) {
         attempts = 0;
         waitUntil = Math.min(waitUntil, now + settings.pushTimeoutMs());

@@ -11,8 +11,9 @@ import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * The settings for push timeout, backoff, expiry and maximum size of topology descriptions. They apply to the built-in
- * description stores and to plugins that extend {@code TopologyDescriptionStore}. Times are in milliseconds.
+ * The settings for push timeout, backoff, expiry and maximum size of topology descriptions. A push is the request in
+ * which a group member sends its description. The settings apply to the proxy's built-in storage for descriptions, and
+ * to plugins that extend {@code TopologyDescriptionStore}. Times are in milliseconds.
  */
 public record StoreSettings(
         long pushTimeoutMs, long backoffMs, long backoffMaxMs, double backoffJitter, long expiryMs, int maxBytes) {
@@ -68,7 +69,7 @@ public record StoreSettings(
                     Importance.MEDIUM,
                     "Maximum size of a stored description, in bytes. 0 means no limit.");
 
-    /** The default settings. Their backoff is that of a Kafka 4.4 broker. */
+    /** The default settings. The default backoff is the same as in a Kafka 4.4 broker. */
     public static final StoreSettings DEFAULTS = of(Map.of());
 
     public static ConfigDef definition() {
@@ -91,7 +92,7 @@ public record StoreSettings(
         return settings;
     }
 
-    /** Returns the time to wait after an attempt. It doubles with each attempt, of which the first has the number 0. */
+    /** Returns the time to wait after an attempt. The time doubles with each attempt. Attempts are numbered from 0. */
     public long delayMs(int attempt) {
         double doubled = Math.min((double) backoffMaxMs, backoffMs * Math.pow(2, attempt));
         double spread = 1 + backoffJitter * ThreadLocalRandom.current().nextDouble(-1, 1);
@@ -103,7 +104,10 @@ public record StoreSettings(
         return Math.max(1, Math.min(3_600_000, expiryMs / 4));
     }
 
-    /** Returns the error message for a description above {@link #maxBytes}. Only measures it if there is a limit. */
+    /**
+     * Returns an error message if a description is larger than {@link #maxBytes}. The description is only measured if
+     * there is a limit.
+     */
     public Optional<String> sizeProblem(LongSupplier bytes) {
         long size = maxBytes == 0 ? 0 : bytes.getAsLong();
         return size <= maxBytes
