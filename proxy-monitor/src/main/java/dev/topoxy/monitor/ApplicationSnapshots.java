@@ -29,9 +29,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Lists the applications of a cluster, and collects all that is known about one of them in an immutable
- * {@link Application}. The data comes from the proxies, or from the brokers for a discovered application, which uses no
- * proxy. Only the diagnosis uses this class, while another thread may replace its sources.
+ * Lists the applications of a cluster, and builds an immutable snapshot ({@link Application}) of everything that is
+ * known about one of them. The data normally comes from the traffic at the proxies. For an application that uses no
+ * proxy (a discovered application), the data comes from queries to the brokers.
+ *
+ * <p>Only the periodic diagnosis takes snapshots. Another thread may replace the data sources at any time.
  */
 final class ApplicationSnapshots {
 
@@ -79,7 +81,7 @@ final class ApplicationSnapshots {
         return sources;
     }
 
-    /** Replaces the sources. The past of the applications is kept. */
+    /** Replaces the data sources, and keeps the recorded history of the applications. */
     void use(ApplicationSources next) {
         sources = next;
     }
@@ -103,7 +105,10 @@ final class ApplicationSnapshots {
                 traffic.rejectedClients());
     }
 
-    /** Returns the applications of which more is known than a stored description, in a new set. */
+    /**
+     * Returns, in a new set, the names of the applications that have been observed or discovered. An application that
+     * only has a stored topology description is not included.
+     */
     Set<String> observedNames() {
         Set<String> names = new HashSet<>(sources.metrics().groupIds());
         names.addAll(fleet.groupIds());
@@ -124,14 +129,17 @@ final class ApplicationSnapshots {
                 MissingMetrics.reason(application, sources.metrics(), startedAt, share, telemetryShare));
     }
 
-    /** This proxy only exports the lag of a discovered application if no other proxy has its offsets. */
+    /**
+     * Returns whether this proxy exports the lag of a discovered application. It only does so if the export is turned
+     * on, and no other proxy has the application's offsets.
+     */
     private boolean exportsAsDiscovered(Application application) {
         return sources.exportsDiscovered()
                 && application.discovered().isPresent()
                 && offsets.isUnknownToOthers(application.name());
     }
 
-    /** Returns whether more is known about an application than its name, and it has not been deleted. */
+    /** Returns whether more than the name is known about an application, and the application has not been deleted. */
     boolean exists(Application application) {
         return !isDeleted(application.name())
                 && (application.reported().isPresent()
@@ -141,7 +149,7 @@ final class ApplicationSnapshots {
                         || sources.catalog().group(application.name()).isPresent());
     }
 
-    /** Returns whether the brokers no longer have a group, so that its former members do not matter. */
+    /** Returns whether the brokers no longer have a group. The former members of a deleted group are ignored. */
     boolean isDeleted(String name) {
         return offsets.isDeleted(name)
                 && fleet.membership(name).members().isEmpty()
@@ -149,12 +157,12 @@ final class ApplicationSnapshots {
                 && sources.discovered().find(name).isEmpty();
     }
 
-    /** Returns why facts about an application may have been dropped, and what to do. */
+    /** Returns why data about an application may have been dropped for lack of memory, and how to fix that. */
     Optional<String> shortage(String name) {
         return share.shortage().or(() -> offsets.shortage(name));
     }
 
-    /** Returns why members of a group may have been dropped, and what to do. */
+    /** Returns why members of a group may have been forgotten for lack of memory, and how to fix that. */
     Optional<String> whyMembersUnknown(String name) {
         if (share.isFull()) {
             return share.shortage();
@@ -166,7 +174,7 @@ final class ApplicationSnapshots {
                         .filter(any -> !fleet.membership(name).kind().equals(Optional.of(GroupKind.STREAMS))));
     }
 
-    /** Adds the present to the past of an application, and returns a snapshot. */
+    /** Takes a snapshot of an application, and adds the current values to the application's history. */
     Snapshot advance(String name) {
         Membership membership = fleet.membership(name);
         OffsetSources seen = offsets.sources(name);
@@ -177,7 +185,10 @@ final class ApplicationSnapshots {
         return new Snapshot(application, visibility(application, offsets.here(application, seen)));
     }
 
-    /** Takes a snapshot. The states of partitions and then the activities come last, because they depend on the other facts. */
+    /**
+     * Takes a snapshot. The states of the partitions and then the activities of the threads are computed last, because
+     * they depend on the other data.
+     */
     private Application take(String name, Membership membership, OffsetSources seen) {
         ApplicationSources from = sources;
         Optional<MetricsHistory> reported = from.metrics().history(name);

@@ -7,12 +7,12 @@ import dev.topoxy.monitor.model.expectation.DeclaredLimitsByPattern;
 import dev.topoxy.monitor.observe.telemetry.LiveMetrics;
 
 /**
- * The sources of data about a cluster's applications that the monitor replaces when its settings change. They cover all
- * applications, whatever a user is allowed to see.
+ * The sources of data about a cluster's applications. The monitor replaces these sources when its settings change. They
+ * cover all applications, including those that a user is not allowed to see.
  *
- * @param catalog groups and stored descriptions
- * @param metrics what clients report
- * @param discovered the applications that use no proxy
+ * @param catalog the groups and their stored topology descriptions
+ * @param metrics the metrics that clients report
+ * @param discovered the applications that use no proxy, and were found by querying the brokers
  * @param exportsDiscovered whether this process exports the lag of the discovered applications
  */
 record ApplicationSources(

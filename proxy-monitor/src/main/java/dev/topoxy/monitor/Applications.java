@@ -19,22 +19,25 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The applications of a cluster as one user of the page, the API or the metrics may see them. This view offers the
- * result of each application's last diagnosis (its {@link Verdict}), and the present topologies and deployments.
+ * A read-only view of a cluster's applications, for one user of the web page, the API or the metrics. The view returns
+ * the result of each application's last diagnosis (a {@link Verdict}), and the current topologies and deployments.
  *
- * <p>An application that the user may not see seems not to exist, and a view can only be restricted further.
- * Thread-safe; methods do not block unless they say so.
+ * <p>A view can be restricted to the applications that its user may see. It then behaves as if the other applications
+ * did not exist, and the restriction cannot be lifted. Thread-safe; methods do not block unless they say so.
  */
 public final class Applications {
 
-    /** Why nothing is known about the state of applications that are not {@linkplain #isMonitored monitored}. */
+    /**
+     * The message that explains why the state of applications is unknown while they are not
+     * {@linkplain #isMonitored monitored}.
+     */
     public static final String MONITORING_OFF =
             "Monitoring is off. For lag and problems, set monitor.applications to true.";
 
     private static final String NOT_SEEN =
             "No member is known to run. One that has just started appears within seconds.";
 
-    /** A verdict with what it is sorted by, which is too costly to work out in each comparison. */
+    /** A diagnosis result with its sort keys, which are too costly to compute in each comparison. */
     private record Ranked(Status status, Urgency urgency, Verdict verdict) {
         static final Comparator<Ranked> MOST_URGENT_FIRST = Comparator.comparing(Ranked::status)
                 .thenComparing(Ranked::urgency)
@@ -46,12 +49,15 @@ public final class Applications {
         CRITICAL,
         WARNING,
         RESTORING,
-        /** Nothing shows a problem, nor that records are processed or none wait. Or the diagnosis does not work. */
+        /**
+         * No problem was found, but there is no evidence that the application keeps up with its input. An application
+         * also has this status while its diagnosis fails or is overdue.
+         */
         UNKNOWN,
         HEALTHY
     }
 
-    /** Also knows which applications this view shows. */
+    /** The catalog also decides which applications this view shows. */
     private final GroupCatalog groups;
 
     private final LiveMetrics metrics;
@@ -74,12 +80,12 @@ public final class Applications {
         return new Applications(groups, LiveMetrics.NONE, Optional.empty(), clock);
     }
 
-    /** Returns a view of those of these applications whose name matches. */
+    /** Returns a narrower view that only shows the applications whose names match. */
     public Applications restrictedTo(Predicate<String> names) {
         return new Applications(groups.restrictedTo(names), metrics, diagnosis, clock);
     }
 
-    /** Returns false if only topologies and deployments are known. */
+    /** Returns false if monitoring is off, so that only topologies and deployments are known. */
     public boolean isMonitored() {
         return diagnosis.isPresent();
     }
@@ -93,7 +99,7 @@ public final class Applications {
         return sizes;
     }
 
-    /** Returns the applications whose clients have reported metrics for the export. */
+    /** Returns the applications whose clients have reported metrics that this proxy can export. */
     public List<String> reporting() {
         return metrics.groupIdsForExport().stream().filter(groups::shows).toList();
     }
@@ -128,7 +134,10 @@ public final class Applications {
                 .toList();
     }
 
-    /** Returns an application, if it is known. A deleted one exists as long as its description is stored. */
+    /**
+     * Returns the diagnosis result of an application, if the application is known. A deleted application is still
+     * returned for as long as its topology description is stored.
+     */
     public Optional<Verdict> find(String name) {
         if (verdicts.filter(all -> all.isGone(name)).isPresent()
                 && groups.summary(name).isEmpty()) {
@@ -137,7 +146,7 @@ public final class Applications {
         return lastVerdict(name).or(() -> groups.group(name).map(group -> verdictOn(name)));
     }
 
-    /** Like {@link #find}, but any other name gets the status "unknown". */
+    /** Like {@link #find}, but returns a result with the status "unknown" for a name that has not been diagnosed. */
     public Verdict verdictOn(String name) {
         return lastVerdict(name)
                 .orElseGet(() -> Verdict.unknown(Application.blank(name, clock.instant()), whyNoVerdict()));
@@ -149,7 +158,7 @@ public final class Applications {
                 .orElse(MONITORING_OFF);
     }
 
-    /** Returns the verdicts of the last diagnosis, including those on applications that have just been deleted. */
+    /** Returns the results of the last diagnosis, including those of applications that have just been deleted. */
     public List<Verdict> diagnosed() {
         return verdicts.stream()
                 .flatMap(Verdicts::names)
@@ -157,14 +166,17 @@ public final class Applications {
                 .toList();
     }
 
-    /** Returns what this view may show of the last verdict on an application. */
+    /** Returns the last diagnosis result of an application, without the parts that this view must not show. */
     private Optional<Verdict> lastVerdict(String name) {
         return verdicts.flatMap(all -> all.find(name))
                 .filter(verdict -> groups.shows(verdict.name()))
                 .map(verdict -> groups.isRestricted() ? verdict.restrictedTo(groups::shows) : verdict);
     }
 
-    /** Returns the number of exported problems of each kind that occurs, without groups never seen at a proxy. */
+    /**
+     * Returns the number of problems of each kind, for the exported metrics. Groups that have never been seen at a
+     * proxy are not counted.
+     */
     public Map<Kind, Integer> problemCounts() {
         return diagnosed().stream()
                 .filter(verdict -> !verdict.visibility().isOnlyListed())
@@ -172,7 +184,10 @@ public final class Applications {
                 .collect(Collectors.toMap(kind -> kind, kind -> 1, Integer::sum));
     }
 
-    /** Returns the timeline of an application, which may outlive all else that is known about it. May block. */
+    /**
+     * Returns the recent events of an application. They may still exist when nothing else is known about the
+     * application. May block.
+     */
     public Optional<ApplicationTimeline> timeline(String name) {
         if (!groups.shows(name)) {
             return Optional.empty();
@@ -184,7 +199,10 @@ public final class Applications {
                         !found.timeline().events().isEmpty() || find(name).isPresent());
     }
 
-    /** Asks for the applications of other proxies, which a sidecar only reads while someone looks. */
+    /**
+     * Requests the data of all applications at other proxies. A sidecar only reads that data while a user is looking at
+     * it.
+     */
     public void demandAll() {
         diagnosis.ifPresent(running -> running.fleet().demandAll());
     }
@@ -203,19 +221,25 @@ public final class Applications {
         return overview().whyIncomplete();
     }
 
-    /** Returns why the instances of an application at other proxies may be missing. */
+    /** Returns why instances of an application may be missing if they use other proxies. */
     public Optional<String> whyIncomplete(String name) {
         return lastVerdict(name)
                 .map(verdict -> verdict.visibility().whyIncomplete())
                 .orElseGet(this::whyIncomplete);
     }
 
-    /** Returns why discovered applications may be missing, each with its fix. Empty while discovery is off. */
+    /**
+     * Returns why applications that use no proxy may be missing, each reason with its fix. The list is empty while the
+     * discovery of such applications is off.
+     */
     public List<String> discoveryGaps() {
         return overview().discoveryGaps();
     }
 
-    /** Returns the latest clients that brokers have kept out, unless this view is restricted to some applications. */
+    /**
+     * Returns the latest clients that the brokers have rejected. The list is empty if this view is restricted to some
+     * applications.
+     */
     public List<RejectedClient> rejectedClients() {
         return groups.isRestricted() ? List.of() : overview().rejectedClients();
     }

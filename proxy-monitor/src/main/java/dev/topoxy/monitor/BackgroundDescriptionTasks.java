@@ -9,22 +9,26 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Runs the diagnosis's calls to the description store in the background, because they may take seconds. It stores the
- * topology versions that were observed in the traffic. It also reads the topic names of new versions, which show the
- * applications downstream of a problem.
+ * Calls the store of topology descriptions in the background, because a call may take seconds and would delay the
+ * diagnosis. There are two tasks. The first stores the topology versions that were observed in the traffic. The second
+ * reads the topic names of each new version, so that the diagnosis can tell which downstream applications a problem
+ * affects.
  */
 final class BackgroundDescriptionTasks {
 
     private final TaskQueue queue;
 
-    /** The version of each application that was last read for the lineage. */
+    /** For each application, the topology version whose topic names were read last. */
     private final Map<String, CurrentVersion> read = new HashMap<>();
 
     BackgroundDescriptionTasks(TaskQueue queue) {
         this.queue = queue;
     }
 
-    /** Starts to store observed versions and to read new ones, unless the work of the last call is still running. */
+    /**
+     * Starts to store the observed versions and to read the new versions, unless the tasks of the previous call are
+     * still running.
+     */
     void start(ApplicationSources sources, Set<String> applications) {
         if (!queue.isIdle()) {
             return;
@@ -34,7 +38,8 @@ final class BackgroundDescriptionTasks {
         }
         GroupCatalog catalog = sources.catalog();
         read.keySet().retainAll(applications);
-        // A single application delays no other, so most sidecars read nothing.
+        // The topic names only serve to find downstream applications. With a single application, as in most sidecars,
+        // nothing needs to be read.
         if (applications.size() > 1 && catalog.isLoaded() && catalog.allowsBackgroundReads()) {
             applications.forEach(name -> catalog.current(name).ifPresent(version -> {
                 if (!version.equals(read.put(name, version))) {
@@ -48,7 +53,8 @@ final class BackgroundDescriptionTasks {
         try {
             var unused = catalog.names(name);
         } catch (DescriptionUnavailableException e) {
-            // Without some of its topics, the application may be missing among those that a problem affects.
+            // Some topics of this application stay unknown, so it may be missing from the list of applications that a
+            // problem affects.
         }
     }
 }

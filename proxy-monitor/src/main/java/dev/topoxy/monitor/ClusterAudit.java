@@ -39,9 +39,9 @@ public record ClusterAudit(List<Audited> applications, List<String> gaps) {
      * Audits a cluster. Blocks.
      *
      * @param wanted the ids of the applications to audit; empty for all
-     * @param progress gets each step, as a line for the user
+     * @param progress receives a line for the user at each step
      * @throws IOException if the brokers do not answer
-     * @throws org.apache.kafka.common.KafkaException if they reject the login
+     * @throws org.apache.kafka.common.KafkaException if the brokers reject the login
      */
     public static ClusterAudit run(
             Brokers brokers, BrokerQueries queries, Set<String> wanted, ModelClock clock, Consumer<String> progress)

@@ -23,7 +23,10 @@ import java.util.function.Consumer;
  */
 public final class ClusterModel implements ForwardingFeature, AutoCloseable {
 
-    /** A monitor may be turned off because it hangs, so a reload only waits this long for its last checkpoint. */
+    /**
+     * The time that a reload waits for the monitor to save its state and stop. The wait is limited because the operator
+     * may be turning off a monitor that hangs.
+     */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final Coordinator coordinator;
@@ -35,7 +38,7 @@ public final class ClusterModel implements ForwardingFeature, AutoCloseable {
     private volatile Optional<Applications> applications = Optional.empty();
     private volatile Feature features = Feature.NONE;
 
-    /** Creates a model that learns nothing until it is configured. */
+    /** Creates a model that observes nothing until it is configured. */
     public ClusterModel(Coordinator coordinator, MonitorSetup setup, BrokerQueries queries, TaskRunner runner) {
         this.coordinator = coordinator;
         this.setup = setup;
@@ -44,7 +47,10 @@ public final class ClusterModel implements ForwardingFeature, AutoCloseable {
         coordinator.groups().onRemoval(groupId -> withMonitor(running -> running.forget(groupId)));
     }
 
-    /** Applies settings. An empty part is turned off. Connections that are open keep their filters and observers. */
+    /**
+     * Applies the settings. An empty argument turns the respective part off. Open connections keep their filters and
+     * observers.
+     */
     public void configure(Optional<CoordinatorSettings> descriptions, Optional<MonitorSettings> monitoring) {
         boolean isPlainRelay = !setup.hasReaders()
                 && descriptions.isEmpty()
@@ -53,7 +59,8 @@ public final class ClusterModel implements ForwardingFeature, AutoCloseable {
                                 each.telemetry().isPresent() || each.discovery().isPresent())
                         .isEmpty();
         coordinator.configure(descriptions);
-        // A plain relay starts no monitor. One that exists keeps the past of its applications.
+        // A proxy that only relays traffic starts no monitor. A monitor that already exists is not dropped for that
+        // reason, because it holds the history of the applications.
         if (!isPlainRelay || monitor.isPresent()) {
             monitoring.ifPresentOrElse(this::runMonitor, this::stopMonitor);
         }
@@ -93,7 +100,10 @@ public final class ClusterModel implements ForwardingFeature, AutoCloseable {
         return inputs;
     }
 
-    /** Calls the monitor during a request of a client, which an exception must not fail. */
+    /**
+     * Calls the monitor while a client's request is being handled. An exception in the monitor must not fail that
+     * request.
+     */
     private void withMonitor(Consumer<Monitor> call) {
         ObserverGuard.run("groups", () -> monitor.ifPresent(call));
     }
@@ -103,7 +113,7 @@ public final class ClusterModel implements ForwardingFeature, AutoCloseable {
         return features;
     }
 
-    /** Returns the applications that readers may see, or empty for a plain relay. */
+    /** Returns the applications that users may see, or empty if this proxy only relays traffic. */
     public Optional<Applications> applications() {
         return applications;
     }

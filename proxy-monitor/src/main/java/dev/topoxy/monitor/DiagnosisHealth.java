@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Tracks whether the periodic diagnosis of a cluster's applications itself works: how long it takes, how often it
- * throws, and when it last completed. One thread diagnoses. The getters take no lock, so they also return while that
+ * Tracks the health of the monitor's periodic diagnosis: how long a run takes, how often it throws an exception, and
+ * when it last completed. One thread runs the diagnosis. The getters take no lock, so they return even while that
  * thread hangs.
  */
 public final class DiagnosisHealth {
@@ -33,7 +33,7 @@ public final class DiagnosisHealth {
         completedNanos = nanoTime.getAsLong();
     }
 
-    /** Runs one tick of the monitor, and records its duration and its failure. */
+    /** Runs one diagnosis of the cluster, and records its duration and any exception. */
     void measure(Runnable tick) {
         long start = nanoTime.getAsLong();
         try {
@@ -44,7 +44,7 @@ public final class DiagnosisHealth {
         duration = Duration.ofNanos(nanoTime.getAsLong() - start);
     }
 
-    /** Applies rules to one application. If they throw, logs and counts that, and returns empty. */
+    /** Applies rules to one application. If a rule throws, logs and counts the exception, and returns empty. */
     <T> Optional<T> attempt(String application, Supplier<T> rules) {
         try {
             return Optional.of(rules.get());
@@ -64,12 +64,12 @@ public final class DiagnosisHealth {
                 failure);
     }
 
-    /** Records that all applications have a new verdict. */
+    /** Records that the diagnosis of all applications has completed. */
     void completed() {
         completedNanos = nanoTime.getAsLong();
     }
 
-    /** Returns why the last verdicts no longer count, as sentences for the user. */
+    /** Returns a message for the user if the last complete diagnosis is too old to be trusted. */
     Optional<String> whyOverdue() {
         if (DiagnosisTimeouts.VERDICT.isOverAfter(age())) {
             return Optional.of("Topoxy has not completed a diagnosis for " + HumanReadable.duration(age())
@@ -78,12 +78,12 @@ public final class DiagnosisHealth {
         return Optional.empty();
     }
 
-    /** Returns how long the last tick took. */
+    /** Returns how long the last diagnosis of the cluster took. */
     public Duration duration() {
         return duration;
     }
 
-    /** Returns the time since the last complete diagnosis, or since the start if there was none. */
+    /** Returns the time since the last complete diagnosis, or since the start if no diagnosis has completed. */
     public Duration age() {
         return Duration.ofNanos(nanoTime.getAsLong() - completedNanos);
     }

@@ -47,7 +47,7 @@ final class Diagnostician {
     private final Verdicts verdicts;
     private final InstantSource clock;
 
-    /** Empty if nobody can look at the risks, so that the brokers are not asked. */
+    /** Empty if the proxy shows the risks to nobody. The brokers are then spared the queries for risks. */
     private final Optional<RiskChecks> risks;
 
     private final BackgroundDescriptionTasks descriptions;
@@ -79,7 +79,10 @@ final class Diagnostician {
         offsets.sendToOlderProxies(name -> verdicts.find(name).map(Verdict::offsetsHere));
     }
 
-    /** Returns a view of all applications. It must be replaced together with the sources of the snapshots. */
+    /**
+     * Returns a view of all applications. The caller must get a new view whenever it replaces the data sources of the
+     * snapshots.
+     */
     Applications newView() {
         verdicts.replace(snapshots.overview());
         return new Applications(
@@ -110,7 +113,7 @@ final class Diagnostician {
         return timelines;
     }
 
-    /** Replaces the verdicts on all applications. Called once per {@link Application#INTERVAL}. */
+    /** Diagnoses all applications, and replaces their results. Called once per {@link Application#INTERVAL}. */
     void diagnoseAll() {
         fleet.groups().sweep();
         Set<String> known = names();
@@ -121,7 +124,8 @@ final class Diagnostician {
 
     private void replaceVerdicts() {
         ApplicationSources sources = snapshots.sources();
-        // Taken first and published last, so that a list is never called complete before it is.
+        // The overview says whether the list of applications is complete. It is taken first and published last, so that
+        // it never calls the list complete too early.
         Verdicts.Overview overview = snapshots.overview();
         offsets.recall(checkpoints, snapshots::observedNames);
         Set<String> names = names();
@@ -154,7 +158,7 @@ final class Diagnostician {
         return names;
     }
 
-    /** Updates the problems and the timeline of an application, and returns the verdict. */
+    /** Updates the problems and the timeline of an application, and returns the result of its diagnosis. */
     private Verdict diagnose(String name, Lineage lineage) {
         ApplicationSnapshots.Snapshot snapshot = snapshots.advance(name);
         Application application = snapshot.application();
@@ -182,7 +186,7 @@ final class Diagnostician {
         return new Verdict(
                 application,
                 Optional.of(application.time()),
-                // A full share may have lost the evidence of a problem.
+                // If the monitor has run out of memory, it may have dropped the evidence of a problem.
                 snapshots.shortage(name).or(() -> whyMembersUnknown).or(() -> whyNotKnownToWork(application)),
                 true,
                 whyMembersUnknown.isEmpty() && Diagnosis.isStopped(application),
@@ -191,8 +195,9 @@ final class Diagnostician {
     }
 
     /**
-     * Keeps the proxies' last summaries in the checkpoint while an application is down with a problem. It no longer
-     * sends the requests that failed, so after a restart of this proxy only those summaries show the cause.
+     * While an application is down with a problem, includes the proxies' last observations of it in the monitor's saved
+     * state. The application no longer sends the requests that failed, so after a restart of this proxy only those
+     * observations show the cause.
      */
     private void keepEvidence(String name, List<Problem> whileDown) {
         checkpoints.includeSummaries(name, !whileDown.isEmpty());
@@ -202,7 +207,8 @@ final class Diagnostician {
     }
 
     /**
-     * Saves a newly learned baseline soon. Learning it may have cost an alarm, which a crash would otherwise repeat.
+     * Saves the monitor's state soon after it has learned a normal duration for an application, such as a long commit
+     * interval. Learning the duration may have caused an alarm, which would recur after a crash of the proxy.
      */
     private void keepLearned(Application application) {
         int known = verdicts.find(application.name())
@@ -213,7 +219,10 @@ final class Diagnostician {
         }
     }
 
-    /** Returns the last verdict on an application, if there is one, with the reason why it does not count. */
+    /**
+     * Returns the last result of an application, marked as outdated for the given reason. If there is no earlier
+     * result, returns one with the status "unknown".
+     */
     private Verdict withoutDiagnosis(String name, String reason) {
         return verdicts.find(name).map(last -> last.outdated(reason)).orElseGet(() -> {
             Application blank = Application.blank(name, clock.instant());
@@ -221,7 +230,7 @@ final class Diagnostician {
         });
     }
 
-    /** Returns why an application is not known to work. */
+    /** Returns why there is no evidence that an application works, or empty if there is such evidence. */
     private Optional<String> whyNotKnownToWork(Application application) {
         if (fleet.awaitsFirstSummaries()) {
             return fleet.whyMembersAreMissing(application.name())
@@ -257,7 +266,7 @@ final class Diagnostician {
                 .orElse(RiskReport.NONE);
     }
 
-    /** Stores the checkpoints, and the latest events of all timelines. Blocks for a few seconds. */
+    /** Saves the monitor's state and the latest events of all timelines. Blocks for a few seconds. */
     void close() {
         risks.ifPresent(RiskChecks::close);
         checkpoints.close(names());

@@ -11,11 +11,11 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Handles requests that the monitor could not observe, because its backlog was full or their API version is unknown. It
- * finds the groups that they may belong to and records a gap for those, so that missing traffic is not taken for a
- * silent client.
+ * Handles requests that the monitor could not observe, because its queue of unprocessed traffic (the backlog) was full
+ * or their API version is unknown. It records a gap in the observations for each group that the requests may belong to.
+ * The diagnosis then does not mistake the missed traffic for a client that has fallen silent.
  *
- * @param present the real time, and not that of the entry of the backlog
+ * @param present the real clock. The monitor's own clock shows the time of the backlog entry that is being processed.
  */
 record MissedTraffic(ClientAttribution attribution, ObservationGaps gaps, InstantSource present)
         implements Recorder.GapListener {
@@ -37,7 +37,10 @@ record MissedTraffic(ClientAttribution attribution, ObservationGaps gaps, Instan
         }
     }
 
-    /** Returns whether the request may make its sender a member of a group. Only the request itself says of which. */
+    /**
+     * Returns whether the request may make its sender a member of a group. The group id is inside the request, which
+     * cannot be read, so any group may be affected.
+     */
     private static boolean mayBeOfMember(ClientConnection connection, ApiKeys api, short version) {
         return (api == ApiKeys.JOIN_GROUP || HeartbeatSampler.APIS.contains(api))
                 && connection

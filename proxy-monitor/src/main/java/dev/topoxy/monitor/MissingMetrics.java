@@ -12,21 +12,21 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Explains to the user why the clients of an application report no metrics (KIP-714). The clients' own settings are
- * only named after all other causes have been ruled out.
+ * Explains to the user why the clients of an application report no metrics (KIP-714). The explanation only blames the
+ * settings of the clients after all other causes have been ruled out.
  */
 final class MissingMetrics {
 
     /** Time until the first metrics of a new client arrive. */
     private static final Duration FIRST_METRICS = Duration.ofSeconds(30);
 
-    /** Part of a heap share above which it may have no room for another application. */
+    /** When this fraction of the memory for client metrics is used, there may be no room for another application. */
     private static final double NEARLY_FULL = 0.9;
 
     private MissingMetrics() {}
 
     /**
-     * Returns the reason, or empty if they do report metrics.
+     * Returns why the clients report no metrics, or empty if they do report metrics.
      *
      * @param start time when this proxy started
      */
@@ -62,7 +62,8 @@ final class MissingMetrics {
         if (!application.hasLiveMembers()) {
             return "The instances have stopped sending heartbeats and metrics.";
         }
-        // A share only counts as full for a minute after it has rejected something.
+        // A heap share (a bounded part of the heap) only counts as full for a minute after a rejection, so also check
+        // how much of it is used.
         if (telemetryShare.rejections() > 0 && telemetryShare.used() > NEARLY_FULL * telemetryShare.capacity()) {
             return "The heap share for " + telemetryShare.name() + " has no room for them. Raise -Xmx.";
         }

@@ -43,19 +43,23 @@ import java.util.Set;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Assembles the monitor of one cluster, which finds out how its applications are doing. As a {@link Feature}, it learns
- * from the traffic of clients. It takes all time and threads from one {@link TaskRunner}, and only reaches the outside
- * through {@link BrokerQueries}, the {@link Coordinator} and the parts of its {@link MonitorSettings}.
+ * Assembles the monitor of one cluster, which finds out how the cluster's applications are doing. The monitor is a
+ * {@link Feature} of the proxy, and so sees the traffic of the clients. It gets its clock and all its threads from one
+ * {@link TaskRunner}. It only reaches the outside world through {@link BrokerQueries}, the {@link Coordinator} and the
+ * objects in its {@link MonitorSettings}.
  *
- * <p>A changed setting only replaces the parts that depend on it. One thread configures and closes the monitor, while
- * others use it.
+ * <p>When a setting changes, the monitor only replaces the parts that depend on that setting. One thread configures and
+ * closes the monitor, while other threads use it.
  */
 public final class Monitor implements Feature, AutoCloseable {
 
     private static final MonitorSettings ALL_OFF = new MonitorSettings(
             Optional.empty(), Optional.empty(), Optional.empty(), false, DeclaredLimitsByPattern.NONE);
 
-    /** Covers the last writes of checkpoints and timelines. A diagnosis that hangs prevents them. */
+    /**
+     * The time allowed for saving the monitor's state and the timelines when the monitor closes. If the diagnosis
+     * hangs, they are not saved.
+     */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(9);
 
     private final MonitorSetup setup;
@@ -86,7 +90,7 @@ public final class Monitor implements Feature, AutoCloseable {
 
     private volatile Feature features = Feature.NONE;
 
-    /** Creates a monitor that learns nothing until it is configured. */
+    /** Creates a monitor that observes nothing until it is configured. */
     public Monitor(MonitorSetup setup, Coordinator coordinator, BrokerQueries queries, TaskRunner system) {
         this.setup = setup;
         this.coordinator = coordinator;
@@ -145,7 +149,7 @@ public final class Monitor implements Feature, AutoCloseable {
                 : Optional.empty();
         diagnostician =
                 new Diagnostician(setup.cluster(), snapshots, risks, checkpoints, share, setup.verdictsShare(), runner);
-        // A queue of its own, so that a slow diagnosis does not look like a paused process.
+        // This tick has its own queue, so that a slow diagnosis is not mistaken for a pause of the whole process.
         signsOfLife = runner.newQueue("alive-" + setup.cluster());
         signsOfLife.repeat(() -> Application.INTERVAL, groups.pauses()::tick);
         diagnoses = runner.newQueue("diagnosis-" + setup.cluster());
@@ -157,14 +161,18 @@ public final class Monitor implements Feature, AutoCloseable {
                 }));
         brokerChecks = runner.newQueue("brokers-" + setup.cluster());
         brokerChecks.repeat(() -> Application.INTERVAL, () -> {
-            // An application that has died of an outage no longer asks which brokers run.
+            // An application that has died during a broker outage sends no more requests that would show that the
+            // brokers are back. So the monitor asks the brokers itself.
             if (diagnostician.verdicts().hasProblem(Kind.BROKER_UNAVAILABLE)) {
                 waits.lookForReturn(queries);
             }
         });
     }
 
-    /** Applies its own settings and those of the coordinator. Connections that are open keep their filters and observers. */
+    /**
+     * Applies the monitor's settings, and picks up the current settings of the coordinator. Open connections keep their
+     * filters and observers.
+     */
     public void configure(MonitorSettings next) {
         MonitorSettings previous = settings;
         settings = next;
@@ -255,7 +263,7 @@ public final class Monitor implements Feature, AutoCloseable {
                 settings.declaredLimits());
     }
 
-    /** Returns the applications that readers may see, until the next change of settings. */
+    /** Returns a view of the applications that users may see. The view is valid until the settings change. */
     public Applications newView() {
         Applications all = diagnostician.newView();
         return setup.ownApplicationsOnly() ? all.restrictedTo(own::contains) : all;
@@ -303,7 +311,10 @@ public final class Monitor implements Feature, AutoCloseable {
         observations.offer(groupId, () -> groups.forget(groupId));
     }
 
-    /** Stores the checkpoints and timelines, and sends last summaries. Blocks for a few seconds at most. */
+    /**
+     * Saves the monitor's state and the timelines, and sends the last observations to the other proxies. Blocks for a
+     * few seconds at most.
+     */
     @Override
     public void close() {
         brokerChecks.close();

@@ -8,12 +8,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The settings that a reload can change while a {@link Monitor} runs. A part that is empty is turned off.
+ * The settings of a {@link Monitor} that a reload can change while the monitor runs. An empty optional turns the
+ * respective feature off.
  *
- * @param fleet the way to the other proxies
- * @param discovery the way to the brokers, to find applications that use no proxy
- * @param exportsDiscovered whether this process exports the lag of those applications
- * @param declaredLimits what the operator has declared normal
+ * @param fleet connects to the other proxies, with which this proxy exchanges its observations
+ * @param discovery connects to the brokers, to find the applications that use no proxy
+ * @param exportsDiscovered whether this process exports the lag of the applications that use no proxy
+ * @param declaredLimits the delays, stops and kinds of problems that the operator has declared normal
  */
 public record MonitorSettings(
         Optional<TelemetrySettings> telemetry,
@@ -26,7 +27,7 @@ public record MonitorSettings(
         return telemetry.map(TelemetrySettings::interval);
     }
 
-    /** Returns the time between two summaries that a proxy sends to the others. */
+    /** Returns the interval at which this proxy sends its observations to the other proxies. */
     Duration fleetInterval() {
         return telemetryInterval().orElse(TelemetrySettings.DEFAULT_INTERVAL);
     }

@@ -22,16 +22,19 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Keeps the monitor's work off the event loops. The event loops only append what they see to a {@link TrafficBacklog},
- * and this class passes the entries to the observers in batches. It has its own task queue, so that a slow diagnosis
- * loses no traffic.
+ * Keeps the monitor's work off the event loops. The event loops only append the traffic that they see to a queue, the
+ * {@link TrafficBacklog}. This class passes the queued entries in batches to the observers, which update the monitor's
+ * state. It does so in its own task queue, so that no traffic is lost while a diagnosis is slow.
  *
- * <p>It is also the monitor's source of time and threads. While an entry is applied, the clock shows the time of that
- * entry. Every other task of the monitor first applies the backlog, so that it never mistakes a heartbeat that waits in
- * the backlog for a missing one.
+ * <p>This class also provides the monitor's clock and threads. While an entry is being processed, the clock shows the
+ * time at which the entry was recorded. Every other task of the monitor first processes the backlog. So a heartbeat
+ * that still waits in the backlog is never mistaken for a missing heartbeat.
  */
 final class Observations implements TaskRunner.Backend, ModelClock {
-    /** Each batch starts with cold caches, which costs more than many entries do. */
+    /**
+     * The time for which entries are collected into one batch. Each batch starts with cold CPU caches, which costs more
+     * than processing many entries.
+     */
     private static final Duration LINGER = Duration.ofMillis(500);
 
     private static final Set<ApiKeys> APIS = EnumSet.of(
@@ -67,12 +70,18 @@ final class Observations implements TaskRunner.Backend, ModelClock {
         return Collections.unmodifiableSet(APIS);
     }
 
-    /** Returns what stands in for the observers of a feature on the event loop. */
+    /**
+     * Returns the observer that runs on the event loop. It only records a connection's traffic, which the feature's own
+     * observers get later.
+     */
     Observer recorder(ClientConnection connection, Feature feature, Recorder.GapListener gaps) {
         return new Recorder(connection, new Recorder.Subscribers(backlog, APIS, feature::observers, gaps));
     }
 
-    /** Appends news that belongs to no connection, and that holds the given data. It is dropped if there is no room. */
+    /**
+     * Queues an action for an event that belongs to no connection. The data that the action holds counts against the
+     * backlog's memory. The action is dropped if there is no room.
+     */
     void offer(Object data, Runnable news) {
         relay.offer(HeapSize.of(data), false, news);
     }
@@ -87,12 +96,14 @@ final class Observations implements TaskRunner.Backend, ModelClock {
         }
     }
 
-    /** Applies the backlog, and then an action that may use the state of observers. */
+    /** Processes the backlog, and then runs an action that may use the state of the observers. */
     void catchUp(Runnable action) {
         backlog.apply(action);
     }
 
-    /** Applies the backlog for the last time, unless that hangs. */
+    /**
+     * Processes the backlog for the last time and closes it. Stops waiting after a short time if the processing hangs.
+     */
     void close() {
         queue.executeAndWait(() -> catchUp(() -> {}), LINGER);
         queue.close();

@@ -10,12 +10,12 @@ import dev.topoxy.monitor.share.checkpoint.Checkpoints;
 import java.util.Optional;
 
 /**
- * Knows the applications whose clients use this proxy, or did so before its restart. A proxy that is set to show only
- * its own applications hides all others. Thread-safe.
+ * Tells whether the clients of an application use this proxy, or used it before the proxy restarted. A proxy that is
+ * configured to show only its own applications hides all other applications. Thread-safe.
  */
 final class OwnApplications {
 
-    /** The section in the checkpoint of such an application. */
+    /** A marker in the monitor's saved state of an application, which says that the application has used this proxy. */
     private record Own() {}
 
     private final GroupRegistry groups;
@@ -28,7 +28,10 @@ final class OwnApplications {
         earlier = new BoundedMap<>(share, RetentionPeriods.GROUP, clock::nanoTime);
     }
 
-    /** Remembers them across a restart, unless other proxies write to the same store. */
+    /**
+     * Remembers the applications across a restart of the proxy, unless other proxies save their state in the same
+     * description store.
+     */
     void keepIn(Checkpoints checkpoints) {
         checkpoints.register(
                 "own",
@@ -41,7 +44,10 @@ final class OwnApplications {
                 });
     }
 
-    /** Any client can name a group, but the brokers only accept a member or a commit from one that may read it. */
+    /**
+     * Returns whether a group has used this proxy. Any client can put any group id in a request, so only members and
+     * commits that the brokers have accepted count. The brokers only accept them from clients that may read the group.
+     */
     boolean contains(String groupId) {
         return groups.hasAcceptedMembers(groupId) || offsets.hasCommittedHere(groupId) || earlier.get(groupId) != null;
     }

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The transactional ids of an application other than Kafka Streams, saved so that the proxy still knows them after its
- * own restart. Only a transactional commit of offsets shows which group a producer belongs to, and a producer that
- * aborts all its transactions may never send another.
+ * The transactional ids of an application that does not use Kafka Streams. They are saved so that the proxy still knows
+ * them after a restart. The proxy only learns which group a producer belongs to when the producer commits offsets in a
+ * transaction. A producer that aborts all its transactions may never send such a commit again.
  */
 record ProducerCheckpoint(List<String> transactionalIds) {
 

@@ -10,11 +10,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * A problem of the brokers or of Topoxy, such as a broker that is down, that is the most important problem of several
- * applications. It can thus be shown once for all of them.
+ * A problem of the brokers or of Topoxy, such as a broker that is down, which several applications have as their most
+ * important problem. The problem can then be shown once for all these applications.
  *
- * @param since when it began in the first of them
- * @param applications sorted
+ * @param since the earliest start of the problem in any of the applications
+ * @param applications the names of the applications, sorted
  */
 public record SharedProblem(Problem.Kind kind, String title, Instant since, List<String> applications) {
 
@@ -22,7 +22,7 @@ public record SharedProblem(Problem.Kind kind, String title, Instant since, List
         applications = List.copyOf(applications);
     }
 
-    /** Returns the problems that lead in several of these verdicts. */
+    /** Returns the shared problems in these diagnosis results. */
     public static List<SharedProblem> in(List<Verdict> verdicts) {
         SortedMap<String, Problem> leading = new TreeMap<>();
         verdicts.forEach(
@@ -30,7 +30,10 @@ public record SharedProblem(Problem.Kind kind, String title, Instant since, List
         return among(leading);
     }
 
-    /** Returns what the leading problems of applications have in common, most urgent first. The title names the brokers. */
+    /**
+     * Returns the shared problems, most urgent first, given the most important problem of each application. Problems
+     * are grouped by title, because the title names the brokers concerned.
+     */
     static List<SharedProblem> among(SortedMap<String, Problem> leading) {
         return leading.entrySet().stream()
                 .filter(entry -> entry.getValue().kind().isExternal())

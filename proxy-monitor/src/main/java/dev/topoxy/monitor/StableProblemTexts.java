@@ -24,7 +24,7 @@ final class StableProblemTexts {
         kept = new BoundedMap<>(share, KEPT, nanoTime);
     }
 
-    /** Returns a recent wording of a problem, or empty if there is no memory to keep it. */
+    /** Returns a problem with its frozen title and text, or empty if there is no memory to keep them. */
     Optional<Problem> of(String application, Problem problem) {
         Key key = new Key(application, problem.kind(), problem.subject(), problem.since());
         return Optional.ofNullable(kept.get(key))

@@ -6,10 +6,11 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Orders applications with the same status: first those that lose data, then those that delay the most others, and then
- * those whose problem is the newest. Lags would reorder a list every few seconds, so they do not count.
+ * The sort order of applications that have the same status. Applications that lose data come first, then those that
+ * delay the most other applications, and then those with the newest problem. The lag is not used, because it would
+ * reorder the list every few seconds.
  *
- * @param since the start of the leading problem
+ * @param since the start of the application's most important problem
  */
 record Urgency(boolean losesData, long delayedApplications, Instant since) implements Comparable<Urgency> {
 
@@ -18,7 +19,7 @@ record Urgency(boolean losesData, long delayedApplications, Instant since) imple
             .thenComparing(Urgency::since)
             .reversed();
 
-    /** Returns the urgency of an application's problems, of which the leading one is first. */
+    /** Returns the urgency of an application. Its most important problem must be first in the list. */
     static Urgency of(List<Problem> problems) {
         return new Urgency(
                 problems.stream().anyMatch(problem -> problem.kind().leavesHarm()),

@@ -17,13 +17,14 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * The result of one diagnosis of one application: its snapshot, its problems and risks, and how much of it this proxy
- * can see. The application's status follows from these. Immutable.
+ * The result of one diagnosis of one application. It holds a snapshot of the application, the problems and risks that
+ * were found, and how much of the application this proxy can see. The application's status is derived from this data.
+ * Immutable.
  *
- * @param diagnosedAt empty if no rule has looked at the application
- * @param whyNotKnownToWork why it is not known to work, as sentences for the user
- * @param isCurrent false if the problems are those of an earlier time, so that they decide nothing
- * @param isStopped false while this proxy may have missed members
+ * @param diagnosedAt empty if the application has not been diagnosed
+ * @param whyNotKnownToWork why there is no evidence that the application works, as sentences for the user
+ * @param isCurrent false if the problems come from an earlier diagnosis, and so do not decide the status
+ * @param isStopped whether no instance runs; always false while this proxy may have missed members
  */
 public record Verdict(
         Application application,
@@ -35,14 +36,15 @@ public record Verdict(
         Visibility visibility) {
 
     /**
-     * The problems and risks of an application. The leading problem comes first.
+     * The problems and risks of an application. The most important problem comes first.
      *
      * @param ignored the problems that the operator has declared normal
      * @param steady the reported problems, with texts that only change every few minutes
-     * @param inherited those that were already reported before this proxy started, as far as its store tells
-     * @param exported their kinds, and those that metrics show for longer so that alerts can fire
-     * @param risks including those that the operator has declared normal
-     * @param inputRetention the shortest known time for which an input keeps its records
+     * @param inherited the problems that were already reported before this proxy started, according to its saved state
+     * @param exported the kinds of problems that the metrics show. These are the reported kinds, and recent losses or
+     *     repeats of records, which stay for longer so that alerts can fire.
+     * @param risks all risks, including those that the operator has declared normal
+     * @param inputRetention the shortest known retention time of the application's input topics
      */
     public record Findings(
             List<Problem> reported,
@@ -77,12 +79,12 @@ public record Verdict(
     /**
      * How much this proxy sees of an application.
      *
-     * @param isFollowed false if a sidecar only knows it while someone looks
-     * @param isOnlyListed whether the group is only known from the brokers' list. It may never have used a proxy, so it
-     *     must raise no alert.
+     * @param isFollowed false if this proxy is a sidecar that only knows the application while a user is looking at it
+     * @param isOnlyListed whether the group is only known from the brokers' list of groups. Such a group may never have
+     *     used a proxy, so it must raise no alert.
      * @param exported the partitions whose metrics this proxy exports. No other proxy counts them.
-     * @param whyIncomplete why its instances at other proxies may be missing
-     * @param whyNoMetrics why its clients report no metrics
+     * @param whyIncomplete why instances of the application may be missing if they use other proxies
+     * @param whyNoMetrics why the application's clients report no metrics
      */
     public record Visibility(
             boolean isFollowed,
@@ -99,7 +101,7 @@ public record Verdict(
         }
     }
 
-    /** Returns the verdict on an application that has not been diagnosed. */
+    /** Returns the result for an application that has not been diagnosed. */
     public static Verdict unknown(Application application, String reason) {
         return unknown(application, reason, Visibility.NONE);
     }
@@ -109,12 +111,12 @@ public record Verdict(
         return new Verdict(application, Optional.empty(), Optional.of(reason), false, false, Findings.NONE, blind);
     }
 
-    /** Returns this verdict after a diagnosis has failed, or is overdue. */
+    /** Returns this result marked as outdated, for use when the next diagnosis has failed or is overdue. */
     Verdict outdated(String reason) {
         return new Verdict(application, diagnosedAt, Optional.of(reason), false, false, findings, visibility);
     }
 
-    /** Returns a small verdict that only has the problems of this one. */
+    /** Returns a copy that takes little memory. It keeps the problems, and drops the snapshot and the risks. */
     Verdict withoutFigures(String reason) {
         Application blank = Application.blank(name(), application.time());
         return new Verdict(
@@ -127,7 +129,7 @@ public record Verdict(
                 visibility.withoutFigures(reason));
     }
 
-    /** Returns this verdict with problems that name no other applications than these. */
+    /** Returns a copy whose problems only name the applications that match. */
     Verdict restrictedTo(Predicate<String> names) {
         return new Verdict(
                 application,
@@ -143,7 +145,7 @@ public record Verdict(
         return application.name();
     }
 
-    /** Returns the reported problems, the leading one first. */
+    /** Returns the reported problems, the most important one first. */
     public List<Problem> problems() {
         return findings.reported;
     }
@@ -182,14 +184,17 @@ public record Verdict(
     }
 
     /**
-     * Returns the partitions whose metrics this proxy exports. None if the verdict is outdated, which a metric cannot
-     * show.
+     * Returns the partitions whose metrics this proxy exports. Returns no partitions if this result is outdated,
+     * because a metric cannot show that its value is old.
      */
     public GroupOffsets offsetsHere() {
         return isCurrent ? visibility.exported : GroupOffsets.NONE;
     }
 
-    /** Returns whether the records that this proxy answers for wait for a reason that is normal for the application. */
+    /**
+     * Returns whether the lag in the partitions that this proxy exports is normal for the application. For example, the
+     * application is a job between two runs, or the lag is within the delay that the operator allows.
+     */
     public boolean isLagNormal() {
         GroupOffsets offsets = offsetsHere();
         boolean isExpected = offsets.usualPause().isPresent()

@@ -18,7 +18,10 @@ import java.util.stream.Stream;
  */
 final class Verdicts {
 
-    /** What a diagnosis has found about the cluster as a whole. {@link Applications} explains the components. */
+    /**
+     * The findings of a diagnosis about the cluster as a whole. The methods of the same names in {@link Applications}
+     * explain the components.
+     */
     record Overview(Optional<String> whyIncomplete, List<String> discoveryGaps, List<RejectedClient> rejectedClients) {
 
         static final Overview NONE = new Overview(Optional.empty(), List.of(), List.of());
@@ -28,7 +31,10 @@ final class Verdicts {
     private final DiagnosisHealth health;
     private final Map<String, Verdict> latest = new ConcurrentHashMap<>();
 
-    /** Charges the heap share for the verdicts with figures. The others only refer to what the model holds. */
+    /**
+     * Counts the complete results against the memory budget. The reduced results are not counted, because they only
+     * refer to objects that the monitor holds anyway.
+     */
     private final BoundedMap<String, Verdict> charged;
 
     /** The groups that are deleted, or of which nothing is known but their name. */
@@ -42,7 +48,10 @@ final class Verdicts {
         charged = new BoundedMap<>(share);
     }
 
-    /** Replaces a verdict. If it does not fit, it keeps its problems, so that a full heap share silences no alarm. */
+    /**
+     * Replaces the result of an application. If the result does not fit into the memory budget, a reduced copy with
+     * only the problems is kept, so that a lack of memory never silences an alarm.
+     */
     void put(Verdict verdict, boolean exists) {
         String name = verdict.name();
         if (exists) {
@@ -58,7 +67,10 @@ final class Verdicts {
         }
     }
 
-    /** Drops the verdicts on all other applications. A deleted one stays gone, although the coordinator may still know it. */
+    /**
+     * Drops the results of all applications except the named ones. A deleted application stays marked as gone, because
+     * the coordinator may still know it.
+     */
     void retain(Set<String> names, Predicate<String> isDeleted) {
         for (String name : List.copyOf(latest.keySet())) {
             if (!names.contains(name)) {

@@ -19,8 +19,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Creates the observers that find out what an application's threads wait for: their requests, brokers that are down or
- * slow, and restores. It merges their measurements with those of other proxies. Thread-safe.
+ * Finds out what an application's threads wait for: responses to their requests, brokers that are down or slow, or the
+ * restore of state. This class creates the observers that measure the waits in the traffic, and merges their
+ * measurements with those of other proxies. Thread-safe.
  */
 final class WaitObservers implements WaitSource {
 
@@ -34,7 +35,8 @@ final class WaitObservers implements WaitSource {
         brokers = new BrokerTracker(traffic, setup.groupsShare().part(MonitorHeapParts.TRAFFIC), clock);
         activity = new ActivityTracker(traffic.attribution(), brokers, setup.telemetryShare(), clock::nanoTime);
         readers = new ChangelogReaders(traffic, fleet, checkpoints, setup.groupsShare(), clock);
-        // These only go with the summaries that the traffic of a group causes anyway.
+        // These measurements cause no message to other proxies. They are only added to the messages that the traffic of
+        // a group causes anyway.
         waitsElsewhere = fleet.share("waits", GroupWaits.class, new SharedSection.Source<>(activity::waits));
         obstaclesElsewhere =
                 fleet.share("obstacles", BrokerObstacles.class, new SharedSection.Source<>(brokers::obstacles));

@@ -17,20 +17,24 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Advice that several rules give. The text of every problem follows these rules:
+ * Sentences of advice that are shared by several of the rules that find problems. The text of every problem follows
+ * these guidelines:
  *
  * <ol>
- *   <li>It says what was seen.
- *   <li>It names one cause only if the evidence excludes the others. Otherwise it lists those that remain, with a way to
- *       tell them apart.
- *   <li>If a fix cannot be undone, it says what would be lost, and refers to a procedure in the manual.
+ *   <li>The text says what was observed.
+ *   <li>The text names a single cause only if the evidence excludes all other causes. Otherwise it lists the possible
+ *       causes, with a way to tell them apart.
+ *   <li>If a fix cannot be undone, the text says what would be lost, and refers to a procedure in the manual.
  * </ol>
  */
 final class Advice {
 
     static final String HANG = "If it hangs, a thread dump shows where.";
 
-    /** Follows a sentence about an exception after a fetch. None of the examples causes an error on the wire. */
+    /**
+     * Lists possible sources of an exception that follows a fetch. None of these sources causes an error that the proxy
+     * could see in the traffic.
+     */
     static final String EXCEPTIONS =
             "It may come from a record, from a result larger than `max.request.size`, or from another system.";
 
@@ -41,7 +45,7 @@ final class Advice {
 
     private Advice() {}
 
-    /** Returns why a member that sends heartbeats may have committed nothing since some time. */
+    /** Returns why a member that sends heartbeats may have committed nothing since the given time. */
     static String forBlocked(Application application, PartitionOffsets partition, Instant since) {
         Optional<String> obstacle =
                 MainActivity.ofMember(application, partition.member(), since).obstacle();
@@ -68,7 +72,10 @@ final class Advice {
                 + forUnassignedTopics(application);
     }
 
-    /** Returns whether a plain consumer still gets further without a commit. Some libraries also do while it hangs. */
+    /**
+     * Returns whether a plain consumer keeps fetching new records without committing. Some client libraries keep
+     * fetching even while the application hangs.
+     */
     static boolean readsOn(Application application, PartitionOffsets partition, Instant since) {
         return application.membership().isPlainConsumer()
                 && application.positionHistory().bookmarks().stream()
@@ -99,8 +106,8 @@ final class Advice {
     }
 
     /**
-     * Returns sentences about subscribed topics that no member was assigned. The leader of a kafkajs group assigns only
-     * its own topics, even to members that have subscribed to others.
+     * Returns sentences about subscribed topics that were assigned to no member. That happens with kafkajs, whose group
+     * leader only assigns its own topics, even to members that have subscribed to other topics.
      */
     private static String forUnassignedTopics(Application application) {
         Instant since = application.membership().members().stream()
@@ -122,7 +129,11 @@ final class Advice {
                         + " If different applications share this `group.id`, give each its own.";
     }
 
-    /** A hang begins before the first commit that is missing, and a member is only blocked after two of them. */
+    /**
+     * Returns the time halfway between the given time and now. Only activity after that time shows that the member does
+     * not hang: a hang begins before the first missing commit, and a member only counts as blocked after two missing
+     * commits.
+     */
     private static Instant halfway(Application application, Instant since) {
         return since.plus(Duration.between(since, application.time()).dividedBy(2));
     }
@@ -138,7 +149,7 @@ final class Advice {
                                                 .toSeconds()));
     }
 
-    /** Returns why members may have stopped sending heartbeats at some time. */
+    /** Returns why members may have stopped sending heartbeats at the given time. */
     static String forSilent(Application application, Predicate<String> members, Instant since) {
         return BrokerWait.ofMembers(application, members, since)
                 .map(BrokerWait::advice)

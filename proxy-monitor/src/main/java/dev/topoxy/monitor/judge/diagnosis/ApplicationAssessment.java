@@ -24,14 +24,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides whether an application runs, hangs, is cut off from its brokers or has stopped: its {@link ApplicationState}.
- * No other code decides that.
+ * Decides the {@link ApplicationState} of an application: whether it runs, hangs, is cut off from its brokers or has
+ * stopped. This is the only class that makes that decision.
  *
- * <p>Missing heartbeats alone prove none of these. Each state needs its own evidence, and without any the state is
- * unknown. The order in {@link #state} matters: every other explanation is tried before a stop.
+ * <p>Missing heartbeats alone prove none of these states. Each state needs its own evidence, and without evidence the
+ * state is unknown. The order of the checks in {@link #state} matters, because an application only counts as stopped
+ * after every other explanation has been ruled out.
  *
- * <p>For example, the only member leaves at 12:00:00 because it is closed. The state is unknown for a minute, since
- * this may be a restart, and stopped from 12:01:00 on. Had the member left because it exceeded
+ * <p>For example, the only member leaves at 12:00:00 because it is closed. For a minute, the state is unknown, because
+ * the application may be restarting. From 12:01:00 on, the state is stopped. Had the member left because it exceeded
  * {@code max.poll.interval.ms}, its process would still run, and the state would be hanging.
  */
 final class ApplicationAssessment {
@@ -41,7 +42,7 @@ final class ApplicationAssessment {
     private final GroupOffsets offsets;
     private final Optional<Run> lastRun;
 
-    /** The last change, if it was that members left or fell silent. */
+    /** The last rebalance, if its cause was that members left or timed out. */
     private final Optional<Rebalance> departure;
 
     ApplicationAssessment(Application application) {
@@ -79,7 +80,9 @@ final class ApplicationAssessment {
                 : ApplicationState.STOPPED;
     }
 
-    /** Returns whether no instance has run for longer than a restart takes, whether or not that is intended. */
+    /**
+     * Returns whether all instances have been down for longer than a restart takes, whether or not that is intended.
+     */
     boolean isStopped() {
         return switch (state()) {
             case STOPPED, BETWEEN_RUNS, FINISHED -> isRestartOver();
@@ -87,9 +90,9 @@ final class ApplicationAssessment {
         };
     }
 
-    /** Returns false if records may wait, because nobody is meant to read them now. */
+    /** Returns false if waiting records are acceptable, because no consumer is meant to read them now. */
     boolean expectsReader() {
-        // A gap may hide the end of a group that was never meant to last.
+        // A gap in the observations may hide the end of a group that was only meant to be temporary.
         boolean mayHaveFinished = application.hasRecentGap()
                 && (hasOnlyCommits() || GroupRegistry.isSingleUse(application.name()) || wasReplaced());
         ApplicationState state = state();
@@ -100,12 +103,15 @@ final class ApplicationAssessment {
         return application.hasLiveReaders()
                 || application.restores().isStarting()
                 || waitsToJoin()
-                // The brokers may list a member that hangs for longer than Topoxy does.
+                // The brokers may list a hanging member for longer than Topoxy does, so their list alone is not proof.
                 || (offsets.runsElsewhere() && !hangs())
                 || application.consumedPerSecond().orElse(0) > 0;
     }
 
-    /** A proxy that has started during a rebalance only knows a member from its join, which is still open. */
+    /**
+     * Returns whether a thread is waiting in a rebalance. A proxy that has started during the rebalance knows the
+     * member only from its pending join request.
+     */
     private boolean waitsToJoin() {
         return application.activity().threads().stream()
                 .flatMap(thread -> thread.now().stream())
@@ -119,18 +125,25 @@ final class ApplicationAssessment {
                 && !hasUncommittedRecords();
     }
 
-    /** Returns whether it has fetched records after its last commit. A clean close ends with a commit. */
+    /**
+     * Returns whether the application has fetched records after its last commit. A clean shutdown would have ended with
+     * a commit.
+     */
     boolean hasUncommittedRecords() {
         return application.positionHistory().bookmarks().stream()
                 .anyMatch(each -> each.fetched().offset() > each.reached().offset());
     }
 
-    /** Returns the wait for a broker that explains why its members are silent. */
+    /** Returns the wait for a broker that explains why the members send no heartbeats, if there is such a wait. */
     Optional<BrokerWait> brokerWait() {
         return hasLeft() ? Optional.empty() : BrokerWait.of(application, goneSince());
     }
 
-    /** Its process ran during an outage, and is still connected, or the proxy that would see the end has restarted. */
+    /**
+     * Returns whether the application may still be cut off after a broker outage. Its process must have been running
+     * during the outage. In addition, the process is still connected, or the end of the outage was not seen, for
+     * example because the proxy has restarted.
+     */
     private boolean mayBeCutOff() {
         return !hasLeft()
                 && hasOutlivedMembers()
@@ -144,24 +157,28 @@ final class ApplicationAssessment {
     }
 
     /**
-     * Returns whether a process has outlived its members. Some clients leave when they hang, and others fall silent.
+     * Returns whether a process still runs although its members are gone or silent. When an application hangs, some
+     * client libraries leave the group, and others just stop sending heartbeats.
      */
     private boolean hangs() {
         boolean isConnected = Advice.isConnected(application, member -> true) && !hasLeftWith(RebalanceTrigger.CLOSED);
         if (!hasLeft()) {
-            // A host that is down closes no connection either.
+            // An open connection is not enough, because a host that is down does not close its connections either.
             return isConnected
                     && wasBlockedAt(goneSince())
                     && DiagnosisTimeouts.HEARTBEAT.hasPassed(goneSince(), application.time());
         }
-        // A job may keep its consumer between two runs.
+        // The usual pause of a job is not a hang, because a job may keep its consumer open between two runs.
         boolean stillRuns = hasLeftWith(RebalanceTrigger.POLL_TIMEOUT)
                 || stillReports()
                 || (isConnected && Stall.of(application).isPresent() && !isInPause());
         return stillRuns && (isRestartOver() || wasBlockedAt(application.time()));
     }
 
-    /** The last report of a process that was stopped says that it runs, too. So only later ones count. */
+    /**
+     * Returns whether a process still reports metrics well after its members have gone. Earlier reports do not count,
+     * because even the last report of a stopped process says that the process is running.
+     */
     private boolean stillReports() {
         return application.metrics().processes().stream()
                 .anyMatch(process -> process.state() != State.STOPPING
@@ -170,7 +187,10 @@ final class ApplicationAssessment {
                         && !isRestartOver(process.reportedAt()));
     }
 
-    /** A client that hangs does not connect again when a broker closes its idle connections, or a proxy restarts. */
+    /**
+     * Returns whether the application may hang although it has no connection. A hanging client does not reconnect after
+     * a broker has closed its idle connections, or after a proxy has restarted.
+     */
     private boolean mayHang() {
         if (lastInstance().isEmpty() || hasLeftWith(RebalanceTrigger.CLOSED) || hasDisconnected()) {
             return false;
@@ -179,7 +199,10 @@ final class ApplicationAssessment {
                 || (hasLeft() && hasOutlivedMembers() && Stall.of(application).isPresent() && !isInPause());
     }
 
-    /** Returns whether records had waited too long for a commit at a time. The runs of a restart loop are too short. */
+    /**
+     * Returns whether, at the given time, records had waited too long for a commit. A run that started only shortly
+     * before does not count as blocked, which excludes restart loops.
+     */
     private boolean wasBlockedAt(Instant time) {
         Instant latestStart = time.minus(offsets.blockedAfter());
         // A proxy that has started after the last commit only knows the age of the records.
@@ -187,7 +210,8 @@ final class ApplicationAssessment {
                 offsets.lastCommit().isEmpty() && offsets.age().isPresent()
                         ? offsets.age().map(application.time()::minus)
                         : Stall.of(application).map(Stall::since);
-        // An offset also looks new when another proxy takes over its partition, and a client may repeat its commit.
+        // Require both progress and a commit. An offset also looks new when another proxy takes over its partition, and
+        // a client may commit the same offset again.
         boolean hasAdvanced =
                 offsets.lastProgress().filter(latestStart::isBefore).isPresent()
                         && offsets.lastCommit().filter(latestStart::isBefore).isPresent();
@@ -202,7 +226,8 @@ final class ApplicationAssessment {
         }
         Optional<Duration> declared = application.declaredLimits().maxStopped();
         if (declared.isPresent()) {
-            // Older records were left behind by a run that has failed.
+            // The records must not be older than the declared pause either. Older records were left behind by a failed
+            // run.
             return goneSince().plus(declared.get()).isAfter(application.time())
                     && offsets.age().orElse(Duration.ZERO).compareTo(declared.get()) <= 0;
         }
@@ -212,8 +237,8 @@ final class ApplicationAssessment {
     }
 
     /**
-     * Returns whether the group belonged to one process, and a group with a similar generated id has run since. A group
-     * that a second instance has joined is meant to last, however random its id looks.
+     * Returns whether the group belonged to one process, and another group with a similar generated id has run since. A
+     * group that a second instance has joined is taken to be permanent, however random its id looks.
      */
     private boolean wasReplaced() {
         long instances = membership.rebalances().stream()
@@ -230,11 +255,12 @@ final class ApplicationAssessment {
 
     private boolean hasEnded() {
         if (offsets.withoutMembers().isPresent()) {
-            // The brokers never list such consumers. They can only confirm that nothing is committed.
+            // The brokers never list consumers that assign their own partitions. The brokers can only confirm that
+            // nothing is being committed.
             return offsets.lag().isPresent()
                     && application.activity().threads().stream().noneMatch(ThreadActivity::connected);
         }
-        // Other members may use a proxy that shares nothing, or none.
+        // Other members may connect directly, or through a proxy that does not share its observations.
         int seen = Math.max(
                 membership.members().size(),
                 departure.map(last -> last.instances().size()).orElse(0));
@@ -244,13 +270,16 @@ final class ApplicationAssessment {
                 || (sawAll && !hasOutlivedMembers() && (hasLeft() || hasDisconnected()));
     }
 
-    /** Returns when it has stopped, unless Topoxy only knows that it has no members. Those that hang are removed, too. */
+    /**
+     * Returns when the application stopped, if Topoxy has seen it stop. An empty group alone is not enough, because
+     * hanging members are removed from their group, too.
+     */
     Optional<Instant> stoppedAt() {
         boolean sawEnd = lastInstance().isPresent() && (hasLeft() || !hasOutlivedMembers());
         return sawEnd ? lastSignOfLife() : Optional.empty();
     }
 
-    /** Returns whether its connections were seen to end together with its heartbeats. */
+    /** Returns whether the application's connections were seen to close at about the time when its heartbeats ended. */
     private boolean hasDisconnected() {
         return application.activity().connected().filter(Connected::sawClose).isPresent() && !hasOutlivedMembers();
     }
@@ -282,7 +311,8 @@ final class ApplicationAssessment {
     }
 
     private boolean isRestartOver(Instant signOfLife) {
-        // A group without members whose fetches are not seen only shows itself when it commits.
+        // A group without members whose fetches are not seen is only noticed when it commits, so wait for a commit,
+        // too.
         Duration unseen = offsets.withoutMembers()
                 .filter(group -> group.lastFetch().isEmpty())
                 .map(GroupOffsets.WithoutMembers::commitsWithin)
@@ -309,7 +339,10 @@ final class ApplicationAssessment {
                 .orElse(application.time());
     }
 
-    /** Returns empty if it had gone before Topoxy first looked. */
+    /**
+     * Returns when the application was last seen to be active, or empty if it was gone before Topoxy began to observe
+     * it.
+     */
     Optional<Instant> lastSignOfLife() {
         return Stream.of(
                         membership.members().stream().map(Member::lastSeen),

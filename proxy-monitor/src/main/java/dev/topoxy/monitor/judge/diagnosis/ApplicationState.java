@@ -3,26 +3,40 @@ package dev.topoxy.monitor.judge.diagnosis;
 import dev.topoxy.monitor.model.application.Application;
 
 /**
- * Whether an application runs. Each state needs its own evidence, and becomes {@link #UNKNOWN} without it. A heartbeat
- * or a fetch leads back to {@link #RUNNING}.
+ * Whether an application runs, and if not, why. Each state needs its own evidence. Without evidence, the state is
+ * {@link #UNKNOWN}. Any heartbeat or fetch returns the application to {@link #RUNNING}.
  */
 public enum ApplicationState {
     /** A member is alive, a consumer reads or restores, or the brokers show members that use no proxy. */
     RUNNING,
-    /** Its members fell silent while they waited for a broker. It can be stopped a minute after that wait. */
+    /**
+     * The members stopped sending heartbeats while they waited for a broker. The state can only change to stopped a
+     * minute after that wait has ended.
+     */
     CUT_OFF,
-    /** A process has outlived its members: it is still connected, reports metrics, or has left at its poll timeout. */
+    /**
+     * A process still runs although its members are gone or silent. It is still connected, still reports metrics, or
+     * has left the group because of its poll timeout.
+     */
     HANGING,
-    /** Its sessions have ended, but its connections have not. Its process is frozen, or its host or network is down. */
+    /**
+     * The sessions of the members have expired, but their connections are still open. The process is frozen, or its
+     * host or network is down.
+     */
     SILENT,
 
-    /** It is a job in its declared or usual pause. It is stopped once it is late. */
+    /**
+     * The application is a periodic job in its declared or usual pause. If it does not return in time, it counts as
+     * stopped.
+     */
     BETWEEN_RUNS,
-    /** Its members were seen to leave or disconnect, or the brokers list none, and a restart would be over. */
+    /**
+     * The members were seen to leave or disconnect, or the brokers list no members. The time for a restart has passed.
+     */
     STOPPED,
-    /** Its group was made up for one process, which has gone. */
+    /** The group id was generated for a single process, which has ended. */
     FINISHED,
-    /** It has commits, but no consumer has shown itself. MirrorMaker creates such groups in a backup cluster. */
+    /** The group has commits, but no consumer has been seen. MirrorMaker creates such groups in a backup cluster. */
     OFFSETS_ONLY,
     /** No member is alive, and nothing shows why. Each restart passes through this state. */
     UNKNOWN;
@@ -31,7 +45,7 @@ public enum ApplicationState {
         return new ApplicationAssessment(application).state();
     }
 
-    /** Returns false if nobody is meant to read the records, so that their deletion is no loss. */
+    /** Returns false if no consumer is meant to read the records, so that deleting them is not a loss. */
     public boolean needsRecords() {
         return this != FINISHED && this != OFFSETS_ONLY;
     }

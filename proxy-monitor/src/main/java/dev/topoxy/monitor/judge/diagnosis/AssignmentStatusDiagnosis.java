@@ -13,9 +13,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds the reasons why a Streams group gets no tasks, such as a missing source topic. They come as statuses in the
- * heartbeat responses of the streams protocol, or as errors in the assignments of the classic protocol. If a broker
- * words a status differently than expected, its text is quoted.
+ * Finds the reasons why a Streams group gets no tasks, such as a missing source topic. With the streams protocol, such
+ * a reason is a status in the heartbeat response. With the classic protocol, it is an error code in the assignment. If
+ * the broker's message has an unexpected wording, the problem quotes that message.
  */
 record AssignmentStatusDiagnosis(Application application, Failure status) {
 
@@ -25,7 +25,9 @@ record AssignmentStatusDiagnosis(Application application, Failure status) {
     private static final Pattern COUNTS =
             Pattern.compile("topic (\\S+) has different number of partitions: expected (\\d{1,9}), found (\\d{1,9})");
 
-    /** Returns the problem for a failure of the operation {@code ASSIGNMENT}, if it is one. */
+    /**
+     * Returns the problem for a failure of the operation {@code ASSIGNMENT}, or empty if the failure is not a problem.
+     */
     static Optional<Problem> of(Application application, Failure status) {
         return status.succeededSince()
                 ? Optional.empty()
@@ -59,7 +61,8 @@ record AssignmentStatusDiagnosis(Application application, Failure status) {
     }
 
     private Optional<Problem> missingSource() {
-        // The classic protocol has no text, and its members stop at once.
+        // With the classic protocol, the status has no message, and the members stop at once. So there is no reason to
+        // wait.
         boolean classic = status.message().isEmpty();
         if (!classic
                 && !DiagnosisTimeouts.ATTEMPT.isOverAfter(application.observed().since(status.since()))) {
@@ -80,7 +83,10 @@ record AssignmentStatusDiagnosis(Application application, Failure status) {
                 .inTopic(topics.get(0)));
     }
 
-    /** Returns the inputs that brokers did not know. If that has not passed here, those that they have never described. */
+    /**
+     * Returns the input topics that the brokers have reported as unknown. If no such error was seen, returns the
+     * subscribed topics whose metadata the brokers have never returned.
+     */
     private List<String> unknownInputs() {
         List<String> unknown = application.errors().failures().stream()
                 .filter(failure -> failure.error().equals("UNKNOWN_TOPIC_OR_PARTITION")
@@ -126,7 +132,7 @@ record AssignmentStatusDiagnosis(Application application, Failure status) {
                     "No task runs until the internal topics exist. Allow the application to create, read and write them.");
             return Optional.of(problem.inTopic(topics.get(0)));
         }
-        // Every first start has this status for a moment.
+        // Every new application has this status for a moment, while its internal topics are being created.
         boolean failed = status.message().contains("Creation failed");
         if (!(failed ? DiagnosisTimeouts.TRANSIENT : DiagnosisTimeouts.OUTAGE)
                 .hasPassed(status.since(), status.last())) {

@@ -22,14 +22,16 @@ import java.util.stream.Stream;
 
 /**
  * Finds the problems that are not the application's fault: brokers that are down, unreachable or slow, and a proxy that
- * stalls. An unreachable or slow broker is reported on less evidence if the application also has a problem that the
- * broker may cause, such as a growing lag, so that its code is not blamed.
+ * stalls.
+ *
+ * <p>If the application also has a problem that a broker could cause, such as a growing lag, less evidence is needed to
+ * report an unreachable or slow broker. That keeps the operator from blaming the application's code.
  */
 final class BrokerDiagnosis {
 
     private final Application application;
 
-    /** Whether the application has a problem that such a cause explains. */
+    /** Whether the application has a problem that a broker outage could cause. */
     private final boolean suffers;
 
     private BrokerDiagnosis(Application application, boolean suffers) {
@@ -37,7 +39,10 @@ final class BrokerDiagnosis {
         this.suffers = suffers;
     }
 
-    /** Returns the problems that other rules have found, with these causes. Named brokers replace the errors that they cause. */
+    /**
+     * Adds the problems of brokers and proxies to the problems that other rules have found. A problem that names the
+     * unavailable brokers replaces the separate problems for the errors that the outage causes.
+     */
     static List<Problem> withCauses(Application application, List<Problem> found) {
         BrokerDiagnosis diagnosis = new BrokerDiagnosis(
                 application, found.stream().map(Problem::kind).anyMatch(Kind::mayFollowFromOutage));
@@ -50,15 +55,17 @@ final class BrokerDiagnosis {
             all.add(outage);
         });
         if (all.stream().noneMatch(problem -> problem.kind() == Kind.BROKER_UNAVAILABLE)) {
-            // A proxy that stalls also measures its own delay as that of the brokers.
+            // Check the proxy first, because a stalling proxy would measure its own delay as slow responses of the
+            // brokers.
             diagnosis.stalls().or(diagnosis::slowBrokers).ifPresent(all::add);
         }
         return all;
     }
 
     /**
-     * Reports a broker that is down only if clients also get errors, because other brokers normally take over. A broker
-     * that is still listed but unreachable is also reported once that has lasted.
+     * Returns the problem for unavailable brokers. A broker that is down is only reported if clients also get errors,
+     * because other brokers normally take over. A broker that the cluster still lists, but that is unreachable, is also
+     * reported without errors if the outage lasts.
      */
     private Optional<Problem> outage(List<Problem> errors) {
         List<Outage> outages = application.obstacles().outages().stream()
@@ -104,12 +111,16 @@ final class BrokerDiagnosis {
                 .orElse(problem));
     }
 
-    /** The cluster needs some seconds to notice a crash, and a restart takes longer. */
+    /**
+     * Returns whether a broker has been unreachable for long enough to report it. The cluster needs some seconds to
+     * notice a crash, and the restart of a broker takes even longer.
+     */
     private boolean hasLasted(Outage outage) {
         if (suffers) {
             return DiagnosisTimeouts.TRANSIENT.hasPassed(outage.since(), outage.last());
         }
-        // The attempts that fail may be those of another client.
+        // The failed connection attempts may come from another client, so check whether the broker responds to this
+        // application.
         boolean responds = application.activity().brokers().stream()
                 .anyMatch(each -> each.broker() == outage.broker() && each.responses() > 0);
         return !responds && DiagnosisTimeouts.OUTAGE.hasPassed(outage.since(), outage.last());
@@ -157,7 +168,7 @@ final class BrokerDiagnosis {
                         || (suffers && DiagnosisTimeouts.RESPONSE.isOverAfter(broker.oldestOpen())));
     }
 
-    /** Returns the most time that one thread has spent waiting for a broker in the last minute. */
+    /** Returns the longest total time that any single thread has waited for a broker in the last minute. */
     private Duration longestWaitFor(BrokerTime broker) {
         Instant start = application.time().minus(Duration.ofMinutes(1));
         return application.activity().threads().stream()
@@ -184,7 +195,10 @@ final class BrokerDiagnosis {
                 + " for it in the last minute. ";
     }
 
-    /** Returns a sentence with the response times of all other brokers, or nothing if the application uses none. */
+    /**
+     * Returns a sentence with the response times of all other brokers, or an empty string if the application uses no
+     * other broker.
+     */
     private String othersBeside(Stream<Integer> named) {
         List<Integer> ids = named.toList();
         List<String> others = application.activity().brokers().stream()

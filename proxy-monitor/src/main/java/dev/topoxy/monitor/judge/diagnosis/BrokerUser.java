@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
- * The user as whom the brokers see a client, as far as the proxy can tell.
+ * The user name under which the brokers know a client, as far as the proxy can tell.
  *
  * @param seen the name that the proxy has seen in the client's login or certificate
  */
@@ -20,8 +20,9 @@ public record BrokerUser(String seen) {
     private static final Pattern CERTIFICATE = Pattern.compile("[A-Z0-9.]+=.*");
 
     /**
-     * Returns the name for ACLs and quotas, if it is known. {@code ANONYMOUS} also stands for Kerberos, for tokens, and
-     * for clients that use the proxy's login. The brokers never see the certificate of a client.
+     * Returns the name to use in ACLs and quotas, if it is known. {@code ANONYMOUS} counts as unknown, because it also
+     * stands for Kerberos, for tokens, and for clients that use the proxy's login. The name in a certificate counts as
+     * unknown, because the brokers never see the client's certificate.
      */
     public Optional<String> name() {
         return seen.isEmpty()

@@ -12,15 +12,18 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A time in which an application's threads waited for a broker, and which explains why its members send no heartbeats.
- * A member that cannot reach the broker's group coordinator looks like one that has stopped, so its silence only counts
- * from the end of such a wait.
+ * A period in which an application's threads waited for a broker, and which explains why the members send no
+ * heartbeats. A member that cannot reach its group coordinator looks like a member that has stopped. So missing
+ * heartbeats only count as a stop from the end of such a wait.
  *
- * @param broker such as "broker 2"
+ * @param broker the broker's name for a message, such as "broker 2"
  */
 record BrokerWait(String broker, boolean isOver) {
 
-    /** Returns the wait of a whole application. Its threads may go on fetching while only heartbeats are held up. */
+    /**
+     * Returns the wait of a whole application. The last broker outage counts too, because the threads may go on
+     * fetching while only their heartbeats are held up.
+     */
     static Optional<BrokerWait> of(Application application, Instant silentSince) {
         GroupActivity activity = application.activity();
         Stream<Span> ofThreads = activity.threads().stream().flatMap(thread -> thread.spans().stream());
@@ -34,7 +37,10 @@ record BrokerWait(String broker, boolean isOver) {
         return last(application, spans, silentSince);
     }
 
-    /** Returns the last wait, if it went on while the members were silent, and they may still be reconnecting. */
+    /**
+     * Returns the last wait for a broker, if it continued while the members were silent, and is so recent that they may
+     * still be reconnecting.
+     */
     private static Optional<BrokerWait> last(Application application, Stream<Span> spans, Instant silentSince) {
         return spans.filter(span -> span.activity() == Activity.WAITING_FOR_BROKER)
                 .max(Comparator.comparing(Span::to))

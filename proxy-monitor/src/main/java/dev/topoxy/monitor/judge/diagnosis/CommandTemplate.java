@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The template of a shell command that Topoxy suggests to an operator, with placeholders such as a topic name. Their
- * values come from clients, other proxies and stored data, so each value is validated and quoted.
+ * The template of a shell command that Topoxy suggests to an operator, with placeholders such as a topic name. The
+ * values for the placeholders come from clients, other proxies and stored data, so each value is validated and quoted.
  */
 record CommandTemplate(List<String> template) {
 
@@ -36,7 +36,8 @@ record CommandTemplate(List<String> template) {
             matching("User:(?!\\s*\\*\\s*$).*"),
             "{name}",
             matching("(?!\\s*\\*\\s*$).+"),
-            // A text does not show what the topic keeps now, so it may only lift limits.
+            // A stored command does not show the topic's current retention. So a plain string may only remove limits,
+            // which can never shorten the retention.
             "{retention}",
             matching("retention\\.(ms|bytes|ms=-1,retention\\.bytes)=-1").or(LongerRetention.class::isInstance));
 
@@ -58,8 +59,8 @@ record CommandTemplate(List<String> template) {
     }
 
     /**
-     * Returns the command with one value for each placeholder, or empty if a value is not acceptable there. A placeholder
-     * that ends in dots also takes a collection, and repeats its option for each element.
+     * Returns the command with one value for each placeholder, or empty if a value is not acceptable there. A
+     * placeholder that ends in dots also takes a collection, and repeats the preceding option for each element.
      */
     Optional<String> with(List<?> values) {
         Iterator<?> remaining = values.iterator();
@@ -86,7 +87,10 @@ record CommandTemplate(List<String> template) {
         return Optional.of(String.join(" ", words));
     }
 
-    /** Returns whether the values in these words give the same words again. */
+    /**
+     * Returns whether a command fits this template. The values are extracted from the words and filled into the
+     * template, which must produce the same words again.
+     */
     boolean matches(List<String> words) {
         if (words.isEmpty() || !template.get(0).equals(words.get(0))) {
             return false;
@@ -119,7 +123,7 @@ record CommandTemplate(List<String> template) {
         return WORD.matcher(command).results().map(MatchResult::group).toList();
     }
 
-    /** Returns a value as one argument. */
+    /** Quotes a value, if necessary, so that the shell reads it as one argument. */
     static String quote(String value) {
         return PLAIN.matcher(value).matches()
                 ? value

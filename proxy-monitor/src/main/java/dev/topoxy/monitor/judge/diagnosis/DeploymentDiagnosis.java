@@ -9,7 +9,10 @@ import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds new versions with a changed topology or protocol that wait or were rejected. */
+/**
+ * Finds deployments that are waiting or were rejected. A deployment is a new version of an application with a changed
+ * topology or group protocol.
+ */
 final class DeploymentDiagnosis {
 
     private DeploymentDiagnosis() {}

@@ -9,12 +9,15 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The list of rules that find problems, and the code that applies them to one snapshot of an application. It has no
- * state. {@link ProblemHistory} decides which of the problems have lasted long enough to be reported.
+ * Holds the list of rules that find problems, and applies the rules to one snapshot of an application. This class has
+ * no state. {@link ProblemHistory} decides which of the problems have lasted long enough to be reported.
  */
 public final class Diagnosis {
 
-    /** Finds problems of some kinds. Has no state, and stops returning a problem within 100 seconds of the recovery. */
+    /**
+     * Finds problems of certain kinds. A rule has no state, and must stop returning a problem within 100 seconds after
+     * the application has recovered.
+     */
     @FunctionalInterface
     interface Rule {
 
@@ -22,42 +25,46 @@ public final class Diagnosis {
         List<Problem> find(Application application);
     }
 
-    /** Rules that report what has been seen. */
+    /** The rules that do not depend on a complete list of members. */
     private static final List<Rule> RULES = List.of(
-            // The brokers say why.
+            // The brokers return errors that name the cause.
             ErrorDiagnosis::of,
             TransactionDiagnosis::of,
             // Records wait.
             LagDiagnosis::of,
             RestoreDiagnosis::of,
-            // Records are lost, or count twice.
+            // Records are lost or processed twice.
             LossDiagnosis::of,
             StreamTimeDiagnosis::of,
-            // Something repeats.
+            // A failure repeats.
             RepetitionDiagnosis::of,
-            // Clients report trouble.
+            // The metrics of the clients show a problem.
             MetricsDiagnosis::of,
-            // A classic application has changed its topology.
+            // An application with the classic protocol has changed its topology.
             TopologyDiagnosis::of,
             // A new version does not start.
             DeploymentDiagnosis::of);
 
-    /** Rules that conclude from missing members, which is only valid if this proxy has forgotten none. */
+    /**
+     * The rules that draw conclusions from missing members. They are only valid if this proxy has not forgotten any
+     * member.
+     */
     private static final List<Rule> MEMBER_RULES = List.of(
             application -> RestoreDiagnosis.withRestarts(application, RestartDiagnosis.of(application)),
             StopDiagnosis::of,
             MembershipDiagnosis::of);
 
     /**
-     * Rules for an application that is only known from the brokers. The others would guess: a restore looks like a blocked
-     * thread, and a purged repartition topic like lost records.
+     * The rules for an application that uses no proxy, and is only known from the brokers. The other rules could only
+     * guess without the traffic: a restore would look like a blocked thread, and a purged repartition topic like lost
+     * records.
      */
     private static final List<Rule> DISCOVERY_RULES = List.of(
             application -> LagDiagnosis.of(application).stream()
                     .filter(problem -> problem.kind() == Problem.Kind.FALLING_BEHIND)
                     .toList(),
             StopDiagnosis::of,
-            // Its new instances may use this proxy.
+            // The instances of a new version may use this proxy, even if the running instances do not.
             DeploymentDiagnosis::of);
 
     private Diagnosis() {}
@@ -72,14 +79,17 @@ public final class Diagnosis {
             return apply(DISCOVERY_RULES.stream(), application);
         }
         if (!application.observed().isComplete()) {
-            // All other rules conclude something from what has not happened.
+            // Traffic was missed, so only report errors. All other rules draw conclusions from the absence of traffic.
             return BrokerDiagnosis.withCauses(application, ErrorDiagnosis.of(application));
         }
         Stream<Rule> rules = Stream.concat(membersKnown ? MEMBER_RULES.stream() : Stream.empty(), RULES.stream());
         return BrokerDiagnosis.withCauses(application, apply(rules, application));
     }
 
-    /** Returns each problem as the first rule finds it, and the records that wait without an explanation. */
+    /**
+     * Applies the rules in order. If several rules find the same problem, the first result is kept. Finally adds a
+     * problem for waiting records that no rule has explained.
+     */
     private static List<Problem> apply(Stream<Rule> rules, Application application) {
         List<Problem> found = new ArrayList<>();
         rules.forEach(rule -> found.addAll(rule.find(application).stream()
@@ -90,15 +100,19 @@ public final class Diagnosis {
     }
 
     /**
-     * Returns the stores whose changelog starts later or ends earlier than it did.
+     * Returns a problem for each state store whose changelog has lost records at its start or at its end.
      *
-     * @param isLoss decides by the settings of the topic and its producer. A window store expects a later start.
+     * @param isLoss decides from the settings of the topic and its producer whether the store needed the records. For
+     *     example, it is normal that the changelog of a window store loses its oldest records.
      */
     public static List<Problem> ofShorterChangelogs(Application application, Predicate<OffsetBreak> isLoss) {
         return LossDiagnosis.ofShorterChangelogs(application, isLoss);
     }
 
-    /** Returns whether there is evidence that the application runs and keeps up with all its partitions, or is a job between two runs. */
+    /**
+     * Returns whether there is evidence that the application runs and keeps up with all its partitions, or that it is a
+     * periodic job between two runs.
+     */
     public static boolean isWorking(Application application) {
         return !application.hasRecentGap()
                 && (ApplicationState.of(application) == ApplicationState.BETWEEN_RUNS
@@ -111,7 +125,7 @@ public final class Diagnosis {
                         && ApplicationState.of(application) == ApplicationState.RUNNING);
     }
 
-    /** Returns whether there is evidence that no instance has run for about a minute. */
+    /** Returns whether there is evidence that all instances have been down for about a minute. */
     public static boolean isStopped(Application application) {
         return new ApplicationAssessment(application).isStopped();
     }

@@ -20,17 +20,19 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What each of Kafka's errors means for an application. Errors are named as in Kafka's protocol guide, because another
- * proxy may know more of them than this one's kafka-clients. {@link ErrorText} fills in the words in braces.
+ * Lists what each of Kafka's errors means for an application, with a title and advice for the user. Errors are
+ * identified by their names in Kafka's protocol guide, and not by an enum, because another proxy may report errors that
+ * this proxy's kafka-clients library does not know. The texts contain placeholders in braces, which {@link ErrorText}
+ * fills in.
  */
 public final class ErrorCatalog {
     /** When an error becomes a problem. */
     public enum Pattern {
         /** Clients give up at once. */
         FATAL,
-        /** Clients retry, so it is harmless while it is brief. */
+        /** Clients retry, so the error is harmless unless it lasts. */
         LASTING,
-        /** Clients recover by starting over, so it is harmless unless it keeps coming back. */
+        /** Clients recover by starting over, so the error is harmless unless it keeps coming back. */
         REPEATED
     }
 
@@ -54,7 +56,10 @@ public final class ErrorCatalog {
 
     private ErrorCatalog() {}
 
-    /** Returns when and how an error is a problem. Empty if it never is, or if it is unknown. */
+    /**
+     * Returns when an error becomes a problem, and how to describe it. Returns empty if the error is never a problem,
+     * or is unknown.
+     */
     public static Optional<Entry> find(String error) {
         return Optional.ofNullable(ENTRIES.get(error));
     }

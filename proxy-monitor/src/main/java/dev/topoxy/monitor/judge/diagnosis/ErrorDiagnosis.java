@@ -18,13 +18,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds the problems that brokers have told an application about. {@link ErrorCatalog} says what each error means. */
+/**
+ * Finds the problems that show in the errors and throttle times that brokers have returned to an application.
+ * {@link ErrorCatalog} says what each error means.
+ */
 final class ErrorDiagnosis {
 
-    /** One cause often hits many topics. */
+    /** The limit on the problems of one kind. One cause often affects many topics. */
     private static final int MAX_PER_KIND = 3;
 
-    /** A quota matters if clients wait for at least one part in this many of the time. */
+    /** A quota is reported if clients are throttled for at least a quarter of the time. This is the divisor. */
     private static final int THROTTLED_PART = 4;
 
     private final Application application;
@@ -49,8 +52,8 @@ final class ErrorDiagnosis {
     }
 
     /**
-     * Returns the problems that rules have found, with the outages of brokers that explain them. Alone, such an outage is
-     * no problem while it may be the restart of a broker.
+     * Adds the broker outages that may explain the problems that other rules have found. A short outage is not reported
+     * on its own, because it may be a normal restart of a broker.
      */
     static List<Problem> withOutages(Application application, List<Problem> found) {
         List<Problem> all = new ArrayList<>(found);
@@ -81,7 +84,10 @@ final class ErrorDiagnosis {
                 .flatMap(failure -> problemOf(failure).map(problem -> withAcls(problem, failure)).stream());
     }
 
-    /** An application that starts again and is denied something else has got past the earlier denial. */
+    /**
+     * Returns whether a later authorization error makes an earlier one obsolete. If an application starts again and is
+     * denied something else, it must have got past the earlier denial.
+     */
     private boolean supersedes(Failure later, Failure earlier) {
         return isDenial(earlier)
                 && isDenial(later)
@@ -115,9 +121,13 @@ final class ErrorDiagnosis {
                 : problem;
     }
 
-    /** The error does not name the member that has the instance id, so all must have sent a heartbeat since. */
+    /**
+     * Returns whether a live member holds the {@code group.instance.id} that was rejected. The error does not name that
+     * member, so all members must have sent a heartbeat since the rejection.
+     */
     private boolean isHeldByLivingMember(Failure failure) {
-        // The member that has it now may have joined after the first errors.
+        // The member that holds the instance id may have joined after the first errors. In that case, use the time of
+        // the last error.
         Instant rejected = errors.hasJoinedAfter(failure.first()) ? failure.last() : failure.first();
         List<Member> members = application.membership().members();
         return !members.isEmpty()

@@ -18,13 +18,13 @@ import java.util.List;
  * The diagnosis and the timeline both use this classification, so that they agree.
  */
 public enum ErrorState {
-    /** It is part of normal life, is still too young to matter, or the client has overcome it. */
+    /** The error is part of normal operation, is too recent to matter, or the client has recovered from it. */
     HARMLESS,
     /** Clients keep retrying in vain, but not yet for longer than a broker needs to restart. */
     RETRIED,
-    /** It keeps the application from working. */
+    /** The error keeps the application from working. */
     HARMFUL,
-    /** The application has gone on running without it, or the brokers whose outage caused it are back. */
+    /** The application has since run without the error, or the brokers whose outage caused the error are back. */
     OVER;
 
     private static final int REPETITIONS = 3;
@@ -48,7 +48,10 @@ public enum ErrorState {
                 .orElse(HARMLESS);
     }
 
-    /** Returns whether a consumer runs without a topic to which it subscribed when it last joined. */
+    /**
+     * Returns whether a consumer is still running without a topic that it subscribed to at its last join, because the
+     * brokers have not returned that topic.
+     */
     private static boolean isStillWithheld(Application application, Failure failure) {
         if (!failure.withholdsTopic() || failure.succeededSince()) {
             return false;
@@ -71,14 +74,20 @@ public enum ErrorState {
                 && entry.timeout().isOverAfter(application.observed().since(failure.since()));
     }
 
-    /** An instance that was running before may first have to take over the task that fails. */
+    /**
+     * Returns whether an instance has run steadily since the given time. An instance that was already running must run
+     * for longer, because it may first have to take over the failing task.
+     */
     private static boolean hasRunSince(Application application, Instant time) {
         return application.errors().instances().stream()
                 .flatMap(instance -> instance.steady().stream())
                 .anyMatch(run -> run.from().isAfter(time) || DiagnosisTimeouts.TAKEOVER.hasPassed(time, run.to()));
     }
 
-    /** A client that has given up during an outage, or hangs, never shows that its request would succeed now. */
+    /**
+     * Returns whether an error was caused by a broker outage that is over. This check is needed because a client that
+     * has given up or hangs never sends a request that would show the recovery.
+     */
     private static boolean hasEndedWithOutage(Application application, Failure failure) {
         BrokerObstacles obstacles = application.obstacles();
         return obstacles.lastReturn().filter(failure.first()::isBefore).isPresent()
@@ -105,14 +114,15 @@ public enum ErrorState {
         if (unresolved || failure.operation().precedesMembership()) {
             return unresolved;
         }
-        // A success proves little: a producer sends its other batches while its application shuts down or restarts.
+        // A later success proves little, because a producer still sends its other batches while its application shuts
+        // down or restarts.
         boolean restarts = failure.count() > 1
                 && application.errors().hasJoinedAfter(failure.first())
                 && !hasRunSince(application, failure.first());
         return restarts || hasEnded(application, failure.source().instance());
     }
 
-    /** Returns whether an instance has been a member, and has no living member now. */
+    /** Returns whether an instance was in the group before, and no longer has a live member. */
     private static boolean hasEnded(Application application, String instance) {
         List<Member> alive = application.membership().members().stream()
                 .filter(member -> application.stateOf(member).isAlive() && !hasFailed(application, member))
@@ -125,7 +135,10 @@ public enum ErrorState {
                 && known.stream().noneMatch(each -> alive.stream().anyMatch(each::includes));
     }
 
-    /** A classic member does not leave when its process fails, so the metrics show that sooner than its silence. */
+    /**
+     * Returns whether the metrics show that a member's process has failed. A classic member does not leave the group in
+     * that case, so the metrics show the failure sooner than the missing heartbeats do.
+     */
     private static boolean hasFailed(Application application, Member member) {
         return application.metrics().processes().stream()
                 .filter(process -> process.state() == ApplicationMetrics.State.FAILED)
@@ -152,7 +165,7 @@ public enum ErrorState {
                         .lastCommit()
                         .filter(commit -> !DiagnosisTimeouts.TRANSIENT.hasPassed(commit, failure.last()))
                         .isPresent();
-        // Without the purge, a repartition topic only grows.
+        // A failed purge does not stop the application. It only lets the repartition topic grow.
         return looking || deploying || groupIsGone || committing || failure.operation() == Operation.PURGE;
     }
 }

@@ -13,12 +13,12 @@ import java.util.regex.Pattern;
  * Writes the title and the advice for an error that the brokers have returned. It fills the templates of
  * {@link ErrorCatalog} with the topic, user and ids of the failed request.
  *
- * @param application the application that has got the error, or a name that stands for it
+ * @param application the name of the application that got the error, or a phrase to use in place of the name
  */
 public record ErrorText(String application, Failure failure) {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
 
-    /** Explains the failure of a client whose application is unknown. */
+    /** Returns the texts for the failure of a client whose application is unknown. */
     public static ErrorText of(RejectedClient client) {
         return new ErrorText("the application", client.failure());
     }
@@ -30,7 +30,7 @@ public record ErrorText(String application, Failure failure) {
                 .orElse("The brokers return " + failure.error());
     }
 
-    /** Returns the fix, and what the broker has said. */
+    /** Returns how to fix the error, followed by the broker's message. */
     public String advice() {
         String advice = ErrorCatalog.find(failure.error())
                 .map(entry -> filled(entry.advice()))
@@ -38,12 +38,15 @@ public record ErrorText(String application, Failure failure) {
         return (advice + quoted(failure.message())).strip();
     }
 
-    /** Returns a sentence with a broker's message after a space, or nothing if the message is empty. */
+    /**
+     * Returns a sentence that quotes a broker's message, with a leading space. Returns an empty string if the message
+     * is empty.
+     */
     static String quoted(String message) {
         return message.isBlank() ? "" : " The broker says: \"" + message.strip() + "\"";
     }
 
-    /** Returns the problem, in which the instance that got the error has the given name. */
+    /** Returns the problem for this error. Its text uses the given name for the instance that got the error. */
     Problem problem(Problem.Kind kind, String instance) {
         String evidence = "The " + client() + " of " + instance + " got " + failure.error()
                 + (failure.count() > 1 ? " " + HumanReadable.plural(failure.count(), "time") : "") + ". ";
@@ -57,7 +60,10 @@ public record ErrorText(String application, Failure failure) {
                         : problem);
     }
 
-    /** A commit repeats an error of its group or transaction for each partition. */
+    /**
+     * Returns whether the error concerns a topic. A topic in the response is not proof, because a commit response
+     * repeats an error of the group or the transaction for each partition.
+     */
     private boolean isAboutTopic() {
         return ErrorCatalog.find(failure.error())
                 .filter(entry -> entry.title().matches(".*\\{([Tt]opic|partition)}.*"))
@@ -121,7 +127,9 @@ public record ErrorText(String application, Failure failure) {
         };
     }
 
-    /** Returns the operation of the ACL that is missing. Read and Write include Describe, which a client needs first. */
+    /**
+     * Returns the operation that the missing ACL must allow. Read and Write imply Describe, which a client needs first.
+     */
     static String right(Failure failure) {
         ClientRole role = failure.source().role();
         return switch (failure.operation()) {

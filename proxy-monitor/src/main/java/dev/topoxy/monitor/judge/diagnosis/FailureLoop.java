@@ -12,22 +12,22 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Decides whether repeated failures, such as restarts or aborted transactions, form a loop. Each failure is a round,
- * and three rounds are a loop if each follows soon after the previous one. The loop ends when its next round is
- * overdue, or when the application gets past the record at which it has failed.
+ * Decides whether repeated failures, such as restarts or aborted transactions, form a loop. Each failure is called a
+ * round. Three rounds form a loop if each round follows soon after the previous one. The loop ends when the next round
+ * is overdue, or when the application gets past the record at which it kept failing.
  *
- * <p>For example, transactions are aborted at 0 s, 30 s and 60 s. That is a loop. The next round is expected after the
- * longest recent pause, at 90 s, and is overdue 45 s later, at 135 s. For restarts, twice the pause is expected,
- * because platforms back off.
+ * <p>For example, transactions are aborted at 0 s, 30 s and 60 s, which is a loop. The next round is expected after the
+ * longest recent pause, at 90 s, and is overdue 45 s later, at 135 s. For restarts, the expected pause is doubled,
+ * because platforms such as Kubernetes back off between restarts.
  */
 final class FailureLoop {
 
     static final int ROUNDS = 3;
 
-    /** Platforms double the time between restarts. */
+    /** Platforms such as Kubernetes double the time between restarts. */
     private static final int BACKOFF = 2;
 
-    /** One attempt that has failed. An event is a round without a length. */
+    /** One failed attempt. A momentary event, such as an abort, is a round whose start and end are equal. */
     record Round(Instant start, Instant end) {
 
         Duration length() {
@@ -46,20 +46,24 @@ final class FailureLoop {
      * Returns the latest series of events, such as aborts.
      *
      * @param times oldest first
-     * @param apart time between two rounds that are unrelated
-     * @param stall if present, only the events during it count
+     * @param apart two rounds that are at least this far apart are unrelated
+     * @param stall the period in which the application has made no progress. If present, only the events in that period
+     *     count.
      */
     static FailureLoop ofEvents(
             Application application, List<Instant> times, DiagnosisTimeouts apart, Optional<Stall> stall) {
         return new FailureLoop(1).follow(application, roundsOf(times), apart, stall);
     }
 
-    /** Like {@link #ofEvents}, for the runs of a client, of which each has begun after the previous one. */
+    /** Like {@link #ofEvents}, for the runs of a client. Each run must have begun after the previous run. */
     static FailureLoop ofRuns(Application application, List<Round> runs, Optional<Stall> stall) {
         return new FailureLoop(BACKOFF).follow(application, runs, DiagnosisTimeouts.SHORT_RUN, stall);
     }
 
-    /** Returns the latest series of attempts at a long job, oldest first. None of them has made progress. */
+    /**
+     * Returns the latest series of failed attempts at a long piece of work, such as a restore. The attempts must be
+     * given oldest first.
+     */
     static FailureLoop ofAttempts(List<Round> attempts) {
         FailureLoop loop = new FailureLoop(BACKOFF);
         for (Round attempt : attempts) {
@@ -71,7 +75,10 @@ final class FailureLoop {
         return loop;
     }
 
-    /** Returns the rounds of sorted events. One outage causes several events, in several threads. */
+    /**
+     * Groups sorted events into rounds. Events that are close together form one round, because one failure causes
+     * events in several threads.
+     */
     static List<Round> roundsOf(List<Instant> times) {
         List<Round> rounds = new ArrayList<>();
         for (Instant time : times) {
@@ -105,8 +112,8 @@ final class FailureLoop {
     }
 
     /**
-     * Returns when the application last got past a record that had kept it in a loop. Only its last stall is known, so
-     * one that began after all rounds counts, too.
+     * Returns when the application last got past a record that had kept it in a loop. Only the last period without
+     * progress is known. So a period that began after all rounds also counts as such a recovery.
      */
     private static Instant recovery(Application application, List<Round> all) {
         return application
@@ -131,7 +138,7 @@ final class FailureLoop {
         return rounds.size() >= ROUNDS;
     }
 
-    /** Returns the start of the first round. There must be one, as for all methods below. */
+    /** Returns the start of the first round. This method and all methods below require at least one round. */
     Instant start() {
         return rounds.get(0).start;
     }
@@ -140,7 +147,7 @@ final class FailureLoop {
         return rounds.get(rounds.size() - 1).end;
     }
 
-    /** Returns whether the next round should have begun by some time, to judge by the pauses between the last ones. */
+    /** Returns whether the next round is overdue at the given time, judging by the pauses between the last rounds. */
     boolean isOverdueAt(Instant time) {
         List<Round> last = lastRounds();
         Duration pause = longest(IntStream.range(1, last.size())

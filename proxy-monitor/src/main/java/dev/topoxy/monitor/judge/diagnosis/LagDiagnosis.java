@@ -33,13 +33,13 @@ import java.util.stream.Collectors;
  */
 final class LagDiagnosis {
 
-    /** The subject of a problem with blocked partitions. */
+    /** The subject that identifies the problem of blocked partitions. */
     static final String BLOCKED = "blocked";
 
-    /** So few overdue records show no trend. */
+    /** With fewer overdue records than this, a trend means nothing. */
     private static final int FEW = 20;
 
-    /** Part of the lag that counts as nearly all. */
+    /** The fraction of the overdue records that counts as "nearly all". */
     private static final double NEARLY_ALL = 0.8;
 
     private final Application application;
@@ -70,7 +70,10 @@ final class LagDiagnosis {
                 .collect(Collectors.groupingBy(key, TreeMap::new, Collectors.toList()));
     }
 
-    /** Returns a clause about all but the first of some partitions, or nothing if there is only one. */
+    /**
+     * Returns a clause that says how many partitions besides the first are affected, or an empty string if there is
+     * only one partition.
+     */
     static String others(List<?> partitions) {
         int more = partitions.size() - 1;
         return more == 0
@@ -105,7 +108,10 @@ final class LagDiagnosis {
         problems.add(id.map(name -> problem.mentioning(name, Optional.empty())).orElse(problem));
     }
 
-    /** Nobody takes over the partitions of a silent member until its session ends, which may take many minutes. */
+    /**
+     * Finds the partitions of members that have stopped sending heartbeats. No other member takes over these partitions
+     * until the session expires, which may take many minutes.
+     */
     private void findSilentMembers() {
         Map<String, Member> missed = application.membership().members().stream()
                 .filter(member -> DiagnosisTimeouts.RESTART.isOverAfter(
@@ -191,7 +197,10 @@ final class LagDiagnosis {
                 longest.offset()));
     }
 
-    /** A member may work off one partition after another, so its partitions only count together. */
+    /**
+     * Finds the members that fall behind. The partitions of a member are assessed together, because the member may work
+     * through them one after another.
+     */
     private void findSlowMembers() {
         List<PartitionOffsets> behind = grouped(
                         each -> each.state() == PartitionState.BEHIND
@@ -206,7 +215,7 @@ final class LagDiagnosis {
                 .collect(Collectors.groupingBy(PartitionOffsets::topic, TreeMap::new, Collectors.toList()))
                 .values();
         long most = byTopic.stream().mapToLong(LagDiagnosis::lag).max().orElse(0);
-        // Among topics with a similar lag, the title should not change with each commit.
+        // Among topics with a similar lag, take the first by name, so that the title does not change with each commit.
         byTopic.stream().filter(topic -> 2 * lag(topic) >= most).findFirst().ifPresent(this::addFallingBehind);
     }
 
@@ -251,7 +260,10 @@ final class LagDiagnosis {
                 behind.get(0)));
     }
 
-    /** Explains the first slow partition, unless another stands out. The highest lag changes with each commit. */
+    /**
+     * Adds advice about the first slow partition, unless one partition or member has nearly all overdue records. The
+     * partition with the highest lag is not used, because it changes with each commit.
+     */
     private Problem withAdvice(Problem problem, List<PartitionOffsets> inTopic, PartitionOffsets first) {
         Optional<PartitionOffsets> hot = withNearlyAll(inTopic, PartitionOffsets::partition);
         Optional<PartitionOffsets> ofSlowMember = withNearlyAll(inTopic, PartitionOffsets::member);
@@ -274,7 +286,10 @@ final class LagDiagnosis {
                 .adding(activity.whySlow(Advice.forScaling(application, member)));
     }
 
-    /** Groups partitions by a key. If one of several groups has nearly all overdue records, returns its first partition. */
+    /**
+     * Groups partitions by a key. If one of several groups has nearly all overdue records, returns the first partition
+     * of that group.
+     */
     private static Optional<PartitionOffsets> withNearlyAll(
             List<PartitionOffsets> all, Function<PartitionOffsets, ?> key) {
         long total = overdue(all);

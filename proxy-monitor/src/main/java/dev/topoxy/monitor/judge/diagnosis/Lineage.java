@@ -15,9 +15,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds the applications downstream of an application, which its problems delay. It links applications by the topics
- * that they read and write, according to their topology descriptions, traffic and metrics. The links are collected
- * once, when first needed, because an outage affects many applications at the same time. Not thread-safe.
+ * Finds the applications that are downstream of a given application, and that are therefore delayed by its problems.
+ * Two applications are linked if one reads a topic that the other writes, according to their topology descriptions,
+ * traffic and metrics. The links are collected on first use and then reused, because an outage affects many
+ * applications at the same time. Not thread-safe.
  */
 public final class Lineage {
 
@@ -42,8 +43,9 @@ public final class Lineage {
     }
 
     /**
-     * Returns the applications that read the output of an application, directly or through others. Returns the nearest
-     * ones first, up to a limit. Descriptions only count if the catalog has read them.
+     * Returns the applications that read the output of an application, directly or through other applications. The
+     * nearest come first, and the list is limited. A topology description is only used if the catalog has already
+     * loaded it.
      */
     List<String> affectedBy(String application) {
         if (!isCollected) {

@@ -8,9 +8,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.config.TopicConfig;
 
 /**
- * A change of a topic's retention settings that Topoxy suggests as a fix. It starts from the present settings, and no
- * method makes the topic keep less, so the suggested command cannot delete data. A {@link ShellCommand} accepts no
- * other change of settings. Immutable.
+ * A change to a topic's retention settings that Topoxy suggests as a fix. The change starts from the topic's current
+ * settings, and no method can shorten the retention. So the suggested command cannot delete data. This is the only kind
+ * of settings change that a {@link ShellCommand} accepts. Immutable.
  */
 public final class LongerRetention {
 
@@ -29,7 +29,7 @@ public final class LongerRetention {
         return new LongerRetention(present, List.of());
     }
 
-    /** Raises the limit on the age of records, unless it is high enough. */
+    /** Raises the retention time to the given age, unless it is already that long. */
     public LongerRetention atLeast(Duration age) {
         boolean isShorter =
                 present.retention().filter(kept -> kept.compareTo(age) < 0).isPresent();
@@ -44,7 +44,10 @@ public final class LongerRetention {
         return present.retentionBytes().isPresent() ? and(TopicConfig.RETENTION_BYTES_CONFIG, UNLIMITED) : this;
     }
 
-    /** Ends compaction. That would bring limits into effect which a compacted topic ignores, so it lifts both. */
+    /**
+     * Turns off compaction. Also removes the time and size limits, which a compacted topic ignores and which would
+     * otherwise take effect.
+     */
     public LongerRetention everyRecord() {
         return than(present)
                 .and(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE)
@@ -71,7 +74,7 @@ public final class LongerRetention {
                 + (settings.stream().anyMatch(each -> each.endsWith(UNLIMITED)) ? " without a limit." : ".");
     }
 
-    /** Returns the new settings as Kafka's tool takes them. */
+    /** Returns the new settings in the format of {@code kafka-configs.sh}. */
     @Override
     public String toString() {
         return String.join(",", settings);

@@ -23,7 +23,8 @@ import java.util.stream.Stream;
 
 /**
  * Reports records that an application has skipped or processed twice, and records that are missing from its changelogs.
- * It turns the harmful {@link OffsetBreak}s into one problem for each topic and effect.
+ * Each such range of offsets is an {@link OffsetBreak}. This class combines the harmful breaks into one problem for
+ * each topic and effect.
  */
 final class LossDiagnosis {
 
@@ -77,7 +78,10 @@ final class LossDiagnosis {
                 .toList();
     }
 
-    /** A plain consumer that has left may be done with a topic that is deleted afterwards. */
+    /**
+     * Returns whether a consumer still needed the records. A plain consumer that has left the group may have been done
+     * with a topic that was deleted afterwards.
+     */
     private boolean hasReader() {
         ApplicationAssessment evidence = new ApplicationAssessment(application);
         boolean mayBeDone = !application.hasLiveReaders() && !application.hasTracesOfStreams() && !evidence.wasKilled();
@@ -85,7 +89,11 @@ final class LossDiagnosis {
                 && !(mayBeDone && latest.cause() == Cause.RECREATED && latest.effect() == Effect.SKIPPED);
     }
 
-    /** Skipped or repeated records are shown until the application has caught up. That does not repair a changelog. */
+    /**
+     * Returns whether the problem no longer needs to be shown. Skipped or repeated records are shown until the
+     * application has caught up. That does not apply to records that are missing from a changelog, because catching up
+     * does not bring them back.
+     */
     private boolean isOver() {
         Instant shownFrom =
                 latest.isSettled(latest.at()) ? latest.at() : latest.at().plus(DiagnosisTimeouts.TRANSIENT.duration());
@@ -154,7 +162,10 @@ final class LossDiagnosis {
         };
     }
 
-    /** Returns the first skipped offset that the log still has. Those of a deleted topic were noticed with its new id. */
+    /**
+     * Returns the first skipped offset that the log still has. Returns empty if the topic was recreated at or after the
+     * break, because the offsets then belong to the deleted topic.
+     */
     private OptionalLong firstKept() {
         boolean isOfOldTopic = application.positionHistory().bookmarks().stream()
                 .anyMatch(each ->

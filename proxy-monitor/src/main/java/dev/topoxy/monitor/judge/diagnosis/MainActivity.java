@@ -22,16 +22,17 @@ import java.util.stream.Collectors;
  * waiting for a broker. The advice in a problem's text depends on it.
  *
  * @param thread the name of the thread and its instance
- * @param activity unknown if no activity has taken that much
- * @param broker the broker that has taken most of this time
+ * @param activity {@code UNKNOWN} if no activity has taken more than half of the time
+ * @param broker the broker on which the thread has spent the most time during that activity
  */
 record MainActivity(String thread, Activity activity, OptionalInt broker) {
 
     private static final MainActivity UNKNOWN = new MainActivity("", Activity.UNKNOWN, OptionalInt.empty());
 
     /**
-     * Returns what a member has done lately, but not before a time. Without a member, the busiest thread counts. Only whole
-     * minutes count after the first, so that a close race between two activities does not keep changing the advice.
+     * Returns what a member has mainly done lately, ignoring everything before the given time. If no member is given,
+     * the busiest thread is used. After the first minute, the result only changes once a minute, so that two activities
+     * with similar times do not keep changing the advice.
      */
     static MainActivity ofMember(Application application, Optional<String> member, Instant since) {
         Duration minutes = Duration.between(since, application.time()).truncatedTo(ChronoUnit.MINUTES);
@@ -46,7 +47,10 @@ record MainActivity(String thread, Activity activity, OptionalInt broker) {
         return ofBusiest(application, thread -> thread.instance().equals(instance), time.minus(timeout), time);
     }
 
-    /** Returns this for a thread that has not polled. It cannot have retried, and has only got its records again. */
+    /**
+     * Adjusts the activity for a thread that has not polled. Such a thread cannot have retried its records, so fetching
+     * the same records again counts as processing.
+     */
     MainActivity withoutPolls() {
         return activity == Activity.REFETCHING ? new MainActivity(thread, Activity.PROCESSING, broker) : this;
     }
@@ -92,7 +96,7 @@ record MainActivity(String thread, Activity activity, OptionalInt broker) {
                         - Math.max(span.from().toEpochMilli(), from.toEpochMilli()));
     }
 
-    /** Returns sentences about what keeps the thread from its records, if its requests show that. */
+    /** Returns sentences about what keeps the thread from processing its records, if its requests show a reason. */
     Optional<String> obstacle() {
         String who = broker.isPresent() ? "broker " + broker.getAsInt() : "a broker";
         return switch (activity) {

@@ -37,7 +37,8 @@ final class MembershipDiagnosis {
     /** Returns the problems in no particular order. */
     static List<Problem> of(Application application) {
         MembershipDiagnosis diagnosis = new MembershipDiagnosis(application);
-        // With the classic protocol, an instance that is closed does not leave, so scaling down looks like a crash.
+        // Skip the classic protocol. There, a closed instance does not leave the group, so scaling down looks like a
+        // crash.
         if (application.hasLiveMembers()
                 && application.membership().protocol().orElse(Protocol.STREAMS) == Protocol.STREAMS) {
             diagnosis.findRemovedMembers();
@@ -66,13 +67,14 @@ final class MembershipDiagnosis {
                 }
             }
             if (rebalance.isDeparture()) {
-                // These members were in the group until then, so they had continued after any earlier removal.
+                // These members were still in the group at this rebalance, so they must have continued after any
+                // earlier removal.
                 continued.addAll(rebalance.members());
             }
         }
     }
 
-    /** Returns a removal of members without those that continued, and without their instances. */
+    /** Returns a copy of a removal that leaves out the members that have continued anyway, and their instances. */
     private Rebalance without(Set<String> continued, Rebalance removal) {
         Set<String> returned = new HashSet<>(removal.members());
         returned.retainAll(continued);
@@ -90,13 +92,17 @@ final class MembershipDiagnosis {
                 removal.time(),
                 removal.cause(),
                 members,
-                // Some threads of an instance may be missing.
+                // If no instance is left, keep them all. Some threads of an instance may be missing while others
+                // continue.
                 instances.isEmpty() ? removal.instances() : instances,
                 // It is unknown which tasks belonged to the missing members.
                 List.of());
     }
 
-    /** A replacement may join before the broker removes the silent member. */
+    /**
+     * Returns the number of members that joined between the last heartbeat of a member and its removal. A replacement
+     * may join before the broker removes the silent member.
+     */
     private int joinedShortlyBefore(Rebalance removal) {
         Instant silentSince = silentSince(removal);
         return application.membership().rebalances().stream()
@@ -151,7 +157,7 @@ final class MembershipDiagnosis {
                 .atMember(removal.members().stream().findFirst()));
     }
 
-    /** Returns the tasks of a member as Kafka balances them: active and standby tasks together. */
+    /** Returns the number of a member's tasks as Kafka counts them for balancing: active and standby tasks together. */
     private static int load(Member member) {
         return member.tasks()
                 .map(tasks -> tasks.active().size() + tasks.standby().size())

@@ -7,11 +7,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A name in the texts of a problem that may belong to another application, such as a transactional id. It is hidden
- * from users who may not see that application.
+ * A name that appears in the texts of a problem and may belong to another application, such as a transactional id. The
+ * name is hidden from users who may not see that other application.
  *
- * @param name exactly as the texts contain it
- * @param owner that application; if it is unknown, only readers who may see all applications see the name
+ * @param name the name, exactly as it appears in the texts
+ * @param owner the application that the name belongs to. If the owner is unknown, only users who may see all
+ *     applications see the name.
  */
 public record MentionedName(String name, Optional<String> owner) {
 
@@ -28,7 +29,10 @@ public record MentionedName(String name, Optional<String> owner) {
         return names.isEmpty() ? text : text.replaceAll("(?<!\\p{Alnum})(?:" + names + ")(?!\\p{Alnum})", HIDDEN);
     }
 
-    /** Returns whether a shell command may contain the name. Quoting changes names with special characters. */
+    /**
+     * Returns whether a shell command may contain the name. A name with special characters always counts as contained,
+     * because quoting changes how it is written.
+     */
     public boolean mayBeIn(String command) {
         return command.contains(name) || !CommandTemplate.quote(name).contains(name);
     }

@@ -28,13 +28,16 @@ import java.util.stream.Collectors;
 /** Finds problems in the metrics that the clients of an application report. */
 final class MetricsDiagnosis {
 
-    /** Part of the dropped records that counts as nearly all. */
+    /** The fraction of the dropped records that counts as "nearly all". */
     private static final double NEARLY_ALL = 0.8;
 
-    /** Maximum time since the last poll. Clients may report any number. */
+    /** The upper limit for the reported time since the last poll, because clients may report any number. */
     private static final double MAX_SECONDS = Duration.ofDays(1).toSeconds();
 
-    /** Drops matter from so many in all, of which a tenth were in the last minute. */
+    /**
+     * Dropped records are only reported if there are at least this many in total, and at least a tenth of this number
+     * in the last minute.
+     */
     private static final int MANY_DROPPED = 100;
 
     private static final double FEW_DROPPED_PART = 0.001;
@@ -68,9 +71,10 @@ final class MetricsDiagnosis {
     }
 
     /**
-     * Finds threads that have processed the same records for minutes. They keep reporting their last lag, which may
-     * be 0. A thread that is only slow asks for records after half of {@code max.poll.interval.ms}, which is 2.5
-     * minutes. A plain consumer may wait for records inside a poll for any time.
+     * Finds stream threads that have not polled for minutes. Their lag does not show this, because they keep reporting
+     * their last lag, which may be 0. A thread that is merely slow polls again after half of
+     * {@code max.poll.interval.ms}, which is 2.5 minutes by default. Plain consumers are skipped, because they may wait
+     * inside one poll for any length of time.
      */
     private void findBlockedThreads() {
         List<ApplicationMetrics.StreamThread> blocked = metrics.threads().stream()
@@ -101,7 +105,8 @@ final class MetricsDiagnosis {
     }
 
     private void findDroppedRecords() {
-        // A foreign-key join drops the responses for rows that have changed since, as it is meant to.
+        // Ignore subtopologies with a foreign-key join, which by design drops the responses for rows that have changed
+        // in the meantime.
         Set<String> joining = metrics.flows().stream()
                 .filter(flow -> flow.direction() == Direction.CONSUMED
                         && JOIN_RESPONSES.matcher(flow.topic()).find())
@@ -160,7 +165,10 @@ final class MetricsDiagnosis {
         }
     }
 
-    /** A process counts its failed threads for as long as it runs. */
+    /**
+     * Returns whether a thread has failed recently. The count of failed threads cannot show that, because it covers the
+     * whole life of the process.
+     */
     private boolean hasJustFailed(ApplicationMetrics.StreamProcess process) {
         return process.lastFailure()
                 .filter(time -> !DiagnosisTimeouts.EVENT_SHOWN.hasPassed(time, application.time()))

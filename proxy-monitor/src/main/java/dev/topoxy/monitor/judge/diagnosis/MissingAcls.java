@@ -23,9 +23,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Works out the ACLs that the user of an application lacks, and the command that grants them. Kafka Streams stops at
- * the first denial, so the command also grants what the application is going to need next. Topics are named one by one
- * if their names are known, and otherwise by the application's prefix.
+ * Works out which ACLs the user of an application lacks, and builds the command that grants them. Kafka Streams stops
+ * at the first authorization error, so the command also grants the permissions that the application will need next. The
+ * command lists the internal topics by name if their names are known. Otherwise it uses the application id as a prefix.
  */
 public final class MissingAcls {
 
@@ -34,7 +34,7 @@ public final class MissingAcls {
     private static final String TRANSACTION = Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.name();
     private static final String CLUSTER = Errors.CLUSTER_AUTHORIZATION_FAILED.name();
 
-    /** More topics with the same rights would make a command too long. */
+    /** The limit on the topics in one command, which would otherwise become too long. */
     private static final int MAX_TOPICS = 20;
 
     private final String application;
@@ -55,13 +55,14 @@ public final class MissingAcls {
         this.user = new BrokerUser(user);
         this.failures = failures;
         boolean isDeniedInternal = failures.stream().anyMatch(this::isAboutInternalTopic);
-        // An application without any ACL may end before the response about its group arrives.
+        // An application without any ACL may exit before the authorization error for its group arrives.
         boolean lacksAll = !hasJoined && has(TOPIC) && (has(GROUP) || has(CLUSTER) || isDeniedInternal);
         boolean lacksInternal = lacksAll || isDeniedInternal;
         needsGroup = lacksAll || has(GROUP);
         Optional<PartialTopology> complete = topology.filter(PartialTopology::changelogsComplete);
         needsPrefix = (lacksInternal && complete.isEmpty()) || failures.stream().anyMatch(MissingAcls::isAboutTopology);
-        // A producer without transactions is denied its id at once. One with them only asks when it has a task.
+        // A producer without transactions gets a cluster authorization error at once, when it asks for a producer id. A
+        // transactional producer only asks when it has a task. So without that error, transactions may be needed.
         needsTransactions = has(TRANSACTION) || (lacksAll && !has(CLUSTER));
 
         failures.stream().filter(each -> each.error().equals(TOPIC)).forEach(this::allowDenied);
@@ -70,7 +71,7 @@ public final class MissingAcls {
         }
     }
 
-    /** Returns what the user of a denied client lacks, according to all errors of its application. */
+    /** Returns the ACLs that the user of a denied client lacks, according to all errors of the client's application. */
     static MissingAcls of(Application application, Failure denial) {
         String user = denial.source().user();
         Stream<Failure> others = application.errors().failures().stream()
@@ -84,7 +85,10 @@ public final class MissingAcls {
                 true);
     }
 
-    /** Returns what a Streams application lacks that has not joined its group. Others do not show what they need. */
+    /**
+     * Returns the ACLs for a Streams application that was denied before it joined its group. Returns empty for other
+     * clients, whose requests do not show what they need.
+     */
     public static Optional<MissingAcls> of(RejectedClient client) {
         return client.applicationId()
                 .map(id -> new MissingAcls(
@@ -99,7 +103,10 @@ public final class MissingAcls {
         return failure.source().role() != ClientRole.OTHER;
     }
 
-    /** With the streams protocol, the coordinator rejects a topology without saying for which of its topics. */
+    /**
+     * Returns whether the coordinator has denied a join with the streams protocol because of a topic in the topology.
+     * The error does not say which topic.
+     */
     private static boolean isAboutTopology(Failure failure) {
         return isOfStreams(failure) && failure.error().equals(TOPIC) && failure.operation() == Operation.JOIN;
     }
@@ -121,7 +128,7 @@ public final class MissingAcls {
         if (isAboutInternalTopic(failure)) {
             allowInternal(failure.topic());
         } else {
-            // Of other clients, only consumers are attributed to an application.
+            // Outside Kafka Streams, only consumers are linked to an application, so the missing operation is Read.
             allow(failure.topic(), isOfStreams(failure) ? ErrorText.right(failure) : "Read");
         }
     }
@@ -148,7 +155,10 @@ public final class MissingAcls {
         }
     }
 
-    /** Returns one line that adds the ACLs. Empty if none is missing, or if ACLs do not apply to the user. */
+    /**
+     * Returns one command line that adds the ACLs. Returns empty if no ACL is missing, or if ACLs do not apply to the
+     * user.
+     */
     public Optional<String> command() {
         if (user.usesIam()) {
             return Optional.empty();
@@ -157,7 +167,10 @@ public final class MissingAcls {
         return ShellCommand.granting(denied, foreseen());
     }
 
-    /** Returns the commands for what the brokers have not denied by name, and what may thus be open to everyone. */
+    /**
+     * Returns the commands for the resources that the application will need, but that the brokers have not explicitly
+     * denied. These resources may have no ACL yet, and so may be open to all users.
+     */
     private Stream<Optional<String>> foreseen() {
         Stream.Builder<Optional<String>> commands = Stream.builder();
         allowGroupIf(needsGroup && !has(GROUP)).forEach(commands);
@@ -180,13 +193,14 @@ public final class MissingAcls {
         return condition ? Stream.of(ShellCommand.ALLOW_GROUP.with(user.principal(), application)) : Stream.empty();
     }
 
-    /** Returns one command for all topics that need the same operations. */
+    /** Returns one command for each set of topics that need the same operations. */
     private Stream<Optional<String>> allowTopics(Predicate<String> included) {
         Map<Set<String>, List<String>> topicsByOperations = operationsByTopic.keySet().stream()
                 .filter(included)
                 .collect(Collectors.groupingBy(operationsByTopic::get, LinkedHashMap::new, Collectors.toList()));
         return topicsByOperations.entrySet().stream()
-                // An application runs without Delete, so that is the first to be left out of a long line.
+                // An application can run without Delete. So those commands come last, and are dropped first if the line
+                // is too long.
                 .sorted(Comparator.comparing(each -> each.getKey().contains("Delete")))
                 .map(each -> ShellCommand.ALLOW_TOPIC.with(
                         user.principal(),
@@ -194,7 +208,7 @@ public final class MissingAcls {
                         each.getValue().stream().limit(MAX_TOPICS).toList()));
     }
 
-    /** Returns what to know before running the command. */
+    /** Returns the warnings that the operator should read before running the command. */
     public List<String> cautions() {
         List<String> sentences = new ArrayList<>();
         if (needsPrefix || needsTransactions) {
@@ -216,8 +230,9 @@ public final class MissingAcls {
     }
 
     /**
-     * Returns the name of an application whose group or internal topics the command would open. Any client can claim any
-     * application id, so one that has never joined must not be offered those.
+     * Returns the name of a known application to whose group or internal topics the command would grant access. Any
+     * client can claim any application id. So a client that has never joined must not be offered access to the
+     * resources of a known application.
      */
     public Optional<String> ownerAmong(Stream<Application> known) {
         return known.filter(each -> !each.membership().members().isEmpty()

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds topics of a Streams application whose partition counts do not fit together, under the classic protocol. The
- * group's leader checks the counts itself and dies, so no broker returns an error. The proxy only sees a JoinGroup that
- * no assignment follows, and the partition counts of the topics.
+ * Finds topics of a Streams application whose partition counts do not match, under the classic protocol. No broker
+ * returns an error in this case, because the group's leader checks the counts itself and then fails. So the evidence is
+ * indirect: the proxy sees the partition counts of the topics, and a JoinGroup that is never followed by an assignment.
  */
 final class PartitionCountDiagnosis {
     static final String JOIN_ADVICE = "Topics that are joined need the same number of partitions."
@@ -37,20 +37,26 @@ final class PartitionCountDiagnosis {
                 .toList();
     }
 
-    /** Returns the topics of the failed rebalances. Times of different proxies may differ a little. */
+    /**
+     * Returns the partition counts of the topics that were used during the failed rebalances. A margin of a second
+     * allows for the clocks of different proxies.
+     */
     private static List<Size> sizes(TopicUse use, TopicUse.Kind kind, Instant since) {
         return use.topics(kind, since.minusSeconds(1)).stream()
                 .flatMap(topic -> use.size(topic).stream())
                 .toList();
     }
 
-    /** A changelog has as many partitions as the largest source of its subtopology, and so has a repartition topic by default. */
+    /**
+     * Finds an internal topic with the wrong number of partitions. A changelog must have as many partitions as the
+     * largest source topic of its subtopology. By default, the same is true of a repartition topic.
+     */
     private static Optional<Problem> internalTopic(
             Application application, List<Size> sources, List<Size> described, Instant since) {
         List<Size> changelogs = described.stream()
                 .filter(topic -> InternalTopics.isChangelog(application.name(), topic.topic()))
                 .toList();
-        // The leader gets to the changelogs only if the repartition topics fit.
+        // The leader only describes the changelogs if the repartition topics have the right partition counts.
         List<Size> suspects = changelogs.isEmpty()
                 ? described.stream()
                         .filter(topic -> application.isInternal(topic.topic()))
@@ -71,7 +77,10 @@ final class PartitionCountDiagnosis {
                 .anyMatch(source -> !source.topic().equals(topic.topic()) && source.partitions() == topic.partitions());
     }
 
-    /** Returns the numbers of partitions that a topic may need, unless it may be right as it is. */
+    /**
+     * Returns the partition counts that a topic may need, as text such as "6 or 12". Returns empty if the topic's
+     * current count may be correct.
+     */
     private static Optional<String> needed(Size topic, List<Size> sources) {
         List<Size> different = sources.stream()
                 .filter(source -> source.partitions() != topic.partitions())
@@ -88,14 +97,17 @@ final class PartitionCountDiagnosis {
                         .reduce((one, other) -> one + " or " + other);
     }
 
-    /** Returns whether the leader has ended or started over. A slow one does neither. */
+    /** Returns whether the leader has exited or started over. A leader that is merely slow does neither. */
     private static boolean hasDied(Application application, Instant since) {
         Instant lastAsked = application.topicUse().adminSeen().orElse(since);
         return application.errors().hasJoinedAfter(since.plusSeconds(1))
                 || DiagnosisTimeouts.ATTEMPT.isOverAfter(application.observed().since(lastAsked));
     }
 
-    /** The leader checks joined topics before it describes any changelog. Which of the inputs are joined is unknown. */
+    /**
+     * Finds input topics that may be joined although their partition counts differ. The leader checks joined topics
+     * before it describes any changelog. The proxy cannot see which of the inputs are joined.
+     */
     private static Optional<Problem> joinedTopics(
             Application application, List<Size> sources, List<Size> described, Instant since) {
         List<Size> inputs = sources.stream()

@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A problem of an application, described for its operator. Texts contain names that clients chose. Checkpoints contain
- * this record, so the names of its components must stay.
+ * A problem of an application, described for the application's operator. The texts contain untrusted names that clients
+ * have chosen. The monitor saves this record by its component names, so do not rename them.
  *
  * @param subject distinguishes problems of the same kind, and stays the same while a problem lasts
  * @param title one clause that names the problem
@@ -48,31 +48,35 @@ public record Problem(
         INFO
     }
 
-    /** How a problem relates to the others of its application. */
+    /** How a problem relates to the other problems of its application. */
     private enum Role {
         /** Stops or slows the application, for a reason that the problem names. */
         CAUSE,
-        /** Follows from a cause, if there is one. */
+        /** Is an effect of a cause, if the application also has a problem with that role. */
         SYMPTOM,
         INDEPENDENT
     }
 
-    /** Kinds of problems. Of the problems that an application has, the one whose kind is first here leads. The order also
-     * decides which kinds can be effects of another.
+    /**
+     * The kinds of problems, in order of precedence. An application's most important (leading) problem is the one whose
+     * kind comes first here. A problem can only be an effect of a problem whose kind comes earlier.
      */
     public enum Kind {
-        // The brokers say why.
+        // The brokers or the traffic show the cause.
         LOGIN_FAILED(Role.CAUSE, Severity.CRITICAL),
         ACCESS_DENIED(Role.CAUSE, Severity.CRITICAL),
         TOPIC_MISSING(Role.CAUSE, Severity.CRITICAL),
         PARTITION_MISMATCH(Role.CAUSE, Severity.CRITICAL),
         RECORD_TOO_LARGE(Role.CAUSE, Severity.CRITICAL),
         RECORD_REJECTED(Role.CAUSE, Severity.CRITICAL),
-        /** The brokers reject the requests or settings of a client, for a reason without a kind of its own. */
+        /** The brokers reject the requests or settings of a client, for a reason that no other kind covers. */
         REQUEST_REJECTED(Role.CAUSE, Severity.CRITICAL),
         /** The cluster cannot serve a partition or group: it lacks a leader, replicas, a disk or a coordinator. */
         BROKER_UNAVAILABLE(Role.CAUSE, Severity.CRITICAL),
-        /** Members also disagree for a moment after a pattern has matched a new topic. */
+        /**
+         * Members subscribe to different topics. This is reported after a delay, because members also disagree for a
+         * moment after a pattern has matched a new topic.
+         */
         MIXED_TOPOLOGIES(Role.CAUSE, Severity.CRITICAL, DiagnosisTimeouts.TRANSIENT),
         /** The event loops of a proxy lack CPU time, or are paused again and again. */
         PROXY_SLOW(Role.CAUSE, Severity.WARNING),
@@ -84,7 +88,7 @@ public record Problem(
         FENCED(Role.CAUSE, Severity.CRITICAL),
         OPEN_TRANSACTION(Role.CAUSE, Severity.CRITICAL),
 
-        // Something repeats, or has ended. Only the log of the application says why.
+        // A failure repeats, or the application has ended. Only the application's log shows the cause.
         RESTART_LOOP(Role.SYMPTOM, Severity.CRITICAL),
         THREAD_LOOP(Role.SYMPTOM, Severity.CRITICAL),
         TRANSACTION_LOOP(Role.SYMPTOM, Severity.CRITICAL),
@@ -99,24 +103,24 @@ public record Problem(
         NO_PROGRESS(Role.SYMPTOM, Severity.CRITICAL),
         FALLING_BEHIND(Role.SYMPTOM, Severity.CRITICAL),
 
-        // The application runs.
+        // The application keeps running.
         /** Records were deleted or skipped before the application read them. */
         RECORDS_LOST(Role.INDEPENDENT, Severity.CRITICAL),
         /** A changelog no longer has what was written to it. */
         CHANGELOG_LOST(Role.INDEPENDENT, Severity.CRITICAL),
-        /** Records that had been committed are processed again, and nobody asked for that. */
+        /** Records that had been committed are processed again, without a deliberate reset. */
         RECORDS_REPEATED(Role.INDEPENDENT, Severity.CRITICAL),
         STREAM_TIME_AHEAD(Role.INDEPENDENT, Severity.CRITICAL),
         /** The brokers will soon delete unread records or committed offsets. */
         LOSS_AHEAD(Role.INDEPENDENT, Severity.CRITICAL),
         DEPLOYMENT_REFUSED(Role.INDEPENDENT, Severity.CRITICAL),
-        /** A new version has left state behind. */
+        /** A new version no longer uses state stores or repartition topics of the previous version. */
         STATE_LOST(Role.INDEPENDENT, Severity.WARNING),
         MEMBER_REMOVED(Role.SYMPTOM, Severity.WARNING),
         RECORDS_DROPPED(Role.INDEPENDENT, Severity.WARNING),
         UNEVEN_TASKS(Role.SYMPTOM, Severity.WARNING, DiagnosisTimeouts.IMBALANCE),
         RESTORING(Role.INDEPENDENT, Severity.RESTORING, DiagnosisTimeouts.TRANSIENT),
-        /** Its instance runs on, so Kafka Streams has replaced it. */
+        /** A thread has died. Its instance keeps running, so Kafka Streams has replaced the thread. */
         THREAD_DIED(Role.SYMPTOM, Severity.INFO),
         DEPLOYMENT_WAITING(Role.INDEPENDENT, Severity.INFO);
 
@@ -145,7 +149,10 @@ public record Problem(
             return reportAfter;
         }
 
-        /** Returns whether such a problem is an effect of the leading problem of its application. */
+        /**
+         * Returns whether a problem of this kind is an effect of the application's most important problem, which has
+         * the given kind.
+         */
         public boolean isEffectOf(Kind leading) {
             boolean isTimeout = this == TRANSACTION_TIMEOUT || this == SLOW_PROCESSING;
             return (role == Role.SYMPTOM || (isTimeout && leading.isExternal()))
@@ -157,34 +164,38 @@ public record Problem(
             return compareTo(other) < 0;
         }
 
-        /** Returns whether the brokers or Topoxy are the cause, so that other applications probably have the same one. */
+        /**
+         * Returns whether the brokers or Topoxy are the cause, so that other applications probably have the same
+         * problem.
+         */
         public boolean isExternal() {
             return this == BROKER_UNAVAILABLE || this == PROXY_SLOW || this == BROKER_SLOW;
         }
 
-        /** Returns whether another problem may turn out to be the cause of such a problem. */
+        /** Returns whether another problem may turn out to be the cause of a problem of this kind. */
         public boolean isSymptom() {
             return role == Role.SYMPTOM;
         }
 
-        /** Returns whether such a problem names why its application stops or slows down. */
+        /** Returns whether a problem of this kind explains why its application stops or slows down. */
         public boolean isCause() {
             return role == Role.CAUSE;
         }
 
-        /** Returns whether brokers that are down can cause such a problem. */
+        /** Returns whether a broker outage can cause a problem of this kind. */
         boolean mayFollowFromOutage() {
             return role != Role.INDEPENDENT && BROKER_UNAVAILABLE.outranks(this);
         }
 
-        /** Returns whether such a problem happens at one moment. It is reported once, and has no recovery. */
+        /** Returns whether a problem of this kind is a single event. An event is reported once, and has no recovery. */
         boolean isEvent() {
             return this == RECORDS_LOST || this == CHANGELOG_LOST || this == RECORDS_REPEATED || this == THREAD_DIED;
         }
 
         /**
-         * Returns whether such a problem comes and goes with a figure that is near its limit. The rules for errors and loops
-         * already wait for a repetition, and a stop is over for certain.
+         * Returns whether a problem of this kind can come and go while a measurement is near its threshold. Errors and
+         * loops cannot, because their rules already wait for a repetition. A stop cannot, because its end is
+         * unambiguous.
          */
         boolean mayFlap() {
             return switch (this) {
@@ -194,29 +205,32 @@ public record Problem(
             };
         }
 
-        /** Returns whether the harm of such an event remains, even if the application goes on. */
+        /**
+         * Returns whether a problem of this kind is an event whose damage remains even if the application keeps
+         * running.
+         */
         public boolean leavesHarm() {
             return isEvent() && role == Role.INDEPENDENT;
         }
 
-        /** Returns whether such a problem consists of records that wait. */
+        /** Returns whether a problem of this kind means that records are waiting. */
         boolean isAboutWaitingRecords() {
             return this == STOPPED || this == NO_PROGRESS || this == FALLING_BEHIND;
         }
 
-        /** Returns whether such a problem is over as soon as all partitions are current. */
+        /** Returns whether a problem of this kind is over as soon as all partitions are current. */
         boolean showsInOffsets() {
             return isAboutWaitingRecords() || this == OPEN_TRANSACTION || this == RESTORING || this == RESTORE_STUCK;
         }
 
-        /** Returns whether other applications get their records later because of such a problem. */
+        /** Returns whether a problem of this kind delays the records of downstream applications. */
         public boolean delaysOthers() {
             return (role != Role.INDEPENDENT && severity == Severity.CRITICAL) || this == RESTORE_STUCK;
         }
     }
 
     /**
-     * Where most of a problem is.
+     * The place that a problem mainly affects.
      *
      * @param offset offset in the partition at which the problem starts
      * @param member id of a member
@@ -284,12 +298,15 @@ public record Problem(
         return new Problem(kind, subject, title, text, since, place, command, affects, mentions);
     }
 
-    /** Returns this problem with a command, if it accepts the values. They may come from clients and other proxies. */
+    /**
+     * Returns a copy with a shell command. The copy has no command if the template rejects the values, which may come
+     * from clients and other proxies.
+     */
     public Problem withCommand(ShellCommand form, Object... values) {
         return offering(form.with(values));
     }
 
-    /** Returns this problem with a line of commands, unless it is anything but a sequence of {@link ShellCommand}s. */
+    /** Returns a copy with a command line. The line is dropped unless it consists only of {@link ShellCommand}s. */
     public Problem withCommands(Optional<String> line) {
         return offering(line.flatMap(ShellCommand::rebuild));
     }
@@ -298,7 +315,10 @@ public record Problem(
         return new Problem(kind, subject, title, text, since, location, checked, affects, mentions);
     }
 
-    /** Returns this problem without a command that Topoxy would not have written. Anyone may have stored it. */
+    /**
+     * Returns a copy without the command, unless Topoxy could have written that command. Use this method for a stored
+     * problem, which anyone may have written.
+     */
     Problem withCheckedCommand() {
         return withCommands(command);
     }
@@ -308,7 +328,7 @@ public record Problem(
         return new Problem(kind, subject, title, text + " " + sentence, since, location, command, affects, mentions);
     }
 
-    /** Returns the title without the age of a stop, which would be wrong later. */
+    /** Returns the title without the time since a stop, which would be wrong when the title is read later. */
     public String timelessTitle() {
         return kind == Kind.STOPPED && title.startsWith("Stopped") ? "Stopped" : title;
     }
@@ -331,7 +351,7 @@ public record Problem(
      * Returns this problem with a note that its texts or its command contain a name that may belong to another
      * application, such as a transactional id.
      *
-     * @param owner that application, if it is known
+     * @param owner the application that the name belongs to, if it is known
      */
     public Problem mentioning(String name, Optional<String> owner) {
         List<MentionedName> more = Stream.concat(mentions.stream(), Stream.of(new MentionedName(name, owner)))
@@ -339,7 +359,10 @@ public record Problem(
         return new Problem(kind, subject, title, text, since, location, command, affects, more);
     }
 
-    /** Returns this problem for a reader who may only see some applications. */
+    /**
+     * Returns a copy for a user who may only see some applications. The names that belong to other applications are
+     * hidden.
+     */
     public Problem restrictedTo(Predicate<String> visible) {
         List<MentionedName> hidden = mentions.stream()
                 .filter(mention -> mention.owner().filter(visible).isEmpty())
@@ -356,7 +379,10 @@ public record Problem(
                 List.of());
     }
 
-    /** Returns whether this problem only says that records wait for a running reader, so that a longer delay ends it. */
+    /**
+     * Returns whether this problem only says that records wait for a running consumer. Allowing a longer delay would
+     * end such a problem.
+     */
     public boolean isDelay() {
         return kind == Kind.FALLING_BEHIND || (kind == Kind.NO_PROGRESS && subject.equals(LagDiagnosis.BLOCKED));
     }

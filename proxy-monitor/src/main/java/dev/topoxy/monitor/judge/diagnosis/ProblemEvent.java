@@ -5,7 +5,7 @@ import java.time.Instant;
 /**
  * The start or the end of a reported problem.
  *
- * @param problem the problem as it was first reported, or at its end as it was last reported
+ * @param problem for a start, the problem as it was first reported; for an end, the problem as it was last reported
  */
 public record ProblemEvent(Type type, String application, Problem problem, Instant time) {
 

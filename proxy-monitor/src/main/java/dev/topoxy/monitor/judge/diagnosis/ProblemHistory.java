@@ -15,13 +15,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The problems of one application over time. It decides which of the problems that the rules find are reported, so that
- * alerts do not flap. Immutable.
+ * The problems of one application over time. This history decides which of the problems that the rules find are
+ * reported, so that alerts do not flap. Immutable.
  *
- * <p>A problem is reported once every diagnosis has found it for the {@code reportAfter} time of its kind. It ends when
- * no diagnosis has found it for 10 s. A kind that may flap, and that has returned within two minutes, only ends after
- * two minutes. A reported problem keeps its start time, and the caller can keep it alive while observations are
- * missing.
+ * <p>A problem is reported after every diagnosis has found it for the {@code reportAfter} time of its kind. It ends
+ * when no diagnosis has found it for 10 s. That wait is two minutes instead if the problem is of a kind that can flap,
+ * and has already come back within two minutes of an earlier end. A reported problem keeps its start time. While
+ * observations are missing, the caller can keep a problem open although no rule finds it.
  *
  * <p>For example, a restore is found from 12:00:00 to 12:01:00. It is reported at 12:00:15, and ends at 12:01:10. A
  * restore of 10 s is never reported.
@@ -42,18 +42,19 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, DeclaredLimits decl
     /** Whether a problem was already reported before this proxy started. */
     enum Origin {
         NEW,
-        /** Only the checkpoint has it. */
+        /** The problem comes from the monitor's saved state, and no rule has found it since the restart. */
         RESTORED,
         FOUND_AGAIN
     }
 
     /**
-     * A problem.
+     * A problem, and when it was found.
      *
      * @param first time when the problem was first found
      * @param last time until which the problem is taken to have lasted
-     * @param foundAt time when a rule last found it, which is earlier while observations are missing
-     * @param hasReturned whether it had ended shortly before
+     * @param foundAt time when a rule last found the problem. It is earlier than {@code last} while observations are
+     *     missing.
+     * @param hasReturned whether the same problem had ended shortly before
      */
     record Entry(Problem problem, Instant first, Instant last, Instant foundAt, boolean hasReturned, Origin origin) {
         /** Returns for how long this proxy has kept the problem without finding it. */
@@ -74,10 +75,13 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, DeclaredLimits decl
             return !last.isBefore(first.plus(problem.kind().reportAfter()));
         }
 
-        /** A problem that is reported keeps its start. */
+        /**
+         * Returns this entry after a rule has found the problem again. A problem that is already reported keeps its
+         * start time.
+         */
         private Entry again(Problem found, Instant now) {
             Instant since = hasLasted() || problem.since().isBefore(found.since()) ? problem.since() : found.since();
-            // After the clock was set back, the problem has lasted as long as before.
+            // If the clock was set back, shift the start too, so that the duration of the problem stays the same.
             Instant start = now.isBefore(last) ? first.minus(Duration.between(now, last)) : first;
             return new Entry(
                     found.startingAt(since),
@@ -106,7 +110,7 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, DeclaredLimits decl
     /**
      * Returns the history after another diagnosis.
      *
-     * @param mayGoOn selects the problems that stay although they were not found
+     * @param mayGoOn selects the problems that stay open although no rule has found them
      * @param earliest the earliest start of a problem that has not been reported yet
      */
     ProblemHistory after(
@@ -159,7 +163,7 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, DeclaredLimits decl
                 Stream.concat(entries.stream(), added).toList(), past, declaredLimits, isEmpty() ? now : time);
     }
 
-    /** Returns the reported problems for a checkpoint. */
+    /** Returns the reported problems, to be saved for a restart of the proxy. */
     SavedProblems toSave() {
         return new SavedProblems(entries.stream()
                 .filter(entry -> entry.hasLasted() && !isIgnored(entry))
@@ -167,7 +171,10 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, DeclaredLimits decl
                 .toList());
     }
 
-    /** A rule may find an event again, for example when the application falls behind after a loss. */
+    /**
+     * Returns whether a problem is an event that was already reported. A rule may find the same event again, for
+     * example when the application falls behind after a loss.
+     */
     private boolean isPastEvent(Problem problem) {
         return problem.kind().isEvent()
                 && past.stream()
@@ -186,7 +193,10 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, DeclaredLimits decl
         return entries.isEmpty() && past.isEmpty();
     }
 
-    /** Returns the kinds of the reported problems, and of recent harm, which may be over between two scrapes. */
+    /**
+     * Returns the kinds of problems for the metrics. Besides the reported problems, these include recent losses and
+     * repeats of records, which could otherwise start and end between two scrapes.
+     */
     List<Kind> exported() {
         List<Kind> kinds = reported().stream().map(Problem::kind).collect(Collectors.toCollection(ArrayList::new));
         for (Entry event : past) {
@@ -221,7 +231,10 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, DeclaredLimits decl
         return problems.stream().filter(problem -> in.stream().noneMatch(problem::isSameAs));
     }
 
-    /** Returns the problems to report, the leading one first. One that is no longer found yields to a present cause. */
+    /**
+     * Returns the problems to report, the most important one first. If the last diagnosis has found a cause, the
+     * problems that it no longer found come last.
+     */
     List<Problem> reported() {
         return ranked(entry -> !isIgnored(entry));
     }
@@ -231,13 +244,19 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, DeclaredLimits decl
         return ranked(this::isIgnored);
     }
 
-    /** Returns the problems that may say why records wait. A stop within its declared limit does not, once they are late. */
+    /**
+     * Returns the problems that may explain why records wait. A stop that is ignored because it is within its declared
+     * limit is left out, so that it does not hide records that are late.
+     */
     Stream<Problem> explanations() {
         return ranked(entry -> !isIgnored(entry) || declaredLimits.ignores(entry.problem.kind())).stream()
                 .filter(problem -> !problem.isDelay());
     }
 
-    /** A job may have run while this proxy could not see it. Its pauses do not add up. */
+    /**
+     * Returns whether a stop is the next pause of a job, and not the same stop as before. The job may have run while
+     * this proxy could not see it, and its pauses must not be added up.
+     */
     private boolean isNextPause(Problem found, Entry last) {
         return found.kind() == Kind.STOPPED && isIgnored(last) && found.since().isAfter(last.foundAt);
     }

@@ -9,10 +9,16 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import org.slf4j.event.Level;
 
-/** Logs the start and the end of problems. The level is INFO, because warnings are about the proxy itself. */
+/**
+ * Logs the start and the end of the problems of applications. The level is INFO, because WARN is reserved for problems
+ * of the proxy itself.
+ */
 public final class ProblemLog implements Consumer<ProblemEvent> {
 
-    /** An outage affects many applications at once, and clients can invent any number of them. */
+    /**
+     * The log is rate-limited, because an outage affects many applications at once, and clients can invent any number
+     * of applications.
+     */
     private static final int MAX_LINES_PER_INTERVAL = 100;
 
     private final RateLimitedLog log =

@@ -28,24 +28,25 @@ import java.util.stream.Stream;
 
 /**
  * Keeps the {@link ProblemHistory} of each application of a cluster, and tells listeners when a problem starts or ends.
- * One thread updates it, while others read.
+ * One thread updates the histories, while other threads read them.
  *
- * <p>A gap in the observations, such as a restart or a pause of a proxy, must not look like a recovery or a new
- * problem. So a reported problem that the rules no longer find is kept if the gap may explain that, until evidence
- * refutes it. In the minute after a gap, only single events and waiting records become new problems.
+ * <p>A gap in the observations, such as a restart or a pause of a proxy, must look neither like a recovery nor like a
+ * new problem. If the rules stop finding a reported problem and a gap may be the reason, the problem stays open until
+ * evidence refutes it. In the minute after a gap, new problems are only reported for single events and for waiting
+ * records.
  *
- * <p>For example, an application is reported as stopped, and this proxy restarts. The problem returns from the
- * checkpoint without starting again. It is refuted as soon as a member runs or the lag is zero. If it is neither
- * refuted nor found again, it ends about an hour after it was last found.
+ * <p>For example, an application is reported as stopped, and then this proxy restarts. The problem is restored from the
+ * monitor's saved state, and no new start is announced. The problem is refuted as soon as a member runs or the lag is
+ * zero. If it is neither refuted nor found again, it ends about an hour after it was last found.
  */
 public final class ProblemTracker {
 
     private final BoundedMap<String, ProblemHistory> histories;
 
-    /** When each application was last shown as healthy or with problems, and not as unknown. */
+    /** When each application last had a definite status: healthy, or with problems. */
     private final BoundedMap<String, Instant> lastVerdicts;
 
-    /** Since when each application that still has problems has worked. */
+    /** For each application that still has problems in its history, the time since which it has been working again. */
     private final BoundedMap<String, Instant> workingSince;
 
     private final LongSupplier nanoTime;
@@ -61,7 +62,7 @@ public final class ProblemTracker {
         subscribe(new ProblemLog(cluster));
     }
 
-    /** Keeps the reported problems across a restart. Those that are restored do not start again. */
+    /** Saves the reported problems across a restart of the proxy. A restored problem causes no new start event. */
     public void keepIn(Checkpoints checkpoints, InstantSource clock) {
         checkpoints.register(
                 "problems",
@@ -73,7 +74,9 @@ public final class ProblemTracker {
         subscribe(event -> checkpoints.saveSoon(event.application()));
     }
 
-    /** Returns whether a problem was already reported before this proxy started, as far as its store tells. */
+    /**
+     * Returns whether a problem was already reported before this proxy started, according to the monitor's saved state.
+     */
     public boolean wasReportedBefore(String application, Problem problem) {
         return history(application)
                 .find(problem)
@@ -88,7 +91,7 @@ public final class ProblemTracker {
     /**
      * Records the problems that an application has now, and tells the listeners what has changed.
      *
-     * @param isDeleted whether the brokers have no offsets of its group any more
+     * @param isDeleted whether the brokers no longer have any offsets of the application's group
      */
     public void update(Application application, List<Problem> found, Lineage lineage, boolean isDeleted) {
         String name = application.name();
@@ -124,8 +127,8 @@ public final class ProblemTracker {
     }
 
     /**
-     * Leaves out new problems that a gap in the observations may have faked. A gap cannot fake single events, or
-     * records that wait according to the brokers' offsets.
+     * Leaves out the new problems that may only be caused by a gap in the observations. Single events are kept, and so
+     * are records that wait according to the brokers' offsets, because a gap cannot cause those.
      */
     private static List<Problem> credible(List<Problem> found, ProblemHistory before, Application application) {
         boolean looksStopped = before.entries().stream().anyMatch(ProblemTracker::mayLookStopped);
@@ -147,7 +150,10 @@ public final class ProblemTracker {
         return credible;
     }
 
-    /** Returns whether the rules may only miss a problem because of a restart, a pause, or summaries that do not arrive. */
+    /**
+     * Returns whether the rules may have missed a problem only because observations are lacking: this proxy has
+     * restarted, a proxy was paused, or the observations of another proxy do not arrive.
+     */
     private static boolean lacksObservations(Entry entry, Application application) {
         ObservedPeriod observed = application.observed();
         if (!observed.isComplete()) {
@@ -162,11 +168,15 @@ public final class ProblemTracker {
                         && !DiagnosisTimeouts.TAKEOVER.isOverAfter(observed.since(entry.foundAt()));
     }
 
-    /** The offsets show at once that records no longer wait. An error or a loop is only over if it does not come back. */
+    /**
+     * Returns whether evidence shows that a problem is over. For waiting records, the offsets show that at once. An
+     * error or a loop is only over if it does not come back for a while.
+     */
     private boolean isRefuted(Entry entry, Application application, List<Problem> found, boolean isDeleted) {
         Kind kind = entry.problem().kind();
         Instant works = workingSince.get(application.name());
-        // The partitions of an instance that has not shown itself may be missing.
+        // The offsets are only proof if all instances are known. Otherwise the partitions of an unseen instance may be
+        // missing.
         boolean endsAtOnce = kind.showsInOffsets() && !application.instances().isPartial();
         if (found.stream().anyMatch(other -> other.kind() == kind) || (isDeleted && !kind.isCause())) {
             return true;
@@ -181,7 +191,8 @@ public final class ProblemTracker {
         }
         GroupOffsets offsets = application.offsets();
         boolean isStopped = found.stream().anyMatch(other -> other.kind() == Kind.STOPPED);
-        // Beside its cause, an effect adds nothing. Beside other problems, a loop gets the time to repeat.
+        // If the cause of this problem has been found, the problem adds nothing and expires sooner. If only other
+        // problems were found, it stays long enough for a loop to repeat.
         boolean isOutdated = found.stream()
                 .map(Problem::kind)
                 .map(other -> other.isCause() && kind.isEffectOf(other)
@@ -213,7 +224,10 @@ public final class ProblemTracker {
                 .isPresent();
     }
 
-    /** An outage or a restore may have lasted until this proxy started. Clients then need a while to join. */
+    /**
+     * Returns whether a restored problem can make a running application look stopped. An outage or a restore may have
+     * lasted until this proxy started, and the clients then need a while to join.
+     */
     private static boolean mayLookStopped(Entry entry) {
         return entry.origin() == Origin.RESTORED
                 && List.of(Kind.BROKER_UNAVAILABLE, Kind.RESTORING)
@@ -221,7 +235,10 @@ public final class ProblemTracker {
                 && !DiagnosisTimeouts.OUTAGE.isOverAfter(entry.missedFor());
     }
 
-    /** If records have waited since before this proxy started, it has not seen their problem begin. */
+    /**
+     * Moves the start of a problem back to when its records began to wait, if that was before this proxy started. The
+     * proxy cannot have seen such a problem begin.
+     */
     private Problem backdated(Problem problem, Application application) {
 
         return application
@@ -238,7 +255,10 @@ public final class ProblemTracker {
         return Duration.ofNanos(nanoTime.getAsLong() - startNanos);
     }
 
-    /** Returns the time of the diagnosis after the last verdict. An earlier start would contradict that verdict. */
+    /**
+     * Returns the earliest start of a new problem, which is the first diagnosis after the application last had a
+     * definite status. An earlier start would contradict the status that was shown.
+     */
     private Instant earliestStart(Application application) {
         Instant verdict = lastVerdicts.get(application.name());
         return verdict == null
@@ -250,7 +270,7 @@ public final class ProblemTracker {
         return Objects.requireNonNullElse(histories.get(application), ProblemHistory.NONE);
     }
 
-    /** Returns the problems of an application, the leading one first. */
+    /** Returns the problems of an application, the most important one first. */
     public List<Problem> reported(String application) {
         return history(application).reported();
     }

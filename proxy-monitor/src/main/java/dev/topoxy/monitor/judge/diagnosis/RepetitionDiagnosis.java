@@ -29,9 +29,9 @@ final class RepetitionDiagnosis {
     private final Optional<Stall> stall;
 
     /**
-     * A loop that goes on.
+     * A loop of failures that is still going on.
      *
-     * @param stall present if the application has made no progress since its first round
+     * @param stall present if the application has made no progress since the first failure
      */
     private record Found(long times, Instant since, Optional<Stall> stall) {}
 
@@ -60,7 +60,10 @@ final class RepetitionDiagnosis {
         return rejoins.stream().map(Rejoin::time).toList();
     }
 
-    /** A slow record moves from thread to thread, so all of them count together. */
+    /**
+     * Finds repeated poll timeouts. The timeouts of all threads count together, because a slow record moves from thread
+     * to thread.
+     */
     private Optional<Problem> slowProcessing() {
         String who = application.membership().isPlainConsumer() ? "Consumers" : "Threads";
         List<Rejoin> timeouts = rejoins(RebalanceTrigger.POLL_TIMEOUT);
@@ -107,7 +110,10 @@ final class RepetitionDiagnosis {
         return problem(Kind.REBALANCE_LOOP, loop, last.client().located() + what + loop.times + " times", advice);
     }
 
-    /** Kafka Streams never aborts on purpose. Other applications may, so only a stall makes that a problem. */
+    /**
+     * Finds repeatedly aborted transactions. Kafka Streams never aborts on purpose. Other applications may, so their
+     * aborts are only a problem if the application also makes no progress.
+     */
     private Optional<Problem> abortedTransactions() {
         List<Abort> aborts = application.errors().transactions().aborts().stream()
                 .filter(abort -> !abort.timedOut()
@@ -133,7 +139,10 @@ final class RepetitionDiagnosis {
                                         .nameOf(aborts.get(aborts.size() - 1).instance()) + "."));
     }
 
-    /** After scaling, probing rebalances are normal as long as each moves a task. */
+    /**
+     * Finds probing rebalances that achieve nothing. After scaling, probing rebalances are normal as long as each of
+     * them moves a task.
+     */
     private Optional<Problem> futileProbing() {
         if (application.membership().nextProbe().isEmpty()) {
             return Optional.empty();
@@ -168,7 +177,7 @@ final class RepetitionDiagnosis {
         return rebalances.map(Rebalance::time).max(Comparator.naturalOrder()).orElse(Instant.EPOCH);
     }
 
-    /** Returns the loop that sorted events form, if it goes on. */
+    /** Returns the loop that the sorted events form, if that loop is still going on. */
     private Optional<Found> loop(List<Instant> events, DiagnosisTimeouts apart) {
         return stall.flatMap(any -> loop(events, apart, stall)).or(() -> loop(events, apart, Optional.empty()));
     }

@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds instances that restart and threads that are replaced, again and again. In such a loop, new members end one after
- * the other. In a rolling restart or after scaling, they stay.
+ * Finds instances that keep restarting, and threads that keep being replaced. In such a loop, each new member ends soon
+ * after it has joined. That distinguishes a loop from a rolling restart or from scaling, where the new members stay.
  */
 final class RestartDiagnosis {
 
@@ -45,7 +45,10 @@ final class RestartDiagnosis {
                 .toList();
     }
 
-    /** A record that cannot be processed ends whichever instance gets its partition, so all runs count together. */
+    /**
+     * Finds a restart loop in which the application makes no progress. The runs of all instances count together,
+     * because a record that cannot be processed crashes whichever instance gets its partition.
+     */
     private Optional<Problem> withoutProgress(Stall stall) {
         List<Run> ended = inSuccession(runs.stream().filter(run -> isRestartDuring(stall, run) && mayHaveFailed(run)));
         FailureLoop loop = FailureLoop.ofRuns(application, rounds(ended), Optional.of(stall));
@@ -54,7 +57,9 @@ final class RestartDiagnosis {
         }
         Optional<Run> current = successor(ended, runs);
         int restarts = loop.size() + (current.isPresent() ? 1 : 0);
-        // A longer run restores its state or waits for something. Without any, the record is still there.
+        // The loop is over if the current run lasts longer, because that run is restoring state or waiting for
+        // something. If there is no current run, the loop stays open for a while, because the failing record is still
+        // there.
         boolean isOver = current.filter(run -> loop.isOutlastedBy(round(run))).isPresent()
                 || DiagnosisTimeouts.SLOW_REPETITION.hasPassed(
                         current.map(Run::end).orElse(loop.end()), application.time());
@@ -64,7 +69,8 @@ final class RestartDiagnosis {
         boolean threads = areReplacedThreads(ended, loop);
         Kind kind = threads ? Kind.THREAD_LOOP : Kind.RESTART_LOOP;
         String title = (threads ? "Threads were replaced " : "Restarted ") + restarts + " times";
-        // The former owner of a partition may still fetch during the first run.
+        // Only fetches after the first run count, because the former owner of a partition may still fetch during that
+        // run.
         Instant firstEnd = ended.get(ended.size() - loop.size()).end();
         if (stall.partitions().stream()
                 .flatMap(each -> each.fetchedAt().stream())
@@ -80,8 +86,9 @@ final class RestartDiagnosis {
     }
 
     /**
-     * The first start of a new application is no restart. If the last commit was lost together with a sidecar, the stall
-     * is only noticed after the first restart.
+     * Returns whether a run is a restart during the period without progress. The first start of a new application is
+     * not a restart. A run that began shortly before the period also counts: if the last commit was lost together with
+     * a sidecar, the lack of progress is only noticed after the first restart.
      */
     private boolean isRestartDuring(Stall stall, Run run) {
         if (stall.hasCommitted() && run.start().isAfter(stall.since())) {
@@ -124,7 +131,10 @@ final class RestartDiagnosis {
                 loop.start()));
     }
 
-    /** Only an exception replaces a thread. A process is also ended by its platform. */
+    /**
+     * Returns where to look for the cause. A thread is only replaced after an exception, but a process can also be
+     * killed by its platform.
+     */
     private static String whereToLook(Run run, boolean threads) {
         return (threads ? "Look" : "Unless a memory limit or a liveness probe ends it, look")
                 + " for an exception in the log of " + run.client().located() + ".";
@@ -139,7 +149,10 @@ final class RestartDiagnosis {
         return (hasEndedSoon(run) || wasRestartedSoon(run)) && !mayBeRemoved;
     }
 
-    /** A thread that {@code removeStreamThread} ends leaves like one that fails, but it first commits its work. */
+    /**
+     * Returns whether there is evidence that threads have failed. A thread that is stopped with
+     * {@code removeStreamThread} leaves the group just like a failed thread, but commits its work first.
+     */
     private static boolean hasSignsOfFailure(Application application) {
         Instant blockedSince = application.time().minus(application.offsets().blockedAfter());
         return application.metrics().processes().stream()
@@ -153,18 +166,19 @@ final class RestartDiagnosis {
     }
 
     private boolean hasEndedSoon(Run run) {
-        // A client that was too slow leaves, but still runs.
+        // A client that was too slow to poll leaves the group, but keeps running.
         return hasEnded(run)
                 && !run.left().equals(Optional.of(RebalanceTrigger.POLL_TIMEOUT))
                 && !DiagnosisTimeouts.SLOW_REPETITION.isOverAfter(run.length());
     }
 
     /**
-     * Returns whether a member has fallen silent, and another process has started in its place. It is still listed until
-     * its session expires.
+     * Returns whether a member has stopped sending heartbeats, and another process has started in its place. The old
+     * member stays listed until its session expires.
      */
     private boolean wasRestartedSoon(Run run) {
-        // A classic group accepts the next process only after that, so one that runs already is another instance.
+        // A classic group only accepts the next process after the old session has expired. So in a classic group, a
+        // process that is already running must be another instance.
         return application.membership().protocol().equals(Optional.of(Protocol.STREAMS))
                 && application.stateOf(run.member()) == MemberState.SILENT
                 && !DiagnosisTimeouts.SLOW_REPETITION.isOverAfter(run.length())
@@ -174,16 +188,23 @@ final class RestartDiagnosis {
                                 && !next.client().isInProcessOf(run.client()));
     }
 
-    /** A plain consumer that leaves after a short time may be a job that has done its work. */
+    /**
+     * Returns whether a run has ended in a failure. A short run of a plain consumer is not enough evidence, because the
+     * consumer may be a job that has finished its work.
+     */
     private boolean hasFailed(Run run) {
-        // A client that has outlived a membership before may have returned again, through another gateway.
+        // A client that has rejoined before does not count as killed, because it may have rejoined once more through
+        // another proxy.
         boolean killed =
                 run.leavesOnClose() && run.left().isEmpty() && run.joined().equals(run.start());
         boolean isShort = run.client().thread().isPresent() && !DiagnosisTimeouts.SHORT_RUN.isOverAfter(run.length());
         return mayHaveFailed(run) && (killed || isShort || isReplacedThread(run));
     }
 
-    /** The thread that has replaced one of the latest runs may only be known to another proxy so far. */
+    /**
+     * Returns whether the loop consists mainly of replaced threads, as opposed to restarted processes. The latest runs
+     * do not count as restarts yet, because their replacement threads may so far only be known to another proxy.
+     */
     private boolean areReplacedThreads(List<Run> ended, FailureLoop loop) {
         List<Run> rounds = ended.subList(ended.size() - loop.size(), ended.size());
         long replaced = rounds.stream().filter(this::isReplacedThread).count();
@@ -194,8 +215,9 @@ final class RestartDiagnosis {
     }
 
     /**
-     * Returns whether the process has gone on, and has started another thread. A restart may keep the process id, but it
-     * ends all threads, and starts them together, from number 1 on.
+     * Returns whether the process has kept running, and has started another thread in place of the ended one. The
+     * process id does not show that, because it may survive a restart. But a restart ends all threads, and then starts
+     * them together, numbered from 1.
      */
     private boolean isReplacedThread(Run ended) {
         List<Run> ofProcess = runs.stream()
@@ -225,7 +247,7 @@ final class RestartDiagnosis {
                         .noneMatch(other -> other.client().isFirstThread());
     }
 
-    /** Returns as many of the runs as possible, of which each follows the previous one. */
+    /** Returns the longest possible sequence of runs in which each run begins after the previous run has ended. */
     private static List<Run> inSuccession(Stream<Run> ended) {
         List<Run> succession = new ArrayList<>();
         for (Run run : ended.sorted(Comparator.comparing(Run::end)).toList()) {

@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Finds restores that an application waits for, that do not advance, or that restarts keep from finishing. */
+/**
+ * Finds three kinds of problems with the restore of state: an application is waiting for a restore, a restore is stuck,
+ * or an instance keeps restarting before its restore finishes.
+ */
 final class RestoreDiagnosis {
 
     private RestoreDiagnosis() {}
@@ -105,13 +108,16 @@ final class RestoreDiagnosis {
     }
 
     /**
-     * Returns the restarts of an application, as a loop of unfinished restores if they are one.
+     * Returns a problem for an instance that keeps restarting during its restore, if there is one. Otherwise returns
+     * the given problems.
      *
-     * @param loops what the members alone show. They show nothing of an instance that ends before it joins.
+     * @param loops the restart loops that were found from the members alone. The members do not show an instance that
+     *     ends before it joins.
      */
     static List<Problem> withRestarts(Application application, List<Problem> loops) {
         return application.restores().attempts().stream()
-                // A shorter one has more likely ended for another reason, just after a restore that no proxy saw end.
+                // Ignore very short attempts. They have more likely ended for another reason, just after a restore
+                // whose end no proxy has seen.
                 .filter(attempt -> attempt.end().isEmpty()
                         || DiagnosisTimeouts.TRANSIENT.hasPassed(
                                 attempt.start(), attempt.end().get()))
@@ -133,7 +139,7 @@ final class RestoreDiagnosis {
                 .filter(attempt -> attempt.end().isEmpty())
                 .map(Attempt::start)
                 .findFirst();
-        // No probe ends a single thread.
+        // A loop of threads is left as it is, because a liveness probe never ends a single thread.
         if (known.filter(problem -> problem.kind() == Kind.THREAD_LOOP).isPresent()
                 || loop.size() + (running.isPresent() || known.isPresent() ? 1 : 0) < FailureLoop.ROUNDS
                 || DiagnosisTimeouts.SLOW_REPETITION.hasPassed(loop.end(), running.orElse(application.time()))

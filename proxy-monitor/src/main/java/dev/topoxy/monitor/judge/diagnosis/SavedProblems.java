@@ -4,11 +4,11 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The reported problems of an application, as they are saved in its checkpoint to survive a restart of the proxy. The
- * component names of this record and of {@link Problem} are the stored format, so do not rename them.
+ * The reported problems of an application, in the form in which the monitor saves them to survive a restart of the
+ * proxy. The component names of this record and of {@link Problem} are the stored format, so do not rename them.
  */
 record SavedProblems(List<Saved> problems) {
-    /** Far more than an application has at one time. */
+    /** The limit is far above the number of problems that an application has at one time. */
     private static final int MAX_PROBLEMS = 50;
 
     /** A problem, and when a rule last found it. */

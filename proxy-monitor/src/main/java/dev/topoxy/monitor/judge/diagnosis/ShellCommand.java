@@ -8,11 +8,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * All commands that an operator is offered to paste into a POSIX shell. A command reads, makes a topic keep more, or grants
- * a right that its user needs. A fix that deletes, shortens, compacts, resets or makes writes fail belongs in the manual.
+ * All commands that Topoxy offers an operator to paste into a POSIX shell. Every command must be safe: it only reads,
+ * extends the retention of a topic, or grants a permission that an application's user needs. A fix that deletes data,
+ * shortens retention, compacts, resets offsets or can make writes fail belongs in the manual instead.
  *
- * <p>{@code PastedCommandsIT} does not compile without a case for each form. Stored timelines contain commands, so add a
- * form to {@link #RETIRED} before you change it.
+ * <p>Each constant needs a case in {@code PastedCommandsIT}, which does not compile otherwise. Before you change a
+ * command, add its old template to {@link #RETIRED}. Stored timelines contain commands, and a stored command is dropped
+ * if it matches no template.
  */
 public enum ShellCommand {
     DESCRIBE_TOPIC("kafka-topics.sh", "--describe --topic {topic}"),
@@ -39,7 +41,7 @@ public enum ShellCommand {
 
     ALLOW_TOPIC("kafka-acls.sh", "--add --allow-principal {principal} --operation {operation}... --topic {topic}..."),
     ALLOW_GROUP("kafka-acls.sh", "--add --allow-principal {principal} --operation Read --group {name}"),
-    // Never Delete, because the topics of others may have the same prefix.
+    // Never grant Delete on a prefix, because the topics of other applications may have the same prefix.
     ALLOW_INTERNAL_TOPICS(
             "kafka-acls.sh",
             "--add --allow-principal {principal} --operation Create --operation Read --operation Write"
@@ -52,15 +54,17 @@ public enum ShellCommand {
     /** Stands for a principal that only the brokers know, such as {@code User:alice}. The shell expands it. */
     public static final String PRINCIPAL = "\"$PRINCIPAL\"";
 
-    // The address and the login depend on who runs the command, and where.
+    // The address and the login are shell variables, because they depend on who runs the command, and where.
     private static final String SERVERS = "\"$BOOTSTRAP_SERVERS\"";
     private static final String CONFIG = "\"${COMMAND_CONFIG:-/dev/null}\"";
 
     private static final String SEPARATOR = ";";
 
     /**
-     * With {@code allow.everyone.if.no.acl.found=true}, the first ACL on a resource locks all other users out of it. Brokers
-     * list that setting if they have it, but hide its value. So it counts as true unless the operator says otherwise.
+     * The start of a shell condition that skips the ACLs that could lock out other users. With
+     * {@code allow.everyone.if.no.acl.found=true}, the first ACL on a resource locks all other users out of that
+     * resource. Brokers list that setting if it is set, but hide its value. So a listed setting counts as true unless
+     * the operator overrides that.
      */
     private static final String IF_CLOSED = "case ${ALLOW_EVERYONE:-$(kafka-configs.sh --bootstrap-server " + SERVERS
             + " --command-config " + CONFIG + " --describe --all --entity-type brokers || echo true)} in"
@@ -68,10 +72,10 @@ public enum ShellCommand {
 
     private static final String END_IF = " ;; esac";
 
-    /** The page shows this much of a command, and nobody should copy more than they see. */
+    /** The web page shows at most this many characters of a command, and nobody should copy more than they can see. */
     private static final int MAX_CHARS = 2_000;
 
-    /** The forms that earlier releases have stored. */
+    /** The templates of earlier releases, whose commands may still be in stored data. */
     private static final List<CommandTemplate> RETIRED = """
             kafka-topics.sh %s --describe --topic {topic}
             kafka-transactions.sh %s describe-producers --topic {topic} --partition {number}
@@ -103,7 +107,7 @@ public enum ShellCommand {
         return form.with(List.of(values)).filter(command -> command.length() <= MAX_CHARS);
     }
 
-    /** Returns one line that runs commands in turn. It leaves out those that would make it too long. */
+    /** Returns one line that runs the commands in turn. Commands that would make the line too long are left out. */
     static Optional<String> sequence(Stream<Optional<String>> commands) {
         return sequence(commands, MAX_CHARS);
     }
@@ -118,10 +122,12 @@ public enum ShellCommand {
     }
 
     /**
-     * Returns one line that grants rights, and takes none away.
+     * Returns one line that grants permissions without locking out any other user.
      *
-     * @param denied commands for resources that the brokers have denied to somebody, and that an ACL thus cannot close
-     * @param foreseen commands for other resources. They only run on a cluster that denies what has no ACL.
+     * @param denied the commands for resources to which the brokers have denied access. These resources are not open to
+     *     everyone, so a new ACL cannot lock anyone out.
+     * @param foreseen the commands for other resources. They only run on a cluster that denies access to resources
+     *     without an ACL.
      */
     static Optional<String> granting(Stream<Optional<String>> denied, Stream<Optional<String>> foreseen) {
         Optional<String> certain = sequence(denied);
@@ -132,7 +138,10 @@ public enum ShellCommand {
                 .or(() -> certain);
     }
 
-    /** Returns a line with an address and a file of client settings in the place of the shell's variables. */
+    /**
+     * Returns a command line in which the shell variables are replaced by the given bootstrap servers and client
+     * settings file.
+     */
     public static String connecting(String line, String servers, Optional<String> commandConfig) {
         Map<String, String> values = Map.of(
                 SERVERS,
@@ -144,7 +153,10 @@ public enum ShellCommand {
                 .collect(Collectors.joining(" "));
     }
 
-    /** Builds a line again from the values in a text that anyone may have written. Empty if that gives another text. */
+    /**
+     * Validates a command line that anyone may have written. Returns the line if Topoxy's templates produce exactly the
+     * same text from the values in it, and otherwise empty.
+     */
     public static Optional<String> rebuild(String text) {
         if (text.length() > MAX_CHARS) {
             return Optional.empty();

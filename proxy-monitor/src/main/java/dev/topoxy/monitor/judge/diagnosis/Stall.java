@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The partitions in which an application's records have waited longest without a commit. If a record makes the
- * application fail again and again, it is in one of these partitions. A failure ends all tasks of a thread, so there
- * may be several.
+ * The partitions in which an application's records have waited longest without a commit. If one record makes the
+ * application fail again and again, that record is in one of these partitions. There may be several partitions, because
+ * a failure stops all tasks of a thread.
  *
- * @param partitions at least one
+ * @param partitions at least one partition
  * @param since time of the last progress
  */
 record Stall(List<PartitionOffsets> partitions, Instant since) {
@@ -23,7 +23,7 @@ record Stall(List<PartitionOffsets> partitions, Instant since) {
     private static final int MIN_SUSPECTS = 100;
     private static final int MAX_ALTERNATIVES = 3;
 
-    /** Returns the stall of an application, if records wait in a partition whose committed offset is current. */
+    /** Returns the stall of an application, if records wait in a partition whose committed offset is reliably known. */
     static Optional<Stall> of(Application application) {
         Instant now = application.time();
         List<PartitionOffsets> waiting = application.offsets().partitions().stream()
@@ -43,7 +43,8 @@ record Stall(List<PartitionOffsets> partitions, Instant since) {
 
     private static Instant since(PartitionOffsets partition, Instant now) {
         Instant waiting = now.minus(backlog(partition).stalled());
-        // The proxy learns with a delay that records wait.
+        // The proxy only notices after a delay that records wait, so the stall may have begun up to one commit interval
+        // earlier.
         Instant earliest = waiting.minus(DiagnosisTimeouts.COMMIT.duration());
         Instant committed =
                 partition.commit().map(PartitionOffsets.Commit::since).orElse(earliest);
@@ -59,7 +60,7 @@ record Stall(List<PartitionOffsets> partitions, Instant since) {
         return partitions.get(0).commit().isPresent();
     }
 
-    /** Returns words such as {@code offset 939 of payments, partition 0}. */
+    /** Returns the position in the first partition as text, such as {@code offset 939 of payments, partition 0}. */
     String position() {
         return position(partitions.get(0));
     }
@@ -69,7 +70,10 @@ record Stall(List<PartitionOffsets> partitions, Instant since) {
                 + partition.partition();
     }
 
-    /** Returns a sentence that says where else the application stands, after a space. Empty for a single partition. */
+    /**
+     * Returns a sentence that lists the positions in the other partitions, with a leading space. Returns an empty
+     * string if there is only one partition.
+     */
     String alternatives() {
         List<String> others = partitions.stream().skip(1).map(Stall::position).toList();
         return others.isEmpty()
@@ -84,7 +88,10 @@ record Stall(List<PartitionOffsets> partitions, Instant since) {
                         + ".";
     }
 
-    /** Returns a problem with the position, and with commands that show the suspect records of each named partition. */
+    /**
+     * Adds the position to a problem, and commands that print the suspect records of each partition that the problem
+     * names.
+     */
     Problem locate(Problem problem, Application application) {
         PartitionOffsets first = partitions.get(0);
         long offset = backlog(first).offset();
@@ -97,7 +104,10 @@ record Stall(List<PartitionOffsets> partitions, Instant since) {
                                 each.topic(), each.partition(), backlog(each).offset(), suspects(each, application)))));
     }
 
-    /** Returns the number of records from the committed offset on, among which a failure before the next commit must be. */
+    /**
+     * Returns how many records, from the committed offset on, are suspects. A record that causes a failure before the
+     * next commit must be among them.
+     */
     private static long suspects(PartitionOffsets partition, Application application) {
         double uncommitted = partition.arrivingPerSecond().orElse(0)
                 * application.offsets().commitInterval().toSeconds();

@@ -30,7 +30,8 @@ record StopDiagnosis(Application application, GroupOffsets offsets, ApplicationA
             case HANGING -> Optional.of(hang());
             case SILENT -> waiting().map(this::silence);
             case STOPPED -> wouldHideOlderRecords() ? Optional.empty() : stop();
-            // A declared pause is listed with the ignored problems.
+            // A pause that the operator has declared still creates a problem, so that it is listed among the ignored
+            // problems.
             case BETWEEN_RUNS ->
                 application.declaredLimits().maxStopped().isPresent() && evidence.isRestartOver()
                         ? stop()
@@ -39,7 +40,11 @@ record StopDiagnosis(Application application, GroupOffsets offsets, ApplicationA
         };
     }
 
-    /** A stop within its declared limit is ignored. If the runs of a job keep failing, {@link WaitingDiagnosis} must tell. */
+    /**
+     * Returns whether reporting a stop would hide records that were already too old when the application stopped. A
+     * stop within its declared limit is ignored. If the runs of a job keep failing, {@link WaitingDiagnosis} must
+     * report the old records instead.
+     */
     private boolean wouldHideOlderRecords() {
         Duration away = Duration.between(evidence.goneSince(), application.time());
         Duration ageAtStop = offsets.age().orElse(Duration.ZERO).minus(away);
@@ -50,14 +55,20 @@ record StopDiagnosis(Application application, GroupOffsets offsets, ApplicationA
                 .isPresent();
     }
 
-    /** {@link BrokerDiagnosis} replaces this problem if it knows what is wrong with the broker. */
+    /**
+     * Returns the problem of an application that is cut off from a broker. {@link BrokerDiagnosis} replaces this
+     * problem if it knows what is wrong with the broker.
+     */
     private Problem cutOff(BrokerWait wait) {
         String title = "The application " + (wait.isOver() ? "was" : "is") + " cut off from " + wait.broker();
         String text = "No heartbeat or commit has got through for " + timeSince(evidence.goneSince()) + ". ";
         return Problem.of(Kind.BROKER_UNAVAILABLE, "", title, text + wait.advice(), evidence.goneSince());
     }
 
-    /** Continues the problem of {@link LagDiagnosis}, which ends with the last member. */
+    /**
+     * Returns the problem of a hanging application. It continues the "blocked" problem of {@link LagDiagnosis}, which
+     * that class no longer finds once the last member is gone.
+     */
     private Problem hang() {
         String text = evidence.lastInstance().orElse("It") + " " + howItHangs();
         Optional<Stall> stall = Stall.of(application);
@@ -96,7 +107,7 @@ record StopDiagnosis(Application application, GroupOffsets offsets, ApplicationA
         return waiting().map(text -> withAdvice(Problem.of(Kind.STOPPED, "", title, text, evidence.goneSince())));
     }
 
-    /** Returns a sentence about the waiting records, or empty if they are no reason for an alarm. */
+    /** Returns a sentence about the waiting records, or empty if they do not justify an alarm. */
     private Optional<String> waiting() {
         List<Backlog> backlogs = offsets.partitions().stream()
                 .flatMap(each -> each.backlog().stream())
@@ -114,14 +125,20 @@ record StopDiagnosis(Application application, GroupOffsets offsets, ApplicationA
         return Optional.of(bound + LagDiagnosis.waiting(records) + "." + oldest);
     }
 
-    /** A Streams application is meant to run all the time, but a plain consumer may be a job that has finished. */
+    /**
+     * Returns whether records may be waiting although the lag is unknown. That is only assumed for a Streams
+     * application, which is meant to run all the time. A plain consumer may be a job that has finished.
+     */
     private boolean missesUncountedRecords() {
         return offsets.whyUnknown().isPresent()
                 && !application.membership().isPlainConsumer()
                 && (!offsets.isEmptyAtBrokers() || offsets.partitions().stream().anyMatch(this::hasRecordsButNoCommit));
     }
 
-    /** The brokers no longer confirm the end of a topic that was deleted. */
+    /**
+     * Returns whether a partition has an unknown lag, but still exists. A recently confirmed end offset shows that,
+     * because the brokers return no end offset for a deleted topic.
+     */
     private boolean hasRecordsButNoCommit(PartitionOffsets partition) {
         return partition.backlog().isEmpty()
                 && partition

@@ -11,14 +11,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds tasks whose stream time a record has moved into the future. */
+/** Finds tasks whose stream time is in the future because of a record with a future timestamp. */
 final class StreamTimeDiagnosis {
 
     private StreamTimeDiagnosis() {}
 
     static List<Problem> of(Application application) {
         Instant now = application.time();
-        // The record passes on through repartition topics, but its producer is found in the input.
+        // Prefer input topics. The record also passes through repartition topics, but only the input topic leads to the
+        // faulty producer.
         List<PartitionPosition> ahead = application.positionHistory().bookmarks().stream()
                 .filter(each -> each.time().jumpAhead(now).isPresent())
                 .sorted(Comparator.comparing(each -> application.isInternal(each.topic())))
@@ -32,7 +33,10 @@ final class StreamTimeDiagnosis {
                 .toList();
     }
 
-    /** Without stores, there are no windows or joins that could drop a record. */
+    /**
+     * Returns whether the application is known to have no state stores. It then has no windows or joins that could drop
+     * late records.
+     */
     private static boolean isStateless(Application application) {
         return !TaskTime.hasStores(application)
                 && application

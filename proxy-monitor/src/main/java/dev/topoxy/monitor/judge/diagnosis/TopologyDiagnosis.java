@@ -20,8 +20,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Finds the harm of a changed topology under the classic protocol, where Topoxy does not review deployments: members
- * that run different topologies, and stores or repartition topics that a new version has left behind.
+ * Finds the damage that a changed topology causes under the classic protocol, where Topoxy does not check a new version
+ * before it starts. There are two problems: members that run different topologies, and state stores or repartition
+ * topics that the new version no longer uses.
  */
 final class TopologyDiagnosis {
 
@@ -71,7 +72,10 @@ final class TopologyDiagnosis {
                 .atMember(other.members().stream().findFirst()));
     }
 
-    /** Returns a sentence with the topics that only the first members read. Empty if there are none. */
+    /**
+     * Returns a sentence with the topics that are in the first subscription but not in the second. Returns an empty
+     * string if there are none.
+     */
     private static String difference(
             Subscription one, Subscription other, Function<String, Optional<String>> instanceOf) {
         List<String> topics = one.topics().stream()

@@ -18,7 +18,7 @@ final class TransactionDiagnosis {
 
     static List<Problem> of(Application application) {
         List<Abort> timeouts = application.errors().transactions().aborts().stream()
-                // A timeout only counts if its producer, or another one, has had time to overcome it.
+                // Only count a timeout after its producer, or another producer, has had time to recover from it.
                 .filter(abort -> DiagnosisTimeouts.TRANSIENT.isOverAfter(
                         application.observed().since(abort.time())))
                 .filter(abort -> abort.timedOut() && !isOvercome(application, abort))
@@ -37,7 +37,8 @@ final class TransactionDiagnosis {
 
             return List.of();
         }
-        // Another thread may have taken over the task. Only a second timeout shows that it fails, too.
+        // Another thread may have taken over the task and committed. Only a second timeout would show that this thread
+        // fails, too.
         if (loop.size() == 1 && hasCommittedAfter(application, loop.end())) {
             return List.of();
         }
@@ -59,7 +60,10 @@ final class TransactionDiagnosis {
                 loop.start()));
     }
 
-    /** A producer that was closed never commits again, so it also counts if all partitions have moved on. */
+    /**
+     * Returns whether the application has recovered from a timeout. Progress in all partitions also counts as a
+     * recovery, because a producer that was closed never commits again.
+     */
     private static boolean isOvercome(Application application, Abort timeout) {
         List<PartitionOffsets> partitions = application.offsets().partitions();
         return timeout.committedSince()

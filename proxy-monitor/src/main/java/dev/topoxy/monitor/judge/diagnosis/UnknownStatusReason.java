@@ -15,7 +15,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Explains why an application without a problem is not known to be healthy. */
+/**
+ * Explains to the user why the status of an application is unknown: no problem was found, but there is no evidence that
+ * the application is healthy.
+ */
 public final class UnknownStatusReason {
     private UnknownStatusReason() {}
 
@@ -31,7 +34,10 @@ public final class UnknownStatusReason {
                                 : "Topoxy has not confirmed yet that all partitions are current.");
     }
 
-    /** Returns what evidently keeps the application from reading some partitions, or Topoxy from seeing that. */
+    /**
+     * Returns an evident reason why the application does not read some partitions, or why Topoxy cannot see it read
+     * them.
+     */
     static Optional<String> obstacle(Application application, GroupOffsets partitions) {
         if (application.hasRecentGap()) {
             return application

@@ -15,15 +15,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The fallback rule for lag: reports records that have waited too long and are not being caught up, if no other rule
- * has explained them. Other rules may report them sooner and name a cause. This one needs no cause, so that an
- * unforeseen failure still raises an alarm.
+ * The fallback rule for lag. It reports records that have waited too long while their consumer is not catching up,
+ * unless another rule has already explained the wait. Other rules may report such records sooner, and name a cause.
+ * This rule needs no cause, so that even an unforeseen failure raises an alarm.
  */
 final class WaitingDiagnosis {
 
     private WaitingDiagnosis() {}
 
-    /** Returns the symptom, unless a problem that was found already tells the operator that records wait. */
+    /**
+     * Returns a problem for the waiting records, unless one of the given problems already tells the operator that
+     * records wait.
+     */
     static Optional<Problem> of(Application application, List<Problem> found) {
         GroupOffsets late = application.offsets().only(each -> each.timeliness() == Timeliness.LATE_FOR_LONG);
         if (late.partitions().isEmpty()
@@ -36,7 +39,10 @@ final class WaitingDiagnosis {
                 .map(first -> problem(application, late, first));
     }
 
-    /** An operator who ignores a cause still wants to hear of its effects. */
+    /**
+     * Returns whether a problem of this kind explains why records wait. An ignored cause does not count, because an
+     * operator who ignores a cause still wants to hear about its effects.
+     */
     private static boolean explains(Kind kind, DeclaredLimits declaredLimits) {
         return kind.isAboutWaitingRecords()
                 || kind == Kind.OPEN_TRANSACTION
@@ -68,7 +74,7 @@ final class WaitingDiagnosis {
                                 ? "No member reads this topic. If its consumer has ended, start it again. To retire the topic,"
                                         + " replace all instances or delete its offsets: see docs/problems.md#retire-a-topic."
                                 : "Topoxy cannot see why. Look at the application's log.");
-        // The subjects are those of LagDiagnosis, so that a problem goes on when its explanation changes.
+        // Use the same subjects as LagDiagnosis, so that the problem continues when the other rule takes over.
         return Problem.of(
                         stands ? Kind.NO_PROGRESS : Kind.FALLING_BEHIND,
                         stands ? LagDiagnosis.BLOCKED : "",

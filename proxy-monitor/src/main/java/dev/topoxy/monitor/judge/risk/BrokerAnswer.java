@@ -4,20 +4,20 @@ import dev.topoxy.monitor.judge.risk.UncheckedRisks.Cause;
 import java.util.Optional;
 
 /**
- * The brokers' answer to one query of the risk rules, such as the settings of a topic, or the reason why there is no
- * answer.
+ * The brokers' answer to one query, such as the settings of a topic, or the reason why there is no answer. The rules
+ * that find risks use these answers.
  */
 sealed interface BrokerAnswer<T> {
 
     record Known<T>(T answer) implements BrokerAnswer<T> {}
 
-    /** The topic or group does not exist, which is a problem, and no risk. */
+    /** The topic or group does not exist. That is reported as a problem elsewhere, and is not a risk. */
     record Absent<T>() implements BrokerAnswer<T> {}
 
     record Unknown<T>(Why why) implements BrokerAnswer<T> {}
 
     /**
-     * Why a fact is unknown.
+     * Why an answer is unknown.
      *
      * @param reason sentences for the user
      */

@@ -29,7 +29,7 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
  */
 final class BrokerAnswerCache<V> {
 
-    /** Brokers log each request that they deny. */
+    /** The long wait before a denied query is repeated, because brokers log each request that they deny. */
     private static final Duration AFTER_DENIAL = Duration.ofMinutes(5);
 
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(30);
@@ -37,10 +37,15 @@ final class BrokerAnswerCache<V> {
     /** Answers that expire within this time are renewed together. */
     private static final Duration BETWEEN_RENEWALS = Duration.ofSeconds(10);
 
-    /** With more answers than this, they take turns, so that the load on the brokers has a limit. */
+    /**
+     * The limit on the answers that are renewed at once, which bounds the load on the brokers. The most overdue answers
+     * go first.
+     */
     private static final int MAX_RENEWALS = 500;
 
-    /** An answer that nobody has renewed belongs to an application that is gone, or is too old to be shown. */
+    /**
+     * An answer that has not been renewed for this long is dropped. It is too old to show, or its application is gone.
+     */
     private static final Duration EXPIRY = Duration.ofHours(1);
 
     private record Entry<V>(BrokerAnswer<V> fact, long askedAt) {}
@@ -57,7 +62,7 @@ final class BrokerAnswerCache<V> {
      * Creates an empty cache.
      *
      * @param subject what is asked for, such as "the settings of topics"
-     * @param right the right that this takes
+     * @param right the permission that the query needs
      */
     BrokerAnswerCache(String subject, String right, BrokerQueries queries, HeapShare share, ModelClock clock) {
         this.subject = subject;
@@ -81,7 +86,7 @@ final class BrokerAnswerCache<V> {
     }
 
     /**
-     * Asks for the keys that are new, and for those whose answer has expired. Blocks if there are any.
+     * Queries the brokers for the keys that are new, or whose answer has expired. Blocks if there are such keys.
      *
      * @param validFor returns for how long the answer for a key is used
      */
@@ -122,14 +127,14 @@ final class BrokerAnswerCache<V> {
         }
     }
 
-    /** Returns the answers that there are for some keys. */
+    /** Returns the known answers for the given keys. */
     Map<String, V> known(Set<String> keys) {
         Map<String, V> known = new HashMap<>();
         keys.forEach(key -> get(key).value().ifPresent(value -> known.put(key, value)));
         return known;
     }
 
-    /** Keeps answers as if they had just been asked for. */
+    /** Caches answers from another source, as if the brokers had just returned them. */
     void learn(Map<String, V> answers) {
         answers.forEach(
                 (key, value) -> entries.tryPut(key, new Entry<>(new BrokerAnswer.Known<>(value), clock.nanoTime())));
@@ -151,7 +156,8 @@ final class BrokerAnswerCache<V> {
             return new BrokerAnswer.Unknown<>(new BrokerAnswer.Why(Cause.DENIED, reason, Optional.of(right)));
         }
         BrokerAnswer<V> last = get(key);
-        // A risk must not come and go with the restart of a broker.
+        // Keep the last answer after a retriable error, so that a risk does not come and go with the restart of a
+        // broker.
         if (error instanceof RetriableException && last instanceof BrokerAnswer.Known<V>) {
             return last;
         }

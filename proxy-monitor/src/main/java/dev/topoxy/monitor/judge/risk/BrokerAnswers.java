@@ -33,21 +33,25 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Asks the brokers for the data that the risk rules need, such as the settings, replicas and sizes of topics, and
- * caches the answers. Each kind of query is one batch for all applications. One thread updates, while others read.
+ * caches the answers. Each kind of query is sent as one batch for all applications. One thread updates, while other
+ * threads read.
  */
 final class BrokerAnswers {
 
     private static final String CLUSTER = TopicQueries.CLUSTER;
 
-    /** For what an operator changes to remove a risk, and then waits to see. */
+    /**
+     * The refresh interval for settings that an operator changes to remove a risk. The operator then waits to see the
+     * risk disappear.
+     */
     private static final Duration OFTEN = Duration.ofMinutes(1);
 
     private static final Duration SOMETIMES = Duration.ofMinutes(5);
 
-    /** For questions about the whole cluster. */
+    /** The refresh interval for queries about the whole cluster. */
     private static final Duration RARELY = Duration.ofMinutes(10);
 
-    /** The age of waiting records is asked for this often within their retention. */
+    /** The age of waiting records is queried this many times within the retention time of their topic. */
     private static final int LOOKS_PER_RETENTION = 32;
 
     private static final BrokerAnswer.Why SIDECAR = BrokerAnswer.Why.of(
@@ -75,13 +79,17 @@ final class BrokerAnswers {
     private final ClusterWideQuery<Set<String>> allNames;
     private final ClusterWideQuery<Map<TopicPartition, Long>> allSizes;
 
-    /** A cluster does not become one for development while a broker restarts. */
+    /**
+     * The highest number of brokers that was seen. A small cluster is treated as a development cluster, and a broker
+     * restart must not cause that.
+     */
     private volatile int mostBrokers;
 
     /**
      * Creates an object that knows nothing yet.
      *
-     * @param listsCluster false for sidecars: there are too many of them, and they have too little memory
+     * @param listsCluster whether to query all topics of the cluster. False for sidecars, which are too numerous and
+     *     have too little memory.
      */
     BrokerAnswers(BrokerQueries queries, boolean listsCluster, HeapShare share, ModelClock clock) {
         this.queries = queries;
@@ -106,7 +114,7 @@ final class BrokerAnswers {
                 new BrokerAnswerCache<>("the sizes of topics", "DESCRIBE on the cluster", queries, share, clock);
     }
 
-    /** Asks for what is missing or out of date. Blocks, unless all is known. */
+    /** Queries the brokers for the answers that are missing or out of date. Blocks if there are any. */
     void update(List<RiskQuestions> questions) {
         brokers.update(cluster(questions, Subject.BROKERS), any -> SOMETIMES, any -> topics.brokers());
         mostBrokers = Math.max(mostBrokers, brokerIds().size());
@@ -127,12 +135,15 @@ final class BrokerAnswers {
         }
     }
 
-    /** Asks for the topics of groups with the streams protocol, on which the other questions depend. Blocks. */
+    /** Queries the topics of the groups with the streams protocol. The other queries depend on these topics. Blocks. */
     void updateRequestedTopics(List<RiskQuestions> questions) {
         requestedTopics.update(names(questions, Subject.REQUESTED_TOPICS), any -> OFTEN, topics::requestedTopics);
     }
 
-    /** Returns the known answers to the questions of a sidecar, or empty while it cannot renew them. */
+    /**
+     * Returns the cached answers to an application's queries, to be sent to other sidecars. Returns empty while this
+     * proxy cannot query the brokers.
+     */
     Optional<SidecarAnswerExchange.Answered> answersTo(RiskQuestions questions) {
         if (queries.whyUnavailable().isPresent() || brokerIds().isEmpty()) {
             return Optional.empty();
@@ -150,7 +161,7 @@ final class BrokerAnswers {
                 oldRecords.known(questions.unread().isEmpty() ? Set.of() : application)));
     }
 
-    /** Takes the answers that another sidecar has got, so that they are not due here. */
+    /** Caches the answers that another sidecar has received, so that this proxy does not need to query them. */
     void learn(SidecarAnswerExchange.Answered answers) {
         brokers.learn(answers.brokers());
         offsetsRetention.learn(answers.offsetsRetention());
@@ -211,7 +222,10 @@ final class BrokerAnswers {
         });
     }
 
-    /** A response describes the whole cluster, so it serves all applications, and not only those that are due. */
+    /**
+     * Updates the names and sizes of topics. A response covers the whole cluster, so it refreshes the answers of all
+     * applications, including those that are not due yet.
+     */
     private void updateSizes(List<RiskQuestions> questions) {
         List<String> running = names(questions, Subject.TOPICS_WITH_PREFIX);
         topicsWithPrefix.update(
@@ -310,7 +324,10 @@ final class BrokerAnswers {
         return replicas.get(topic);
     }
 
-    /** Only known for groups with the streams protocol. */
+    /**
+     * Returns the internal topics that an application's topology asks for. They are only known for groups with the
+     * streams protocol.
+     */
     BrokerAnswer<RequestedTopics> requestedTopics(String application) {
         return requestedTopics.get(application);
     }
@@ -320,17 +337,20 @@ final class BrokerAnswers {
         return listsCluster ? topicsWithPrefix.get(application) : new BrokerAnswer.Unknown<>(SIDECAR);
     }
 
-    /** Returns the bytes in one replica of each of {@link #topicsWithPrefix}. */
+    /** Returns the size in bytes of one replica of each topic in {@link #topicsWithPrefix}. */
     BrokerAnswer<Map<String, Long>> sizes(String application) {
         return listsCluster ? sizes.get(application) : new BrokerAnswer.Unknown<>(SIDECAR);
     }
 
-    /** Returns the unread records that have used up much of their retention. */
+    /** Returns the unread records whose age is a large part of their topic's retention time. */
     BrokerAnswer<List<OldRecords>> oldRecords(String application) {
         return oldRecords.get(application);
     }
 
-    /** Only known for topics that are limited by size, and in which records wait. */
+    /**
+     * Returns the average bytes per offset in a topic. The value is only known for topics that have a size limit and
+     * waiting records.
+     */
     BrokerAnswer<Double> bytesPerOffset(String topic) {
         if (settings(topic).value().filter(LogSettings::isTiered).isPresent()) {
             return new BrokerAnswer.Unknown<>(TIERED);

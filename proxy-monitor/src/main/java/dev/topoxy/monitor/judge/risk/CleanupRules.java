@@ -15,20 +15,29 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Finds topics whose cleanup policy does not fit their purpose. Kafka Streams only sets it when it creates a topic. */
+/**
+ * Finds topics whose cleanup policy does not fit their purpose, such as a changelog that is not compacted. Kafka
+ * Streams only sets the policy when it creates a topic, so it never corrects a wrong policy.
+ */
 final class CleanupRules {
 
-    /** The stores of a join of two streams, with generated names and with given ones. */
+    /**
+     * Matches the changelogs of the stores of a stream-stream join, with generated names or with names given by the
+     * developer.
+     */
     private static final Pattern JOIN_STORE =
             Pattern.compile("(?:KSTREAM-(?:JOIN|OUTER)(?:THIS|OTHER)-\\d{10}|-(?:this|other)-join)-store-changelog$");
 
-    /** All other stores with generated names, none of which retains duplicates. */
+    /** Matches the changelogs of all other stores with generated names. None of these stores retains duplicates. */
     private static final Pattern GENERATED_STORE = Pattern.compile("STATE-STORE-\\d{10}-changelog$");
 
-    /** Only a long backlog reaches this size in a repartition topic, and {@link ExpiryRules} finds that. */
+    /**
+     * A size limit from this value on is not reported for a repartition topic. Only a long backlog reaches this size,
+     * and {@link ExpiryRules} finds that case.
+     */
     private static final long AMPLE_BYTES = 10_000_000_000L;
 
-    /** What Kafka Streams adds to the retention of a window store by default. */
+    /** The time that Kafka Streams adds by default to the retention of a window store's changelog. */
     private static final Duration ADDITIONAL_RETENTION = Duration.ofDays(1);
 
     private static final String COMPACTION =
@@ -81,8 +90,9 @@ final class CleanupRules {
     }
 
     /**
-     * Kafka Streams asks for {@code compact} for a key-value store, and for {@code compact,delete} with a retention for a
-     * window store. For a window store that retains duplicates, as those of joins do, it asks for {@code delete}.
+     * Checks a changelog whose policy includes {@code delete}. Kafka Streams asks for {@code compact} for a key-value
+     * store, and for {@code compact,delete} with a retention time for a window store. For a window store that retains
+     * duplicates, such as a store of a join, it asks for {@code delete}.
      */
     private void deletingChangelog(String topic, LogSettings settings, Optional<CleanupPolicy> requested) {
         CleanupPolicy actual = settings.cleanup();
@@ -94,11 +104,13 @@ final class CleanupRules {
                 .isPresent();
         boolean mayRetainDuplicates = isJoin
                 || (hasRetentionOfWindows && !GENERATED_STORE.matcher(topic).find());
-        // Such a store loses nothing without compaction, as long as the retention is what it has asked for.
+        // A window store loses nothing without compaction, as long as the topic has the retention that the store has
+        // asked for.
         boolean expiresAnyway = requested
                 .filter(policy -> policy.compacts() && policy.retention().isPresent())
                 .isPresent();
-        // Anybody can give a changelog the settings of a window store. Only the name of a join shows its kind.
+        // The settings alone do not prove a window store, because anybody can change them. Only a join store can be
+        // recognized, by its name.
         boolean isOfWindows = hasRetentionOfWindows && isJoin;
         if (requested.map(policy -> policy.retention().isPresent()).orElse(isOfWindows)) {
             inspection.foundWindows();
@@ -148,7 +160,8 @@ final class CleanupRules {
                 : "The store loses its oldest entries when it outgrows that size.";
         LongerRetention anySize = LongerRetention.than(actual).anySize();
         LongerRetention fix = window.map(anySize::atLeast).orElse(requested.isPresent() ? unlimited(actual) : anySize);
-        // If windows expire in time anyway, a later start of the log does not show that the size was reached.
+        // If the topic also has a correct retention time, old records are deleted anyway. A higher log start offset
+        // then does not prove that the size limit was reached.
         if (byAge || actual.retention().isEmpty()) {
             losingWhenTrimmed.add(topic);
         }

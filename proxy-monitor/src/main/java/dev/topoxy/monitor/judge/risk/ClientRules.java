@@ -13,7 +13,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Finds risks in what the clients of an application ask of the brokers. */
+/**
+ * Finds risks in the requests of an application's clients: reading uncommitted records, and failing to purge
+ * repartition topics.
+ */
 final class ClientRules {
 
     private ClientRules() {}

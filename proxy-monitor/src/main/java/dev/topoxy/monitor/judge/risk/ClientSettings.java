@@ -17,9 +17,10 @@ import java.util.stream.Stream;
  * speed of its last restore. The risk rules use them. Proxies exchange this record by its component names, so do not
  * rename them.
  *
- * @param createdChangelogs the settings with which it has created changelog topics
- * @param uncommittedReads when it last read each topic with {@code read_uncommitted} while a transaction was open
- * @param committedRead when it last read with {@code read_committed}
+ * @param createdChangelogs the settings with which the application has created its changelog topics
+ * @param uncommittedReads when the application last read each topic with {@code read_uncommitted} while a transaction
+ *     was open
+ * @param committedRead when the application last read with {@code read_committed}
  */
 public record ClientSettings(
         Optional<Acks> acks,
@@ -31,7 +32,7 @@ public record ClientSettings(
     public static final ClientSettings NONE =
             new ClientSettings(Optional.empty(), Map.of(), Map.of(), Optional.empty(), Optional.empty());
 
-    /** The number of topics that each map keeps. */
+    /** The maximum number of topics in each map. */
     static final int MAX_TOPICS = 200;
 
     public ClientSettings {
@@ -85,7 +86,10 @@ public record ClientSettings(
         return new ClientSettings(Optional.empty(), Map.of(), Map.of(), Optional.empty(), Optional.of(restore));
     }
 
-    /** Adds what was seen at another time or proxy. The latest fact counts; for created topics, that of the argument. */
+    /**
+     * Merges these settings with those seen at another time or at another proxy. The latest observation wins. For a
+     * created changelog, the argument wins.
+     */
     ClientSettings and(ClientSettings other) {
         Map<String, CleanupPolicy> created = new HashMap<>(createdChangelogs);
         created.putAll(other.createdChangelogs);
@@ -107,7 +111,10 @@ public record ClientSettings(
         return Stream.concat(one.stream(), other.stream()).max(order);
     }
 
-    /** Returns the topics in which it has read open transactions, unless it has changed its isolation level since. */
+    /**
+     * Returns the topics in which the application has read records of open transactions, unless it has changed its
+     * isolation level since.
+     */
     List<String> topicsReadUncommitted() {
         return uncommittedReads.entrySet().stream()
                 .filter(read -> read.getValue().isAfter(committedRead.orElse(Instant.MIN)))

@@ -22,23 +22,29 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Learns the {@link ClientSettings} of applications from their traffic, and shares them with other proxies. Thread-safe. */
+/**
+ * Learns the {@link ClientSettings} of applications from their traffic, and exchanges these settings with other
+ * proxies. Thread-safe.
+ */
 public final class ClientSettingsTracker implements ObservingFeature {
 
-    /** Restores that are further apart are separate ones. */
+    /** Restore traffic after a pause of this length counts as a new restore. */
     private static final Duration RESTORE_PAUSE = Duration.ofSeconds(30);
 
-    /** A shorter restore says more about the start of an instance than about its speed. */
+    /** Shorter restores are not measured, because their duration mostly reflects the start-up of the instance. */
     private static final Duration SHORTEST_RESTORE = Duration.ofSeconds(5);
 
     /**
      * A restore at this proxy.
      *
-     * @param bytes without those that arrived at its start
+     * @param bytes the bytes that were restored, without the first response, which marks the start
      */
     private record Restoring(Instant from, long bytes) {}
 
-    /** What outlives the process. It is stored, so its names must stay. */
+    /**
+     * The settings that are saved across a restart of the proxy. The component names are the stored format, so do not
+     * rename them.
+     */
     record CreatedChangelogs(Map<String, CleanupPolicy> topics) {}
 
     private final TrafficTracker traffic;
@@ -50,7 +56,7 @@ public final class ClientSettingsTracker implements ObservingFeature {
     /**
      * Creates a tracker that knows no clients.
      *
-     * @param groups the share for groups, of which this object fills a part
+     * @param groups the memory budget for groups, of which this object uses a part
      */
     public ClientSettingsTracker(
             TrafficTracker traffic, Fleet fleet, Checkpoints checkpoints, HeapShare groups, ModelClock clock) {
@@ -62,7 +68,8 @@ public final class ClientSettingsTracker implements ObservingFeature {
         elsewhere = fleet.share(
                 "clients", ClientSettings.class, new SharedSection.Source<>(id -> Optional.ofNullable(here.get(id))));
 
-        // Clients repeat all else after a restart, but create a topic only once.
+        // Only the created changelogs are saved. Clients reveal all other settings again after a restart of the proxy,
+        // but they create a topic only once.
         checkpoints.register(
                 "changelogs",
                 CreatedChangelogs.class,

@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 /**
- * Limits the rate of an expensive query whose response describes all topics of the cluster. After each query there is a
- * pause, however many new applications wait for an answer. The pause grows with the size of the response and with
+ * Limits the rate of an expensive query whose response describes all topics of the cluster. Each query is followed by a
+ * pause, even if new applications are waiting for an answer. The pause grows with the size of the response and with
  * repeated failures, up to ten minutes. Not thread-safe.
  */
 final class ClusterWideQuery<A> {
@@ -32,7 +32,10 @@ final class ClusterWideQuery<A> {
         pausedUntil = clock.nanoTime();
     }
 
-    /** Returns the answer that has not been released yet, or a new one. During a pause, returns only the last error. Blocks. */
+    /**
+     * Returns the last answer if it has not been released yet, and otherwise runs the query. During a pause, the query
+     * is not run, and the result only contains the last error, if any. Blocks.
+     */
     Answers<String, A> ask() {
         if (last.values().isEmpty() && clock.nanoTime() - pausedUntil >= 0) {
             last = query.get();

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Finds the risks that retention deletes records before an application has read them, and that the committed offsets of
- * a group without members expire.
+ * Finds two risks of expiry: retention may delete records before an application has read them, and the committed
+ * offsets of a group without members may expire.
  */
 final class ExpiryRules {
 
@@ -102,7 +102,10 @@ final class ExpiryRules {
                         risk(found, now, "The topic keeps " + RiskText.bytes((double) limit) + " in each partition."));
     }
 
-    /** Returns when the unread records will fill a partition, if they grow. */
+    /**
+     * Returns when the unread records will reach the size limit of their partition, or empty if the backlog does not
+     * grow.
+     */
     private static Optional<Instant> whenFull(UnreadRecords unread, double capacity, Instant now) {
         double room = capacity - (unread.end() - unread.from());
         double growth = unread.partition().arrivingPerSecond().orElse(0)
@@ -127,7 +130,10 @@ final class ExpiryRules {
         return first.deadline.map(risk::by).orElse(risk);
     }
 
-    /** Returns whether offsets are on their way to expire, because their group is empty. Those of share groups never do. */
+    /**
+     * Returns whether a group is empty and has committed offsets, which will therefore expire. The offsets of share
+     * groups never expire.
+     */
     static boolean isEmptyWithOffsets(Application application) {
         return application.membership().members().isEmpty()
                 && !application.offsets().isShareGroup()
@@ -151,7 +157,8 @@ final class ExpiryRules {
         boolean mayRestart = stopped.isPresent() && !DiagnosisTimeouts.RESTART.isOverAfter(empty);
         BrokerAnswer<Duration> fact = inspection.facts().offsetsRetention();
         (mayRestart ? fact.value() : inspection.need(fact, Kind.OFFSETS_EXPIRE))
-                // A short retention leaves no time to wait for a restart.
+                // Normally wait to see whether the application is only restarting. If the retention is very short,
+                // there is no time for that.
                 .filter(retention -> !mayRestart || empty.multipliedBy(4).compareTo(retention) >= 0)
                 .map(retention -> offsetsExpire(inspection, retention, stopped))
                 .ifPresent(inspection::found);
@@ -169,7 +176,7 @@ final class ExpiryRules {
                 .max(Comparator.naturalOrder());
     }
 
-    /** Returns the latest time at which the partition that has rested longest can have been committed. */
+    /** Returns an upper bound for the time of the last commit in the partition whose commit is oldest. */
     private static Instant oldestCommit(Application application, Instant emptySince) {
         return application.offsets().partitions().stream()
                 .flatMap(each -> each.commit().stream())

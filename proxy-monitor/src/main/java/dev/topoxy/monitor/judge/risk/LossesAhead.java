@@ -11,12 +11,15 @@ import java.util.Map;
 
 /**
  * Turns the risk that unread records or committed offsets expire into a problem when the deadline is near. Unlike a
- * risk, a problem changes the application's status, so that it reaches a person in time.
+ * risk, a problem changes the application's status, so that a person is alerted in time.
  */
 final class LossesAhead {
     private LossesAhead() {}
 
-    /** Returns a problem for the first deadline of each kind of risk that the operator has not accepted. */
+    /**
+     * Returns one problem for each kind of risk whose deadline is near, using the earliest deadline. Risks that the
+     * operator ignores are left out.
+     */
     static List<Problem> of(RiskInspection inspection, List<Problem> others) {
         Application application = inspection.application();
         if (!ApplicationState.of(application).needsRecords()) {
@@ -32,7 +35,8 @@ final class LossesAhead {
                 .report()
                 .without(application.declaredLimits()::ignores)
                 .risks()) {
-            // A reader that replays a topic begins with records that are about to expire, and needs no help.
+            // Only report the risk if the application is delayed or stands still. A consumer that replays a topic
+            // begins with records that are about to expire, which is normal.
             if (isNear(risk, application.time())
                     && (isDelayed || risk.topics().stream().allMatch(topic -> standsStill(application, topic)))) {
                 first.putIfAbsent(risk.kind(), problem(risk, application.time()));
@@ -42,7 +46,7 @@ final class LossesAhead {
     }
 
     private static boolean isNear(Risk risk, Instant now) {
-        // The time of a snapshot is rounded down.
+        // Add a second, because the time of a snapshot is rounded down.
         Instant limit = now.plus(DiagnosisTimeouts.LOSS_AHEAD.duration()).plusSeconds(1);
         return risk.deadline().filter(limit::isAfter).isPresent();
     }

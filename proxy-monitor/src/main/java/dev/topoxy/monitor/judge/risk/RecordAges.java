@@ -19,18 +19,21 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Finds out how old unread records are, without fetching one. For a timestamp, ListOffsets returns the first offset
- * that is not older. This class asks for older and older timestamps, as long as the answer lies beyond the consumer's
- * position. It never looks much further back than that position, because brokers may have to read remote storage for
- * it.
+ * Finds out how old unread records are, without fetching them. Given a timestamp, ListOffsets returns the first offset
+ * whose record is not older than that timestamp. This class asks for older and older timestamps, for as long as the
+ * returned offset is beyond the consumer's position. It never searches much further back than that position, because
+ * the brokers may have to read remote storage to answer.
  */
 final class RecordAges {
 
-    /** The ages on the way to those that are a risk. Most partitions only need the first question. */
+    /**
+     * The harmless ages that are tried first, before the ages that are a risk. Most partitions only need the first
+     * query.
+     */
     private static final List<Duration> HARMLESS =
             List.of(Duration.ofMinutes(10), Duration.ofHours(2), Duration.ofDays(1));
 
-    /** The parts of the retention that records at risk have used up. */
+    /** The ages that are a risk, as fractions of the retention time. */
     private static final double[] AT_RISK = {UnreadRecords.USED_UP, 0.625, 0.75, 0.8125, 0.875, 0.9375, 0.96875, 1};
 
     /** Records that wait in a topic with a limited retention. */
@@ -40,7 +43,10 @@ final class RecordAges {
             return unread.partition().name();
         }
 
-        /** Returns the ages to ask for, in ascending order. One of them is that at which the loss is near. */
+        /**
+         * Returns the ages to ask for, in ascending order. They include the age at which the coming loss turns from a
+         * risk into a problem.
+         */
         List<Duration> ages() {
             return Stream.of(
                             HARMLESS.stream().filter(age -> !isAtRisk(age)),
@@ -56,7 +62,10 @@ final class RecordAges {
             return age.compareTo(used(UnreadRecords.USED_UP)) >= 0;
         }
 
-        /** Negative timestamps have other meanings in a request. */
+        /**
+         * Returns the timestamp to ask for in a step. It is never negative, because negative timestamps have special
+         * meanings in ListOffsets.
+         */
         Instant timeAt(int step, Instant now) {
             return Collections.max(List.of(Instant.EPOCH, now.minus(ages().get(step))));
         }
@@ -72,9 +81,11 @@ final class RecordAges {
     }
 
     /**
-     * The records of a partition before an offset. Sidecars share these records, so their names must stay.
+     * The records of a partition before a given offset. Sidecars exchange this record by its component names, so do not
+     * rename them.
      *
-     * @param expiry when all of them will be older than the retention that the topic had when this was asked
+     * @param expiry when all these records will be older than the retention time that the topic had at the time of the
+     *     query
      */
     record OldRecords(String topic, int partition, long before, Duration retention, Instant expiry)
             implements PartitionScoped {}

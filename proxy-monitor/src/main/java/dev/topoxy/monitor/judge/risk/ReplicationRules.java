@@ -9,10 +9,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Finds what lets the failure of one broker lose records that an application has written. */
+/**
+ * Finds the replication settings with which the failure of a single broker can lose records that an application has
+ * written.
+ */
 final class ReplicationRules {
 
-    /** A smaller cluster cannot lose a broker and still write two copies, so it is taken for one for development. */
+    /**
+     * A smaller cluster cannot lose a broker and still write two copies. It is taken for a development cluster, and is
+     * not checked.
+     */
     static final int MIN_BROKERS = 3;
 
     private static final BrokerAnswer.Why HIDDEN =

@@ -10,13 +10,13 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * A condition that has done no harm to an application yet but can, such as a changelog that is not compacted. It is
- * described for the application's operator. Texts contain names that clients chose.
+ * A condition that can harm an application but has not done so yet, such as a changelog that is not compacted. The risk
+ * is described for the application's operator. The texts contain untrusted names that clients have chosen.
  *
  * @param title one clause that names the risk
  * @param text what will be lost and when, and what to do
- * @param topics the topics that it concerns, sorted
- * @param deadline when the harm can begin, if time alone brings it about
+ * @param topics the topics concerned, sorted
+ * @param deadline when the harm can begin, if the mere passing of time causes it
  * @param command shell command that removes the risk or shows more, for the first of the topics
  */
 public record Risk(
@@ -38,7 +38,7 @@ public record Risk(
 
     /** Kinds of risks, worst first. */
     public enum Kind {
-        // Time alone brings the loss about.
+        // The mere passing of time causes the loss.
         UNREAD_RECORDS_EXPIRE(true),
         OFFSETS_EXPIRE(true),
 
@@ -55,7 +55,7 @@ public record Risk(
         UNCLEAN_ELECTION(true),
         WEAK_ACKS(true),
 
-        // All records stay.
+        // No records are lost.
         READS_UNCOMMITTED(false),
         SLOW_FAILOVER(false),
         PURGE_FAILS(false),
@@ -85,7 +85,7 @@ public record Risk(
         return new Risk(kind, title, text, topics, Optional.of(time), command);
     }
 
-    /** Returns this risk with a command, if it accepts the values. */
+    /** Returns a copy with a shell command. The copy has no command if the template rejects the values. */
     Risk withCommand(ShellCommand form, Object... values) {
         return new Risk(kind, title, text, topics, deadline, form.with(values));
     }
@@ -95,7 +95,7 @@ public record Risk(
         return new Risk(kind, title, text + " " + sentence, topics, deadline, command);
     }
 
-    /** Returns this risk with a warning if nothing but their names links some of its topics to the application. */
+    /** Returns a copy with a warning if some of the risk's topics are linked to the application only by their names. */
     Risk goingByName(Predicate<String> isUnproven) {
         List<String> unproven = topics.stream().filter(isUnproven).toList();
         return unproven.isEmpty()
@@ -104,7 +104,10 @@ public record Risk(
                         + ", which may belong to somebody else.");
     }
 
-    /** Returns this risk with its topic, the command that makes it keep more, and what that costs. */
+    /**
+     * Returns a copy for the given topic, with the command that extends the topic's retention and a note on the cost in
+     * disk space.
+     */
     Risk fixedBy(LongerRetention change, String topic) {
         return in(List.of(topic)).adding(change.explanation()).withCommand(ShellCommand.KEEP_MORE, topic, change);
     }

@@ -27,8 +27,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The entry point for finding risks, such as topic settings that can lose data. It queries the brokers in the
- * background for what the rules need, and reports the risks of each application from the cached answers.
+ * The entry point for finding risks, such as topic settings that can lose data. This class queries the brokers in the
+ * background for the data that the risk rules need. It reports the risks of each application from the cached answers.
  */
 public final class RiskChecks implements AutoCloseable {
 
@@ -44,9 +44,9 @@ public final class RiskChecks implements AutoCloseable {
     private volatile Set<String> borrowed = Set.of();
 
     /**
-     * Creates checks that know no facts until they are updated.
+     * Creates the checks, with an empty cache of answers.
      *
-     * @param groups the share for groups, of which the facts fill a part
+     * @param groups the memory budget for groups, of which the cached answers use a part
      */
     public RiskChecks(
             String cluster,
@@ -66,7 +66,10 @@ public final class RiskChecks implements AutoCloseable {
         asker = runner.newQueue("risks-" + cluster);
     }
 
-    /** Asks the brokers once, and returns the report for each name. Nothing in it is pending. Blocks. */
+    /**
+     * Queries the brokers once, and returns the report of each application by name. No check in a report is left
+     * pending. Blocks.
+     */
     public static Map<String, RiskReport> checkOnce(
             BrokerQueries queries, List<Application> applications, ModelClock clock) {
         BrokerAnswers facts = new BrokerAnswers(queries, true, HeapShare.unlimited(), clock);
@@ -94,7 +97,10 @@ public final class RiskChecks implements AutoCloseable {
                 report.hasWindows());
     }
 
-    /** Notes what an application needs for the next {@link #askBrokers}. Only one thread may call these two. */
+    /**
+     * Notes the queries that an application needs, for the next call of {@link #askBrokers}. The same single thread
+     * must call both methods.
+     */
     public void note(Application application) {
         StorageRules.borrowedTopics(application).forEach(notedBorrowed::add);
         RiskQuestions its = RiskQuestions.of(application, facts);
@@ -104,7 +110,10 @@ public final class RiskChecks implements AutoCloseable {
         }
     }
 
-    /** Asks for the facts that are missing or out of date, in the background, unless the last call still does. */
+    /**
+     * Queries the brokers in the background for the answers that are missing or out of date, unless the queries of the
+     * previous call are still running.
+     */
     public void askBrokers() {
         List<RiskQuestions> all = List.copyOf(questions);
         questions.clear();
@@ -126,18 +135,22 @@ public final class RiskChecks implements AutoCloseable {
         return LossesAhead.of(new RiskInspection(application, ClientSettings.NONE, facts), found);
     }
 
-    /** Returns the risks of an application, as far as the facts are known. Thread-safe; does not block. */
+    /** Returns the risks of an application, as far as the cached answers show them. Thread-safe; does not block. */
     public RiskReport report(Application application) {
         return RiskRules.apply(application, clients.apply(application.name()), facts, borrowed);
     }
 
-    /** Returns whether a changelog that starts later or ends earlier than it did lacks records that its store needs. */
+    /**
+     * Returns whether a changelog that has lost records at its start or at its end has lost records that its state
+     * store needs.
+     */
     public boolean provesLoss(Application application, OffsetBreak gap) {
         ClientSettings settings = clients.apply(application.name());
         if (gap.cause() == OffsetBreak.Cause.TRIMMED) {
             return CleanupRules.losesWhenTrimmed(new RiskInspection(application, settings, facts), gap.topic());
         }
-        // With acks=1, the end that clients see stays behind acknowledged writes while a follower is slow.
+        // With acks=1, a lower end offset proves nothing. The end that clients see stays behind the acknowledged writes
+        // while a follower is slow.
         return settings.acks().filter(ClientSettings.Acks::isWeak).isEmpty();
     }
 

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The working state of one check of an application for risks. It gives the rules their input, and collects the risks
- * that they find and those that they could not check. Not thread-safe.
+ * The working state while one application is checked for risks. This object gives the rules their input. It collects
+ * the risks that the rules find, and the kinds of risks that they could not check. Not thread-safe.
  */
 final class RiskInspection {
 
@@ -55,7 +55,10 @@ final class RiskInspection {
         return roles;
     }
 
-    /** Returns whether this is a Streams application. A proxy that has seen no member only knows that from the topics. */
+    /**
+     * Returns whether this is a Streams application. If the proxy has seen no member, the answer is derived from the
+     * topics.
+     */
     boolean isStreams() {
         return application
                 .membership()
@@ -69,7 +72,10 @@ final class RiskInspection {
         return application.membership().protocol().equals(Optional.of(Protocol.STREAMS));
     }
 
-    /** Returns whether the coordinator has a topology. Without one, Kafka's admin client fails for all groups of a request. */
+    /**
+     * Returns whether the group coordinator has a topology for the group. If a group has none, Kafka's admin client
+     * fails the request for all groups in it.
+     */
     boolean canAskForTopology() {
         return hasStreamsProtocol()
                 && (application.hasActiveTasks()
@@ -90,7 +96,10 @@ final class RiskInspection {
         risks.add(risk.goingByName(roles.onlyByName()::contains));
     }
 
-    /** Returns a fact that some kinds of risks depend on. If it is unknown, they are listed as not checked. */
+    /**
+     * Returns the value of an answer that the given kinds of risks depend on. If the answer is unknown, lists those
+     * kinds as not checked.
+     */
     <T> Optional<T> need(BrokerAnswer<T> fact, Kind... kinds) {
         return need(fact, List.of(), kinds);
     }

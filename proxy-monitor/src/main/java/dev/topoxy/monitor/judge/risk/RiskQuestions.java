@@ -22,7 +22,7 @@ record RiskQuestions(
         Set<String> withSettings,
         List<UnreadRecords> unread) {
 
-    /** What can be asked about an application as a whole. */
+    /** The queries that concern an application as a whole, and not one of its topics. */
     enum Subject {
         BROKERS,
         REQUESTED_TOPICS,

@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The risks of one application, and what could not be checked.
+ * The risks of one application, and the kinds of risks that could not be checked.
  *
  * @param risks worst first
- * @param hasWindows whether a changelog is known to be that of a window store
+ * @param hasWindows whether any changelog is known to belong to a window store
  */
 public record RiskReport(List<Risk> risks, List<UncheckedRisks> notChecked, boolean hasWindows) {
 
@@ -21,7 +21,10 @@ public record RiskReport(List<Risk> risks, List<UncheckedRisks> notChecked, bool
     public static final RiskReport FAILED =
             unchecked("Topoxy's check of this application has failed. Look for an exception in Topoxy's log.");
 
-    /** For a group that only the brokers name. It may belong to anybody, and is not worth the queries. */
+    /**
+     * The report for a group that is only known from the brokers' list of groups. Such a group may belong to anybody,
+     * so no queries are spent on it.
+     */
     public static final RiskReport ONLY_LISTED = unchecked(
             Cause.NOT_PROXIED,
             "Topoxy has not seen this group use a proxy. `topoxy audit` checks all Streams applications.");
@@ -45,7 +48,7 @@ public record RiskReport(List<Risk> risks, List<UncheckedRisks> notChecked, bool
                 false);
     }
 
-    /** Returns this report without some kinds of risks. */
+    /** Returns a copy without the ignored kinds of risks. */
     public RiskReport without(Predicate<Kind> ignored) {
         return new RiskReport(
                 risks.stream().filter(risk -> !ignored.test(risk.kind())).toList(),

@@ -44,7 +44,10 @@ final class RiskText {
         return topics.size() == 1 ? topics.get(0) : HumanReadable.plural(topics.size(), "topic");
     }
 
-    /** Returns a sentence that lists several topics, since a command only names the first. Empty for one topic. */
+    /**
+     * Returns a sentence that lists all topics of a risk, because the risk's command only names the first. Returns an
+     * empty string for one topic.
+     */
     static String forEach(List<String> topics) {
         return topics.size() == 1 ? "" : " This applies to " + HumanReadable.names(topics) + ".";
     }

@@ -23,8 +23,9 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The observers that feed a {@link ClientSettingsTracker}. The settings of a client never change, so a connection reports
- * them rarely, and allocates nothing in between.
+ * The observers that read client settings from the traffic, and report them to a {@link ClientSettingsTracker}. The
+ * settings of a client never change. So each connection reports them only occasionally, and allocates nothing in
+ * between.
  */
 final class SettingsObservers {
 
@@ -58,7 +59,7 @@ final class SettingsObservers {
                     && tracker.clock().millis() >= nextReport;
         }
 
-        /** With {@code acks=0}, there is no response. */
+        /** Records the setting at the end of the request, because with {@code acks=0} there is no response. */
         @Override
         public void requestEnded(Exchange exchange) {
             String groupId = link.groupId();
@@ -83,7 +84,9 @@ final class SettingsObservers {
         private static final Field RECORDS = FETCH.response(PARTITIONS.path() + ".records");
         private static final FieldSelection FIELDS = FETCH.build();
 
-        /** Smaller responses are those of small stores, or of standby tasks that wait for changes. */
+        /**
+         * Smaller responses are not measured. They belong to small stores, or to standby tasks that wait for changes.
+         */
         private static final long RESTORE_BYTES = 256 * 1024;
 
         private static final long UNCOMMITTED = IsolationLevel.READ_UNCOMMITTED.id();
@@ -92,7 +95,10 @@ final class SettingsObservers {
         private final ClientAttribution.Link link;
         private final TopicNames names;
 
-        /** One bit for each hash of a topic that was reported. A collision only hides a second topic until the next report. */
+        /**
+         * A bit set of the topics that were reported, indexed by hash code. A collision only delays the second topic
+         * until the next report.
+         */
         private long reportedTopics;
 
         private long nextReport;
@@ -157,7 +163,10 @@ final class SettingsObservers {
         }
     }
 
-    /** Notes the settings with which the leader of a classic group creates changelogs. They show the kind of store. */
+    /**
+     * Notes the settings with which the leader of a classic group creates changelogs. These settings show the kind of
+     * state store.
+     */
     record Creations(ClientSettingsTracker tracker, ClientAttribution.Link link)
             implements MessageObserver<CreateTopicsRequestData, CreateTopicsResponseData> {
 

@@ -17,14 +17,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Lets the sidecars of an application share the brokers' answers to the queries for risks, so that only one of them has
- * to ask. The oldest sidecar that can query the brokers sends its answers, and the others cache them as their own. The
- * others only ask for what is missing, or when the answers stop coming. Thread-safe.
+ * Lets the sidecars of an application share the brokers' answers to the queries for risks, so that only one sidecar has
+ * to send the queries. The oldest sidecar that can reach the brokers sends its answers to the other sidecars, which
+ * cache them. Those sidecars only query the brokers themselves for missing answers, or when the shared answers stop
+ * arriving. Thread-safe.
  */
 final class SidecarAnswerExchange {
     private static final Duration EXPIRY = Duration.ofSeconds(30);
 
-    /** The known entries of the caches in {@link BrokerAnswers}. The names of all components, also nested ones, must stay. */
+    /**
+     * The known entries of the caches in {@link BrokerAnswers}. Sidecars exchange this record by its component names,
+     * including those of nested records, so do not rename them.
+     */
     record Answered(
             Map<String, Set<Integer>> brokers,
             Map<String, Duration> offsetsRetention,
@@ -34,9 +38,10 @@ final class SidecarAnswerExchange {
             Map<String, List<RecordAges.OldRecords>> oldRecords) {}
 
     /**
-     * The section in a summary.
+     * The answers that one sidecar sends to the others.
      *
-     * @param started the start of the sender in microseconds. Unlike an instant, it reads the same at all proxies.
+     * @param started when the sender started, in microseconds since the epoch. An instant would be converted to the
+     *     clock of each receiver, while this number is the same at all proxies.
      */
     private record Offer(long started, Answered answers) {}
 
@@ -60,7 +65,10 @@ final class SidecarAnswerExchange {
         return fleet.awaitsFirstSummaries();
     }
 
-    /** Takes the answers of an older sidecar, or else offers those of this one. */
+    /**
+     * Caches the answers of an older sidecar. If there is no older sidecar, offers this sidecar's answers to the
+     * others.
+     */
     void exchange(RiskQuestions questions) {
         String name = questions.application();
         boolean isOwn = fleet.hasClientsHere(name);

@@ -27,13 +27,21 @@ import java.util.stream.Stream;
  */
 final class StorageRules {
 
-    /** Few instances restore faster, so an estimate with it is rather too low than too high. */
+    /**
+     * The restore speed to assume if none was measured. Few instances restore faster, so the estimated time tends to be
+     * too short.
+     */
     private static final double ASSUMED_BYTES_PER_SECOND = 50e6;
 
-    /** What follows the application id and a hyphen in a name that Kafka Streams has generated. */
+    /**
+     * Matches the rest of a topic name after the application id and a hyphen, if Kafka Streams has generated the name.
+     */
     private static final Pattern GENERATED = Pattern.compile("(?:KSTREAM|KTABLE|COGROUPKSTREAM)-[A-Z-]+\\d{10}.*");
 
-    /** What follows them in any other name, if it cannot be the rest of a longer id. */
+    /**
+     * Matches the rest of a topic name that the developer has chosen. A further hyphen is excluded, because the topic
+     * could then belong to a longer application id.
+     */
     private static final Pattern NAMED = Pattern.compile("[^-]+-(?:changelog|repartition)");
 
     private static final BrokerAnswer.Why ONLY_NAMED_ALIKE = BrokerAnswer.Why.of(
@@ -83,7 +91,10 @@ final class StorageRules {
         }
     }
 
-    /** Returns whether one version runs, and its repartition topics are known. */
+    /**
+     * Returns whether exactly one version of the application runs, and the repartition topics of that version are
+     * known.
+     */
     static boolean runsKnownVersion(RiskInspection inspection) {
         Application application = inspection.application();
         return application.hasLiveMembers()
@@ -98,7 +109,10 @@ final class StorageRules {
                                 .isPresent());
     }
 
-    /** Returns the topics that an application reads or writes, and that are named like the internal ones of another. */
+    /**
+     * Returns the topics that an application reads or writes, and whose names look like internal topics of another
+     * application.
+     */
     static Stream<String> borrowedTopics(Application application) {
         return Stream.concat(
                         application.topicUse().uses().stream().map(TopicUse.Use::topic),

@@ -19,11 +19,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The topics of an application, sorted by purpose: changelogs, repartition topics, inputs of tables, and outputs. The
- * risk rules expect different settings of each. All names are legal topic names.
+ * The topics of an application, grouped by purpose: changelogs, repartition topics, inputs of tables, and outputs. The
+ * risk rules expect different settings for each purpose. All names are legal topic names.
  *
- * @param tableInputs topics that are no changelogs, and from which a table is restored
- * @param onlyByName the changelogs that neither the topology nor the traffic of the application shows
+ * @param tableInputs the topics from which a table is restored, other than changelogs
+ * @param onlyByName the changelogs that are linked to the application only by their names, and not by its topology or
+ *     traffic
  * @param complete whether the running version has no other changelogs
  */
 record TopicRoles(
@@ -35,9 +36,10 @@ record TopicRoles(
         boolean complete) {
 
     /**
-     * Returns the roles. The traffic only counts where the topology is unknown, because it includes earlier versions.
+     * Groups the topics of an application. Internal topics are only taken from the traffic if the topology does not
+     * name them, because the traffic includes that of earlier versions.
      *
-     * @param requested what the coordinator of a group with the streams protocol knows
+     * @param requested the internal topics that the group coordinator knows, if the group uses the streams protocol
      */
     static TopicRoles of(Application application, Optional<RequestedTopics> requested) {
         String name = application.name();

@@ -6,12 +6,12 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Kinds of risks that Topoxy could not check for an application, and why. The application may have them although its
- * report lists none.
+ * Kinds of risks that Topoxy could not check for an application, and the reason. The application may have these risks
+ * although its report does not list them.
  *
- * @param topics sorted; empty if it is not about certain topics
- * @param reason why they were not checked, and how to change that
- * @param right what Topoxy's user lacks, such as {@code DESCRIBE_CONFIGS on the topic}
+ * @param topics the topics concerned, sorted; empty if the reason is not specific to topics
+ * @param reason why the risks were not checked, and how to change that
+ * @param right the permission that Topoxy's user lacks, such as {@code DESCRIBE_CONFIGS on the topic}
  */
 public record UncheckedRisks(
         Cause cause, List<Kind> kinds, List<String> topics, String reason, Optional<String> right) {
@@ -23,19 +23,22 @@ public record UncheckedRisks(
 
     /** Why something was not checked. */
     public enum Cause {
-        /** Topoxy's user lacks a right. */
+        /** Topoxy's user lacks a permission. */
         DENIED,
         /** The brokers cannot be asked, or have not answered. */
         UNANSWERED,
         /** Topoxy is about to ask the brokers. */
         PENDING,
-        /** What is known may be harmless or harmful. */
+        /** The available data does not show whether the situation is harmless or harmful. */
         UNCERTAIN,
-        /** Only the traffic of the application would show it. */
+        /** Only the application's traffic would show the risk, and that traffic does not pass through a proxy. */
         NOT_PROXIED
     }
 
-    /** Returns whether this rules out an all-clear. What only traffic shows does not, because no query can change it. */
+    /**
+     * Returns whether these unchecked risks prevent Topoxy from declaring the application free of risks. Risks that
+     * only the traffic would show do not prevent that, because no query could ever check them.
+     */
     public boolean leavesDoubt() {
         return switch (cause) {
             case DENIED, UNANSWERED, PENDING -> true;

@@ -7,14 +7,14 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The records that wait in a partition whose reader does not keep up with it.
+ * The records that wait in a partition whose consumer does not keep up.
  *
- * @param from the offset of the first one that the broker still has
+ * @param from the offset of the first unread record that the broker still has
  * @param end the end of the partition
  */
 record UnreadRecords(PartitionOffsets partition, long from, long end) {
 
-    /** Records that have used up this part of their topic's retention are at risk. */
+    /** Records are at risk when they have used up this fraction of their topic's retention time or size. */
     static final double USED_UP = 0.5;
 
     static List<UnreadRecords> of(Application application) {
@@ -34,7 +34,11 @@ record UnreadRecords(PartitionOffsets partition, long from, long end) {
                 .toList();
     }
 
-    /** At the first look, nothing is overdue yet, however old it is. An audit gets no second one. */
+    /**
+     * Returns whether the group keeps up with a partition. An application that uses no proxy must also have been seen
+     * to advance. The reason is that no record is overdue at the first query, however old it is, and an audit only
+     * queries once.
+     */
     private static boolean keepsUp(Application application, PartitionOffsets partition) {
         boolean isRead = application.hasLiveMembers()
                 || application.offsets().withoutMembers().isPresent();
@@ -54,18 +58,24 @@ record UnreadRecords(PartitionOffsets partition, long from, long end) {
         return partition.topic();
     }
 
-    /** Returns whether these records would be at risk of a limit on the size, if each were as large as it may be. */
+    /**
+     * Returns whether the topic's size limit could put these records at risk, assuming that each record has the maximum
+     * size.
+     */
     boolean mayOutgrow(LogSettings settings) {
         double mostBytes = (double) (end - from) * settings.maxBatchBytes().orElse(Integer.MAX_VALUE);
         return settings.cleanup().retentionBytes().stream().anyMatch(limit -> mostBytes > limit * USED_UP);
     }
 
-    /** Returns whether a record is among these before an offset. A single offset may be the marker of a transaction. */
+    /**
+     * Returns whether any of these unread records lies before the given offset. A single offset is normally not enough,
+     * because it may be a transaction marker.
+     */
     boolean hasRecordsBefore(long offset) {
         return offset > from + 1 || offset >= end;
     }
 
-    /** Returns whether the lag shrinks, and the reader will get to an offset within a time. */
+    /** Returns whether the lag is shrinking, and the consumer will reach the given offset within the given time. */
     boolean passes(long offset, Duration within) {
         return partition
                 .trend()

@@ -1,9 +1,10 @@
 /**
- * Finds risks: harm that has not begun. {@link dev.topoxy.monitor.judge.risk.RiskChecks} collects the facts, and
- * {@code RiskRules} turns them into a report.
+ * Finds risks, which are conditions that can harm an application but have not done so yet.
+ * {@link dev.topoxy.monitor.judge.risk.RiskChecks} queries the brokers for the necessary data, and {@code RiskRules}
+ * turns the data into a report.
  *
- * <p>To add a risk, add a {@link dev.topoxy.monitor.judge.risk.Risk.Kind}, a rule, an entry in {@code docs/risks.md}, and a test
- * that shows the loss with a real broker.
+ * <p>To add a risk, add a {@link dev.topoxy.monitor.judge.risk.Risk.Kind}, a rule, an entry in {@code docs/risks.md},
+ * and a test that shows the loss with a real broker.
  */
 @NullMarked
 package dev.topoxy.monitor.judge.risk;

@@ -25,17 +25,17 @@ import java.util.OptionalInt;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps what each thread of an application has done in the last ten minutes, such as processing, restoring or waiting
- * for a broker. Proxies only share their latest measurements, and each builds its own log. Thread-safe, but only the
- * diagnosis may {@link #update}.
+ * Records what each thread of an application has done in the last ten minutes, such as processing, restoring or waiting
+ * for a broker. Proxies only exchange their latest measurements, and each proxy builds its own log from them.
+ * Thread-safe, but only the diagnosis may call {@link #update}.
  */
 public final class ActivityLog {
     private static final Duration KEPT = Duration.ofMinutes(10);
 
-    /** A thread that changes its activity all the time has a shorter past. */
+    /** The limit on the periods of activity per thread. A thread that often changes its activity has a shorter log. */
     private static final int MAX_SPANS = 40;
 
-    /** An application in a loop has new threads all the time. */
+    /** The limit on the ended threads in the log. An application in a restart loop creates new threads all the time. */
     private static final int MAX_ENDED_THREADS = 10;
 
     /** Puts thread 2 before thread 10. */
@@ -53,7 +53,8 @@ public final class ActivityLog {
     public GroupActivity update(Application application, GroupWaits waits) {
         String name = application.name();
         GroupActivity before = Optional.ofNullable(log.get(name)).orElse(GroupActivity.NONE);
-        // After a pause, it is the proxy that has kept the clients waiting.
+        // Measurements right after a pause of the proxy are not used, because the proxy itself has kept the clients
+        // waiting.
         ObservedPeriod observed = application.observed();
         boolean isMeasured = observed.isComplete()
                 && observed.since(Instant.EPOCH).compareTo(Application.INTERVAL) >= 0
@@ -127,7 +128,10 @@ public final class ActivityLog {
                 .anyMatch(span -> span.to().isBefore(due));
     }
 
-    /** Returns threads by the names that they have now. An instance gets a longer name when a namesake joins. */
+    /**
+     * Indexes the threads of the log by their current names. The name of an instance gets longer when another instance
+     * with the same name joins.
+     */
     private static Map<List<String>, ThreadActivity> byName(List<ThreadActivity> past, List<ThreadAssessment> present) {
         Map<String, String> instances = new HashMap<>();
         present.forEach(thread -> thread.memberId().ifPresent(id -> instances.put(id, thread.instance())));
@@ -151,7 +155,7 @@ public final class ActivityLog {
                 continued(thread.spans(), DominantActivity.of(Activity.UNKNOWN), now));
     }
 
-    /** Returns the spans with one that lasts until now, and without what has become too old. */
+    /** Extends the periods of a thread's activity up to now, and drops the periods that have become too old. */
     private static List<Span> continued(List<Span> past, DominantActivity verdict, Instant now) {
         List<Span> spans = new ArrayList<>(past);
         Instant from = now.minus(Application.INTERVAL);

@@ -48,21 +48,23 @@ import java.util.stream.Stream;
  * A snapshot of what this proxy knows about one application. Names are untrusted text from clients.
  *
  * @param name consumer group, which is the {@code application.id} of a Streams application
- * @param observed the period in which the proxies have missed none of its traffic
- * @param membership members that send Streams heartbeats through this proxy
+ * @param observed the period in which the proxies have missed none of the application's traffic
+ * @param membership the members and rebalances of the group
  * @param reported metrics of the clients, if they report any
  * @param history lag and rates of the last hour
- * @param deployment new version with a changed topology that waits or has failed
- * @param topology what was seen of its topology, if its clients push no description
- * @param offsets progress in the partitions that it reads
- * @param positionHistory its positions in its inputs and changelogs, and where records were recently skipped or repeated
- * @param activity what its threads do or wait for
- * @param restores the stores that it brings up to date
- * @param errors what brokers have told its clients
- * @param obstacles outages of its brokers, and stalls of its proxies
- * @param discovered present if it connects through no proxy, so that its members and offsets come from the brokers
- * @param siblingSeenAt when a group last ran whose id only differs from this one in a generated part
- * @param declaredLimits what its operator has declared normal
+ * @param deployment a new version with a changed topology that is waiting to start, or has failed to start
+ * @param topology what the traffic shows of the topology, if the clients send no topology description (KIP-1331)
+ * @param offsets the progress in the partitions that the application reads
+ * @param positionHistory the positions in the inputs and changelogs, and where records were recently skipped or
+ *     repeated
+ * @param activity what the threads do or wait for
+ * @param restores the restores of state stores
+ * @param errors the errors that brokers have returned to the clients
+ * @param obstacles the outages of the brokers and the stalls of the proxies that the application uses
+ * @param discovered present if the application uses no proxy, so that its members and offsets come from the brokers
+ * @param siblingSeenAt when a group with a similar id last ran. The ids only differ in a generated part, such as a
+ *     UUID.
+ * @param declaredLimits the delays, stops and kinds of problems that the operator has declared normal
  */
 public record Application(
         String name,
@@ -106,17 +108,20 @@ public record Application(
         return reported.orElse(NO_METRICS);
     }
 
-    /** Returns whether traffic may have been missed lately: a proxy was paused or overloaded, or is not heard. */
+    /**
+     * Returns whether traffic may have been missed lately. That happens if a proxy was paused or overloaded, or if the
+     * observations of another proxy do not arrive.
+     */
     public boolean hasRecentGap() {
         return !observed.isComplete() || !DiagnosisTimeouts.AFTER_PAUSE.hasPassed(observed.from(), time);
     }
 
-    /** Returns whether a member runs or joins. */
+    /** Returns whether any member is running or joining. */
     public boolean hasLiveMembers() {
         return membership.members().stream().anyMatch(member -> stateOf(member).isAlive());
     }
 
-    /** Returns whether a member is alive, or a consumer that assigns its partitions itself still reads them. */
+    /** Returns whether any member is alive, or a consumer that assigns its own partitions is still fetching. */
     public boolean hasLiveReaders() {
         return hasLiveMembers()
                 || offsets.lastFetchWithoutMember()
@@ -124,12 +129,15 @@ public record Application(
                         .isPresent();
     }
 
-    /** Returns the state of a listed member. The brokers do not show heartbeats, so a discovered one runs. */
+    /**
+     * Returns the state of a member of the group. A member of an application that uses no proxy always counts as
+     * running, because the brokers do not show its heartbeats.
+     */
     public MemberState stateOf(Member member) {
         return discovered.isPresent() ? MemberState.RUNNING : MemberState.of(member, observed);
     }
 
-    /** Returns the state of a member, which is gone if the group does not list it. */
+    /** Returns the state of the member with this id, or {@code GONE} if the group does not list it. */
     public MemberState stateOf(String memberId) {
         return membership.members().stream()
                 .filter(member -> member.id().equals(memberId))
@@ -139,10 +147,11 @@ public record Application(
     }
 
     /**
-     * Returns whether an instance was waiting at some time for another one that had fallen silent. With the classic protocol,
-     * nobody can commit until that session is over, so each rolling restart lets transactions time out.
+     * Returns whether, at the given time, an instance was waiting for another instance that had stopped sending
+     * heartbeats. With the classic protocol, no member can commit until the silent member's session has expired. So
+     * each rolling restart makes transactions time out.
      *
-     * @param instance its name in the list of members
+     * @param instance the name of the waiting instance in the list of members
      */
     public boolean waitedForSilentMember(String instance, Instant at) {
         boolean isSilent = membership.members().stream()
@@ -163,7 +172,10 @@ public record Application(
         return InternalTopics.isRepartitionTopic(name, topic) || InternalTopics.isChangelog(name, topic);
     }
 
-    /** Returns whether it has done something that only Kafka Streams does. That also shows while it has no members. */
+    /**
+     * Returns whether the application has done something that only Kafka Streams does. This check also works while the
+     * group has no members.
+     */
     public boolean hasTracesOfStreams() {
         return positionHistory.hasStreamTime()
                 || restores.isStarting()
@@ -181,7 +193,7 @@ public record Application(
         return figures(topic -> !isInternal(topic)).rate(direction);
     }
 
-    /** Returns the records per second that the clients report to read, also from internal topics. */
+    /** Returns the records per second that the clients report reading, including those of internal topics. */
     public OptionalDouble consumedPerSecond() {
         return rate(flow -> flow.direction() == Direction.CONSUMED);
     }
@@ -220,15 +232,15 @@ public record Application(
         if (figures.lag().isEmpty() || lags.isEmpty()) {
             return OptionalDouble.empty();
         }
-        // Records that only wait for the next commit are no trend.
+        // Records that merely wait for the next commit do not mean that the lag is growing.
         return figures.offsets().overdue().equals(OptionalLong.of(0))
                 ? OptionalDouble.of(0)
                 : new TimeSeries(lags.get(), history.orElseThrow().interval()).changePerMinute();
     }
 
     /**
-     * Returns the active tasks with the ids of their members, sorted. Tasks without a member have an empty id. Without
-     * Streams heartbeats, the tasks are those for which clients report metrics.
+     * Returns the active tasks, sorted, with the ids of their members. A task without a member has an empty member id.
+     * If no heartbeats show the tasks, returns the tasks for which clients report metrics.
      */
     public SortedMap<String, String> activeTasks() {
         SortedMap<String, String> tasks = new TreeMap<>(Tasks.BY_ID);
@@ -240,15 +252,15 @@ public record Application(
         return tasks;
     }
 
-    /** Returns whether there are any {@link #activeTasks}, mostly without the cost of sorting them. */
+    /** Returns whether there are any {@link #activeTasks}. In most cases, this avoids the cost of sorting them. */
     public boolean hasActiveTasks() {
         return membership.members().stream().anyMatch(member -> !member.active().isEmpty())
                 || !activeTasks().isEmpty();
     }
 
     /**
-     * Returns the tasks of silent members, and those that are moving between members. The latter are left out if a
-     * member that uses no proxy may have taken them.
+     * Returns the tasks of silent members, and the tasks that are moving between members. Moving tasks are left out if
+     * a member that uses no proxy may have taken them over.
      */
     public Set<String> waitingTasks() {
         Stream<String> moving = membership.isPlainConsumer() || offsets.runsElsewhere()
@@ -262,7 +274,7 @@ public record Application(
         return Stream.concat(moving, unattended).collect(Collectors.toSet());
     }
 
-    /** Returns the interruptions of tasks that have not ended. */
+    /** Returns the task interruptions that are still going on. */
     public Stream<Interruption> interruptions() {
         return membership.rebalances().stream()
                 .flatMap(rebalance -> rebalance.interruptions().stream())
@@ -283,12 +295,12 @@ public record Application(
                 .map(flow -> Tasks.subtopology(flow.task()) + "_" + partition);
     }
 
-    /** Returns what happened in a rebalance. */
+    /** Returns a description of a rebalance for the user. */
     public String describe(Rebalance rebalance) {
         return RebalanceText.of(rebalance, membership);
     }
 
-    /** Builds an {@link Application}. What is not set is unknown. */
+    /** Builds an {@link Application}. A component that is not set counts as unknown. */
     public static final class Builder {
         private final String name;
         private final Instant time;

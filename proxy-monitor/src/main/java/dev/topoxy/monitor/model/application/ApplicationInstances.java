@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Counts and names the instances of an application that this proxy sees. */
+/** Counts and names the instances of one application, as far as this proxy knows them. */
 public final class ApplicationInstances {
 
     private final Application application;
@@ -22,12 +22,12 @@ public final class ApplicationInstances {
         this.membership = application.membership();
     }
 
-    /** Returns their number, including silent ones. */
+    /** Returns the number of instances, including those that have stopped sending heartbeats. */
     public int count() {
         return count(membership.members());
     }
 
-    /** Returns the number of those that have a member that is alive. */
+    /** Returns the number of instances that have a live member. */
     public int countAlive() {
         List<Member> alive = membership.members().stream()
                 .filter(member -> application.stateOf(member).isAlive())
@@ -36,7 +36,7 @@ public final class ApplicationInstances {
     }
 
     private int count(List<Member> members) {
-        // Each plain consumer counts, because their default client ids are the same in each process.
+        // Each plain consumer counts as one instance, because the default client ids are the same in every process.
         if (membership.isPlainConsumer()) {
             return members.size();
         }
@@ -55,8 +55,9 @@ public final class ApplicationInstances {
     }
 
     /**
-     * Returns whether other proxies see a part of the application. If the number of instances is unknown, the
-     * tasks show it: those of a subtopology are numbered without gaps, so members elsewhere must have the missing ones.
+     * Returns whether some instances of the application are missing from this proxy's view. If the total number of
+     * instances is unknown, the task ids decide. The tasks of a subtopology are numbered without gaps, so a missing
+     * number must belong to a member that this proxy does not see.
      */
     public boolean isPartial() {
         if (membership.processes().isPresent()) {
@@ -82,7 +83,10 @@ public final class ApplicationInstances {
                 .findFirst();
     }
 
-    /** Returns the name that the list of members has, or had, for the instance in a failure or an abort. */
+    /**
+     * Translates the name of an instance in a failed request or an aborted transaction to its name in the list of
+     * members.
+     */
     public String nameOf(String instance) {
         return application.errors().instances().stream()
                 .filter(each -> each.instance().equals(instance))
@@ -91,7 +95,10 @@ public final class ApplicationInstances {
                 .orElse(instance);
     }
 
-    /** The list appends an address or a process id to a name that several instances have. */
+    /**
+     * Returns the name in the list of members. If several instances have the same name, that list appends an address or
+     * a process id.
+     */
     private String listedName(InstanceHeartbeats instance) {
         String address = instance.source().address();
         return membership.members().stream()

@@ -28,7 +28,10 @@ public final class LagAndRates {
         return offsets;
     }
 
-    /** Returns the records that wait. What clients report never replaces an unknown lag, because it freezes with them. */
+    /**
+     * Returns the number of waiting records. The lag that clients report is only used if no partitions are known from
+     * the offsets. It never replaces an unknown lag, because it stops changing when the clients hang.
+     */
     public OptionalLong lag() {
         if (!offsets.partitions().isEmpty()) {
             return offsets.lag();
@@ -39,7 +42,10 @@ public final class LagAndRates {
                 .reduce(Long::sum);
     }
 
-    /** Returns whether the lag is the one that clients report, which leaves out what they have buffered. */
+    /**
+     * Returns whether the lag comes from the clients' metrics, which leave out the records that the clients have
+     * buffered.
+     */
     public boolean isLagEstimated() {
         return offsets.partitions().isEmpty() && lag().isPresent();
     }
@@ -50,7 +56,10 @@ public final class LagAndRates {
         return exact.isPresent() ? exact : direction == Direction.CONSUMED ? reportedRate(direction) : growth();
     }
 
-    /** Returns whether the input is only known from clients, or the output only from the growth of its topics. */
+    /**
+     * Returns whether a rate is an estimate. That is the case if an input rate only comes from the clients' metrics, or
+     * an output rate only from the growth of the output topics.
+     */
     public boolean isRateEstimated(Direction direction) {
         return exactRate(direction).isEmpty() && rate(direction).isPresent();
     }
@@ -59,7 +68,8 @@ public final class LagAndRates {
         if (direction == Direction.CONSUMED) {
             return offsets.consumedPerSecond();
         }
-        // Nobody else writes to an internal topic. Its growth is averaged like its reading, so the two can be compared.
+        // Only the application writes to its internal topics, so their growth is its write rate. The growth is averaged
+        // in the same way as the read rate, so the two rates can be compared.
         boolean isInternal = offsets.partitions().stream().allMatch(each -> application.isInternal(each.topic()));
         return isInternal && offsets.arrivingPerSecond().isPresent()
                 ? offsets.arrivingPerSecond()

@@ -7,18 +7,21 @@ import dev.topoxy.monitor.observe.telemetry.MetricsHistory;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The lag and the rates of a cluster's applications during the last hour. Only the diagnosis uses them. */
+/**
+ * Holds the lag and the record rates of each application of a cluster for the last hour. Only the thread of the
+ * diagnosis uses this class.
+ */
 public final class LagHistories {
     private final BoundedMap<String, LagHistory> histories;
     private final ModelClock clock;
 
-    /** Creates empty histories. Applications that do not fit into the share have none. */
+    /** Creates empty histories. An application gets no history if the memory budget has no room for it. */
     public LagHistories(HeapShare share, ModelClock clock) {
         this.histories = new BoundedMap<>(share, Duration.ofHours(1), clock::nanoTime);
         this.clock = clock;
     }
 
-    /** Adds the present numbers of an application to its history. */
+    /** Adds the current lag and rates of an application to its history. */
     public void record(Application application) {
         String name = application.name();
         LagHistory history = histories.use(name);
@@ -32,7 +35,10 @@ public final class LagHistories {
         }
     }
 
-    /** Returns the last hour of a group whose lag has been known, with the latency that its clients have reported. */
+    /**
+     * Returns the history of a group's last hour, with the latency that its clients have reported. Returns empty if the
+     * lag of the group has never been known.
+     */
     public Optional<MetricsHistory> lastHour(String group, Optional<MetricsHistory> reported) {
         return Optional.ofNullable(histories.get(group))
                 .map(history -> history.lastHour(reported, clock.instant(), clock.nanoTime()));

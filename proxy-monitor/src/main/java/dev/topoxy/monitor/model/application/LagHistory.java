@@ -32,12 +32,15 @@ final class LagHistory {
     private final Ring consumed = new Ring();
     private final Ring produced = new Ring();
 
-    /** The topics with the highest lags. An application with one topic needs none. */
+    /**
+     * The lag of the topics with the highest lags. An application with one topic needs no entry, because the total is
+     * that topic's lag.
+     */
     private final Map<String, Ring> topics = new HashMap<>();
 
     private Optional<String> onlyTopic = Optional.empty();
 
-    /** Adds the present numbers. Returns whether that needs more memory. */
+    /** Adds the current lag and rates. Returns whether the history has grown in memory. */
     boolean add(Application application, long nanos) {
         application.lag().ifPresent(lag -> total.add((double) lag, nanos));
         application.recordsPerSecond(Direction.CONSUMED).ifPresent(rate -> consumed.add(rate, nanos));
@@ -57,7 +60,10 @@ final class LagHistory {
         return topics.size() > before;
     }
 
-    /** Returns the series of a topic. It replaces another one only if its lag is far higher, or they would alternate. */
+    /**
+     * Returns the series of a topic, or empty if there is no room for it. A new topic only displaces a tracked topic if
+     * its lag is more than twice as high. Otherwise the two would keep displacing each other.
+     */
     private Optional<Ring> follow(String topic, Map<String, Long> lags) {
         if (!topics.containsKey(topic) && topics.size() == MAX_TOPICS) {
             String lowest =
@@ -85,13 +91,13 @@ final class LagHistory {
                 byTopic);
     }
 
-    /** The last value of one number in each step of a steady clock. */
+    /** A time series that keeps the last value of each 10-second step of the monotonic clock. */
     private static final class Ring {
-        /** A step is read once it has had the time to get its first value. */
+        /** A step is only read after this delay, by which time it has received its first value. */
         private static final long DELAY_NANOS =
                 Application.INTERVAL.plusSeconds(1).toNanos();
 
-        /** Oldest first, up to the step {@link #last}. */
+        /** The values, oldest first, up to the step {@link #last}. */
         private float[] values = UNKNOWN.clone();
 
         private long last;
@@ -107,7 +113,7 @@ final class LagHistory {
             return until(Math.floorDiv(nanos - DELAY_NANOS, STEP.toNanos()), LENGTH);
         }
 
-        /** Returns the values up to a step, oldest first. Those that are unknown are NaN. */
+        /** Returns the values up to a step, oldest first. Unknown values are NaN. */
         private float[] until(long step, int length) {
             float[] copy = Arrays.copyOf(UNKNOWN, length);
             long first = Math.max(step - length, last - LENGTH - 1) + 1;

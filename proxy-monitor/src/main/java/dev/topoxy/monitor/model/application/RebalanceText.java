@@ -63,7 +63,10 @@ final class RebalanceText {
         return "The broker moved " + (isPlainConsumer ? "partitions" : "tasks") + " between members.";
     }
 
-    /** Returns whether one of the members left the group before. A thread that was too slow to poll leaves and returns. */
+    /**
+     * Returns whether one of the joining members had left the group before. For example, a thread that is too slow to
+     * poll leaves and then returns.
+     */
     private static boolean hadLeft(Rebalance joined, Membership group) {
         return group.rebalances().stream()
                 .filter(earlier -> earlier.number() < joined.number() && earlier.isDeparture())

@@ -10,8 +10,8 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * Tells other proxies, such as a viewer, why the topology description that a running application has pushed (KIP-1331)
- * was rejected. Thread-safe.
+ * Tells the other proxies why the topology description that a running application has sent (KIP-1331) was rejected.
+ * They can then show the reason although the application does not connect through them. Thread-safe.
  */
 final class RejectedPushes {
 

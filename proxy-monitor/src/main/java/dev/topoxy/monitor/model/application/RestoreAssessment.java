@@ -34,11 +34,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides what the fetches of one thread's restore consumer, or of one global consumer, are for: an active task, a
- * standby or warm-up task, or a global table. It also estimates the time left. No other code decides that.
+ * Works out what a restore consumer or a global consumer is fetching for: an active task, a standby task, a warm-up
+ * task or a global table. It also estimates the remaining time. This is the only class that makes these decisions.
  *
- * <p>A restore consumer does not name tasks, and does not say when it is done with a partition. But a changelog
- * partition has the number of its task, and an active task fetches no input until it is restored.
+ * <p>The requests of a restore consumer name no tasks, and do not show when the consumer is done with a partition. Two
+ * facts fill that gap: a changelog partition has the same number as its task, and an active task fetches no input until
+ * it is restored.
  *
  * <p>For example, a member gets task 0_3 and asks for the committed offset of input partition 3, but does not fetch
  * that partition. Its restore consumer then fetches offset 40,000 of changelog partition 3, which ends at 100,000. So
@@ -62,8 +63,8 @@ public final class RestoreAssessment {
     /**
      * Returns the restores of an application.
      *
-     * @param known all else that is known about it, besides its offsets
-     * @param partitions returns what the proxies have seen of its input partitions
+     * @param known everything else that is known about the application, except for its offsets
+     * @param partitions returns what the proxies have seen of the application's input partitions
      */
     public static Restores of(Application known, GroupReaders facts, Supplier<List<ObservedPartition>> partitions) {
         List<ChangelogReader> readers = facts.readers().stream()
@@ -87,7 +88,10 @@ public final class RestoreAssessment {
         return new Restores(restores, RestoreAttempts.of(known, inputs, readers), facts.caughtUpAt());
     }
 
-    /** Any client can call itself the global consumer of an application, so it must at least have the user of its members. */
+    /**
+     * Returns whether a consumer may belong to an application. Any client can use the client id of the application's
+     * global consumer, so a global consumer must at least have the same user as the members.
+     */
     private static boolean mayBelongTo(Application application, Owner owner) {
         var instances = application.errors().instances();
         return !owner.isGlobal()
@@ -108,7 +112,10 @@ public final class RestoreAssessment {
                         .flatMap(this::ofMember);
     }
 
-    /** Behind a load balancer, the connections of a process may have different addresses. */
+    /**
+     * Returns whether a member runs in the same process as this consumer. The process id also counts, because behind a
+     * load balancer the connections of one process may have different addresses.
+     */
     private boolean isOfProcess(Member member) {
         return member.clientId().startsWith(owner.process() + "-StreamThread-")
                 && (member.address().equals(owner.address())
@@ -130,7 +137,8 @@ public final class RestoreAssessment {
         List<Read> begun = reads.stream().filter(read -> read.position() >= 0).toList();
         Reason reason =
                 !begun.isEmpty() && begun.stream().allMatch(Read::isFromStart) ? Reason.NO_STATE : Reason.UNKNOWN;
-        // Where a partition will begin is only known if the others had no local state.
+        // The start offset of a partition that has not been fetched yet is only known if the other partitions had no
+        // local state.
         boolean isAllKnown = begun.size() == reads.size()
                 || (reason == Reason.NO_STATE && begun.stream().allMatch(read -> read.from() == 0));
         List<Part> parts = (isAllKnown || begun.isEmpty() ? reads : begun)
@@ -140,7 +148,8 @@ public final class RestoreAssessment {
 
     private Stream<Restore> ofMember(Member member) {
         Instant started = runOf(member).map(Run::start).orElse(Instant.EPOCH);
-        // A connection that is closed belongs to an earlier run, or has been idle for too long.
+        // Ignore connections that were closed before the member started. They belong to an earlier run, or had been
+        // idle for too long.
         List<Read> reads =
                 latestReads(reader -> reader.closedAt().orElse(Instant.MAX).isAfter(started));
         Map<Role, List<Read>> byRole = new EnumMap<>(Role.class);
@@ -182,17 +191,19 @@ public final class RestoreAssessment {
 
     private boolean isForActiveTask(Member member, Read read, boolean isBehind, boolean mayBeStandby) {
         if (source(read).filter(input -> isFetchedAfter(input, read.askedAt())).isPresent()) {
-            // A table that is restored from its input has ended at the committed offset.
+            // This table is restored from its input topic. The restore has ended at the committed offset, because the
+            // input has been fetched since.
             return false;
         } else if (awaitedInputs(member, read).findAny().isPresent()) {
-            // An older read is left from an earlier time with the task.
+            // A read from well before the member got the task is left over from an earlier assignment of that task.
             boolean isOfThisTime = awaitedInputs(member, read)
                     .flatMap(input -> input.lookup().stream())
                     .anyMatch(lookup -> !DiagnosisTimeouts.SIMULTANEOUS.hasPassed(read.askedAt(), lookup.at()));
             // A thread pauses its standby tasks when it gets an active one.
             return isOfThisTime && (!mayBeStandby || read.askedAt().isAfter(member.tasksChanged()));
         }
-        // No proxy has seen the member get the task. If it runs, the records are its own, and were fetched ahead.
+        // No proxy has seen the member get the task. If the task is already running, the changelog records are the
+        // task's own writes, which the restore consumer has fetched ahead.
         Instant started = runOf(member).map(Run::start).orElse(Instant.EPOCH);
         boolean runs = inputsOf(read)
                 .flatMap(input -> input.fetch().stream())
@@ -211,7 +222,10 @@ public final class RestoreAssessment {
                 .findAny();
     }
 
-    /** Returns the inputs with the number of a changelog partition that the member has got, and not fetched since. */
+    /**
+     * Returns the input partitions that have the same number as a changelog partition, and that the member has been
+     * assigned but has not fetched yet.
+     */
     private Stream<ObservedPartition> awaitedInputs(Member member, Read read) {
         return inputsOf(read)
                 .filter(input -> input.lookup()
@@ -224,7 +238,10 @@ public final class RestoreAssessment {
         return input.fetch().filter(fetch -> !fetch.at().isBefore(time)).isPresent();
     }
 
-    /** Returns the member's tasks that a changelog partition may belong to: the active ones, or else all others. */
+    /**
+     * Returns the member's tasks that a changelog partition may belong to. For the active role, these are active tasks.
+     * For any other role, they are standby and warm-up tasks.
+     */
     private List<String> tasksOf(Member member, Read read, Role role) {
         Optional<String> own = taskOf(read.topic(), read.partition());
         List<String> tasks = member.tasks().stream()
@@ -253,7 +270,10 @@ public final class RestoreAssessment {
                 .or(() -> application.taskOf(topic, partition));
     }
 
-    /** The classic protocol lists a warm-up task as one more standby task, and schedules a rebalance to check on it. */
+    /**
+     * Returns whether a task is a warm-up task. The classic protocol lists a warm-up task as an extra standby task, and
+     * schedules a probing rebalance to check its progress.
+     */
     private boolean isWarmUp(Member member, String task) {
         if (application.membership().nextProbe().isEmpty()) {
             return member.tasks().orElseThrow().warmup().contains(task);
@@ -297,14 +317,18 @@ public final class RestoreAssessment {
         } else if (hasRestarted || wasCorrupted) {
             return Reason.LOST_STATE;
         }
-        // Only if others ran before is it certain that this is no restart.
+        // The task is only certain to be new on this instance if other members ran before. Otherwise the instance may
+        // have restarted.
         boolean joinsOthers = started.stream()
                 .allMatch(own -> application.memberHistory().runs().stream()
                         .anyMatch(other -> DiagnosisTimeouts.SIMULTANEOUS.hasPassed(other.start(), own.start())));
         return wasRebalanced && joinsOthers ? Reason.NEW_TASK : Reason.NO_STATE;
     }
 
-    /** Returns the read with which the member began, which is an earlier one if it has lost its connection since. */
+    /**
+     * Returns the read with which the member began to restore a partition. If the member has reconnected since, that
+     * read is on an earlier connection.
+     */
     private Read firstOf(Read latest, Instant started) {
         return latest.isFromStart()
                 ? latest

@@ -22,16 +22,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the starts of an application's instances whose restore has not finished, which show a restart loop during a
- * restore. It follows the connections of restore consumers and global consumers instead of members, because an instance
- * that never loads its global tables never joins its group.
+ * Finds the runs of an application's instances in which the restore of state has not finished. Several such runs in a
+ * row show that an instance keeps restarting during its restore.
+ *
+ * <p>The runs are derived from the connections of restore consumers and global consumers. The members of the group
+ * would not show them all, because an instance only joins its group after it has loaded its global tables.
  */
 record RestoreAttempts(Application application, Map<Integer, List<ObservedPartition>> inputs) {
 
     /**
      * Returns the attempts, oldest first.
      *
-     * @param inputs the facts of the application's inputs, by the numbers of their partitions
+     * @param inputs the observed input partitions of the application, by partition number
      */
     static List<Attempt> of(
             Application application, Map<Integer, List<ObservedPartition>> inputs, List<ChangelogReader> readers) {
@@ -63,7 +65,10 @@ record RestoreAttempts(Application application, Map<Integer, List<ObservedPartit
                 .filter(run -> run.client().id().startsWith(reader.owner().process() + "-StreamThread-"));
     }
 
-    /** Returns whether the application has waited for this reader's restore ever since, and for nothing else. */
+    /**
+     * Returns whether the application has been waiting for this consumer's restore since the restore began, and for
+     * nothing else.
+     */
     private boolean isStillAwaited(ChangelogReader reader) {
         Instant start = start(reader);
         if (reader.owner().isGlobal()) {
@@ -90,7 +95,10 @@ record RestoreAttempts(Application application, Map<Integer, List<ObservedPartit
                         .isEmpty();
     }
 
-    /** Splits the connections of one replica, oldest first, by the run that they belong to. */
+    /**
+     * Groups the connections of one instance, which are given oldest first, by the run of the instance that they belong
+     * to.
+     */
     private List<List<ChangelogReader>> byRun(List<ChangelogReader> readers) {
         List<List<ChangelogReader>> runs = new ArrayList<>();
         for (ChangelogReader next : readers) {

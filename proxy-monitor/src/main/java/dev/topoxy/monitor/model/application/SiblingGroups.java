@@ -12,13 +12,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Relates consumer groups whose ids only differ in a generated part, such as a UUID or the suffix of a pod's name. If
- * each pod has a group of its own, a later heartbeat in a sibling shows that a group was replaced and has not failed.
- * Thread-safe.
+ * Links consumer groups whose ids only differ in a generated part, such as a UUID or the suffix of a pod's name. Such
+ * groups are called siblings. Some applications create a new group for each pod. When one of these groups stops, a
+ * later heartbeat in a sibling shows that the pod was replaced, and that the application has not failed. Thread-safe.
  */
 public final class SiblingGroups {
 
-    /** A UUID, or the end of the name of a pod in a Kubernetes deployment, which has no vowels. */
+    /** Matches a UUID, or the random suffix of a pod name in a Kubernetes deployment. That suffix has no vowels. */
     private static final Pattern GENERATED = Pattern.compile(
             "\\p{XDigit}{8}(-?\\p{XDigit}{4}){3}-?\\p{XDigit}{12}" + "|(?<=-)[bcdf4-9]{8,10}-[b-z2-9&&[^eiou]]{5}\\b");
 
@@ -28,7 +28,9 @@ public final class SiblingGroups {
         lastHeartbeats = new BoundedMap<>(share, RetentionPeriods.BEYOND_OFFSETS, nanoTime);
     }
 
-    /** Returns the id with a star for each generated part, if it has any. */
+    /**
+     * Returns the group id with an asterisk in place of each generated part, or empty if the id has no generated part.
+     */
     public static Optional<String> pattern(String group) {
         Matcher generated = GENERATED.matcher(group);
         return generated.find() ? Optional.of(generated.replaceAll("*")) : Optional.empty();
@@ -43,7 +45,7 @@ public final class SiblingGroups {
                         .ifPresent(time -> lastHeartbeats.tryPutQuietly(pattern, time)));
     }
 
-    /** Returns the last heartbeat in any group with the pattern of this one. */
+    /** Returns the time of the last heartbeat in this group or in any of its siblings. */
     public Optional<Instant> lastSeen(String group) {
         return pattern(group).map(lastHeartbeats::get);
     }

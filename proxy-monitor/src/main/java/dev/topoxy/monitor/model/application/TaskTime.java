@@ -24,24 +24,24 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The stream time of one task: the highest timestamp that it had processed at its last commit.
+ * The stream time of one task, which is the highest timestamp that the task had processed at its last commit.
  *
- * @param task its id, or the name of its partition if it is unknown which subtopology reads the topic
- * @param partitions its partitions whose time is known, sorted
- * @param since when the time was first committed
+ * @param task the task id, or the name of the partition if it is unknown which subtopology reads the topic
+ * @param partitions the task's partitions whose stream time is known, sorted
+ * @param since when this stream time was first committed
  */
 public record TaskTime(String task, List<TopicPartition> partitions, Instant time, Instant since, State state) {
 
     /** The last instant that all formats can show: the end of the year 9999. */
     private static final long MAX_MILLIS = 253_402_300_799_000L;
 
-    /** How a stream time relates to the clock. */
+    /** How a stream time relates to the wall clock. */
     public enum State {
-        /** A record from the future has moved it there. */
+        /** A record with a future timestamp has moved the stream time into the future. */
         AHEAD,
-        /** No later record has been processed for a while. */
+        /** The stream time has not advanced for a while. */
         STANDING,
-        /** It advances, but through old records. */
+        /** The stream time advances, but is well behind the wall clock. */
         TRAILING,
         CURRENT
     }
@@ -112,7 +112,10 @@ public record TaskTime(String task, List<TopicPartition> partitions, Instant tim
                 task, partitions.stream().map(PartitionPosition::name).toList(), time, latest.since(), state);
     }
 
-    /** Times and writes are only renewed by a commit. */
+    /**
+     * Returns how far a stream time may be from the wall clock. The tolerance covers at least two commit intervals,
+     * because stream times and writes are only updated by a commit.
+     */
     private static Duration tolerance(Application application) {
         return DiagnosisTimeouts.STREAM_TIME.orLonger(
                 application.offsets().commitInterval().multipliedBy(2));
@@ -157,7 +160,7 @@ public record TaskTime(String task, List<TopicPartition> partitions, Instant tim
                 + HumanReadable.names(tasks.stream().map(TaskTime::task).toList());
     }
 
-    /** Returns whether the metrics or the topics of an application show a store. */
+    /** Returns whether the metrics or the topics of an application show that it has a state store. */
     public static boolean hasStores(Application application) {
         return !application.metrics().stores().isEmpty()
                 || application

@@ -25,11 +25,13 @@ import java.util.stream.Collectors;
 
 /**
  * Decides what one thread of an application is doing, such as processing, restoring, rebalancing or waiting for a
- * broker. It combines the timing of the thread's requests with the state of its member. No other code decides that.
+ * broker. The decision combines the timing of the thread's requests with the state of the thread's group member. This
+ * is the only class that makes that decision.
  *
  * @param name the name of the thread in its instance
- * @param waits empty if its connections are not known, or cannot be told from those of another member
- * @param partitions the states of the partitions of its member
+ * @param waits the timing of the thread's requests; empty if its connections are unknown, or cannot be told apart from
+ *     those of another member
+ * @param partitions the states of the partitions that are assigned to the thread's member
  */
 record ThreadAssessment(
         Application application,
@@ -42,7 +44,10 @@ record ThreadAssessment(
     private static final String GLOBAL_CONSUMER = "-global-consumer";
     private static final String GLOBAL_THREAD = "GlobalStreamThread";
 
-    /** Returns the members of an application, and its other consumers. No two have the same instance and name. */
+    /**
+     * Returns an assessment for each member of an application, and for each of its other consumers. The combination of
+     * instance and thread name is unique.
+     */
     static List<ThreadAssessment> all(Application application, List<ThreadWaits> measured) {
         if (application.discovered().isPresent()) {
             return List.of();
@@ -92,7 +97,10 @@ record ThreadAssessment(
         return List.copyOf(distinct.values());
     }
 
-    /** Members share a client id and an address behind sidecars, or while a process that has crashed is still listed. */
+    /**
+     * Returns the member that the measured connections belong to, if that is unambiguous. Several members can have the
+     * same client id and address behind sidecars, or while a crashed process is still listed in the group.
+     */
     private static Optional<Member> ownerOf(ThreadWaits waits, List<Member> namesakes, Application application) {
         List<Member> candidates = namesakes;
         if (candidates.size() > 1) {
@@ -135,11 +143,12 @@ record ThreadAssessment(
                 && restores(Role.GLOBAL, load -> load.instance().equals(instance))) {
             return DominantActivity.of(Activity.LOADING_GLOBAL_TABLE);
         }
-        // Silence only means work if the thread lives, and has something to read.
+        // A thread that sends no requests is only processing if it is alive and has something to read. The checks below
+        // test that.
         if (measured.activity() != Activity.PROCESSING && measured.activity() != Activity.UNKNOWN) {
             return measured;
         }
-        // A client that waits for a broker that is down does not even try to connect.
+        // A client does not even try to connect to a broker that is down, so its silence may be a wait for that broker.
         if (!application.obstacles().outages().isEmpty()
                 && waits.filter(ThreadWaits::isSilent).isPresent()) {
             return DominantActivity.of(Activity.UNKNOWN);

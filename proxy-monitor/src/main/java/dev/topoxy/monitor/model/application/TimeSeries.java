@@ -25,7 +25,7 @@ public final class TimeSeries {
         this.perMinute = (int) Math.max(1, TimeUnit.MINUTES.toNanos(1) / interval.toNanos());
     }
 
-    /** Returns the index after the values of a minute. Minute 0 is the last one. */
+    /** Returns the index just after the last value of a minute. Minute 0 is the most recent minute. */
     private int end(int minutesAgo) {
         return Math.max(0, values.length - minutesAgo * perMinute);
     }

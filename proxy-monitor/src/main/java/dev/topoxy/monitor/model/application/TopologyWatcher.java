@@ -45,20 +45,21 @@ import java.util.stream.Stream;
 
 /**
  * Collects what the traffic at this and other proxies reveals about the topology of each group: its subtopologies,
- * inputs, outputs and changelogs. Topoxy shows that for applications whose clients push no topology description.
- * Thread-safe; no method blocks.
+ * inputs, outputs and changelogs. Topoxy shows this partial topology for applications whose clients send no topology
+ * description (KIP-1331). Thread-safe; no method blocks.
  */
 public final class TopologyWatcher implements RunningTopologies {
 
-    /** Time in which an application with stores restores or writes one of them. */
+    /** An application with state stores restores or writes one of them within this time after its assignment. */
     private static final Duration FIRST_USE = Duration.ofSeconds(10);
 
     /**
-     * The code that a group runs.
+     * The version of the application's code that a group runs.
      *
-     * @param code the leader of a classic group, or the id of a topology of the streams protocol
-     * @param since when it has replaced other code. Topics that were used before may belong to that.
-     * @param round the leader's last round
+     * @param code identifies the version: the member id of the leader for a classic group, or the topology id for the
+     *     streams protocol
+     * @param since when this version replaced another. Topics that were used earlier may belong to the other version.
+     * @param round the last rebalance round that the leader has led
      * @param described the topics that the leader has described in that round
      */
     private record Run(String code, Instant since, Optional<Round> round, List<String> described) {}
@@ -77,7 +78,7 @@ public final class TopologyWatcher implements RunningTopologies {
     private volatile LiveMetrics metrics = LiveMetrics.NONE;
 
     /**
-     * Creates a watcher, and shares what it sees with the fleet.
+     * Creates a watcher that shares its observations with the other proxies.
      *
      * @param traffic returns the topics that the clients of a group use at this proxy
      * @param withOffsets returns the groups with offsets at this proxy, which need not have members
@@ -103,13 +104,19 @@ public final class TopologyWatcher implements RunningTopologies {
         this.elsewhere = fleet.share("topology", SeenTopology.class, new SharedSection.Source<>(this::here));
     }
 
-    /** Replaces the applications that are only known from the brokers, and the metrics of clients. */
+    /**
+     * Replaces two sources of data: the applications that are only known from the brokers, and the metrics that clients
+     * report.
+     */
     public void include(DiscoveredGroups groups, LiveMetrics reported) {
         discovered = groups;
         metrics = reported;
     }
 
-    /** Notes what a leader has described, before other members list the changelogs that they restore. */
+    /**
+     * Records the topics that the leader of a classic group has described. This must happen at the assignment, before
+     * the other members list the offsets of the changelogs that they restore.
+     */
     public void record(MemberEvent event) {
         if (event instanceof MemberEvent.Accepted accepted
                 && accepted.assignment().isPresent()
@@ -137,7 +144,10 @@ public final class TopologyWatcher implements RunningTopologies {
         return run;
     }
 
-    /** Returns the ids of the groups whose clients use or have used any proxy, including plain consumers, and discovered ones. */
+    /**
+     * Returns the ids of the groups whose clients use or have used any proxy, including plain consumers. Also returns
+     * the groups that were found by querying the brokers.
+     */
     @Override
     public Set<String> groupIds() {
         Set<String> ids = new HashSet<>(withOffsets.get());
@@ -152,7 +162,10 @@ public final class TopologyWatcher implements RunningTopologies {
         return traffic.apply(groupId).inputs();
     }
 
-    /** Returns the topics of a group that reads any. Its offsets still tell them when no proxy remembers its traffic. */
+    /**
+     * Returns the topics of a group, if it has any inputs. If no proxy remembers the group's traffic, the inputs are
+     * taken from its committed offsets.
+     */
     @Override
     public Optional<Topics> topics(String groupId) {
         Predicate<Topics> hasInputs = topics -> !topics.inputs().isEmpty();
@@ -170,8 +183,11 @@ public final class TopologyWatcher implements RunningTopologies {
         return fleet.hasClientsHere(groupId);
     }
 
-    /** Returns whether this proxy stores the versions of a group. It leaves that to the leader's proxy, if there is one.
-     * Nothing is stored for a group without members, whose history may have been deleted. */
+    /**
+     * Returns whether this proxy is responsible for storing the observed topology versions of a group. If the group's
+     * leader uses a proxy, only that proxy is responsible. Nothing is stored for a group without members, because its
+     * history may have been deleted.
+     */
     @Override
     public boolean isWriter(String groupId) {
         String leader = find(groupId).map(SeenTopology::leader).orElse("");
@@ -207,7 +223,10 @@ public final class TopologyWatcher implements RunningTopologies {
         return registry.peek(groupId).map(known -> known.members().size()).orElse(0);
     }
 
-    /** Returns nothing while the metrics include those of a former member, which may have run another version. */
+    /**
+     * Returns what the metrics of the given members show of their topology. The result is empty while the metrics still
+     * include a former member, which may have run another version.
+     */
     @Override
     public TopologyFromMetrics topologyFromMetrics(String groupId, Set<String> members) {
         return metrics.current(groupId)
@@ -240,7 +259,10 @@ public final class TopologyWatcher implements RunningTopologies {
                         || !registry.peek(groupId).flatMap(Membership::protocol).equals(Optional.of(Protocol.CLASSIC)));
     }
 
-    /** Returns what all proxies have seen of a group, or else what the brokers say. */
+    /**
+     * Returns the topology of a group. It comes from the brokers for an application that uses no proxy, and otherwise
+     * from the observations of all proxies.
+     */
     @Override
     public Optional<SeenTopology> find(String groupId) {
         return discovered
@@ -270,7 +292,7 @@ public final class TopologyWatcher implements RunningTopologies {
                 .or(() -> withoutMembers(groupId));
     }
 
-    /** Returns the input of consumers that assign their partitions themselves. */
+    /** Returns the input topics of consumers that assign their own partitions. */
     private Optional<SeenTopology> withoutMembers(String groupId) {
         List<String> inputs = List.copyOf(traffic.apply(groupId).topics(Kind.SUBSCRIBED));
         return Optional.of(new Topics(inputs, List.of(), List.of(), List.of()))
@@ -278,7 +300,10 @@ public final class TopologyWatcher implements RunningTopologies {
                 .map(topics -> new SeenTopology(Optional.empty(), Instant.EPOCH, "", List.of(), topics));
     }
 
-    /** Changelogs are only found by their names, so they do not identify a version. */
+    /**
+     * Returns the topology of an application that uses no proxy. Its changelogs are only found by their names, so they
+     * are not used to identify a version.
+     */
     private static SeenTopology ofDiscovered(String groupId, DiscoveredGroup group) {
         List<String> inputs = group.topics().stream()
                 .filter(topic -> !InternalTopics.isRepartitionTopic(groupId, topic))
@@ -308,7 +333,7 @@ public final class TopologyWatcher implements RunningTopologies {
                 .flatMap(partitions -> partitions.byTopic().keySet().stream())
                 .filter(topic -> !InternalTopics.isRepartitionTopic(groupId, topic))
                 .toList();
-        // A producer with the client id of a plain consumer may belong to another program.
+        // A plain consumer gets no outputs, because a producer with the same client id may belong to another program.
         Topics topics = new Topics(
                 assigned.isEmpty() ? used.inputs() : assigned,
                 membership.isPlainConsumer() ? List.of() : used.outputs(),
@@ -333,8 +358,9 @@ public final class TopologyWatcher implements RunningTopologies {
     }
 
     /**
-     * Returns all changelog topics, if they are known. The leader of an application without any asks for nothing, which
-     * looks the same as an admin client that uses another proxy.
+     * Returns all changelog topics, if they are known. Normally the group's leader describes them. If it has described
+     * none, there may be no changelogs, or its admin client may use another proxy. So an empty list needs further
+     * evidence.
      */
     private Optional<List<String>> changelogs(String groupId, ClassicLayout layout, Run run, TopicUse use) {
         List<String> described = run.described.stream()

@@ -10,8 +10,8 @@ import dev.topoxy.monitor.share.fleet.SharedSection;
 import java.util.List;
 
 /**
- * Supplies the topics that each application uses and the errors that it gets. It merges what this proxy has seen with
- * what the other proxies that share its description store have sent. Thread-safe; does not block.
+ * Supplies the topics that each application uses, and the errors that it gets from the brokers. It merges the
+ * observations of this proxy with those that other proxies have sent. Thread-safe; does not block.
  */
 public final class TrafficSource {
 
@@ -20,7 +20,7 @@ public final class TrafficSource {
     private final SharedSection<TopicUse> topics;
     private final SharedSection<GroupErrors> errors;
 
-    /** Shares what this proxy sees with a fleet. */
+    /** Creates a source that also sends this proxy's observations to the other proxies. */
     public TrafficSource(TrafficTracker traffic, Fleet fleet) {
         this.traffic = traffic;
         this.fleet = fleet;
@@ -39,7 +39,9 @@ public final class TrafficSource {
         return GroupErrors.of(SharedSection.both(traffic.errors(groupId), errors.all(groupId)));
     }
 
-    /** Returns the latest clients that brokers have kept out at this proxy, and that belong to no known application. */
+    /**
+     * Returns the latest clients at this proxy that the brokers have rejected, and that belong to no known application.
+     */
     public List<RejectedClient> rejectedClients() {
         return traffic.rejectedClients();
     }
@@ -54,7 +56,7 @@ public final class TrafficSource {
         if (fleet.readsAllGroups() && membership.equals(Membership.NONE)) {
             traffic.learnReaders(groupId, elsewhere);
         }
-        // A producer keeps its id when its proxy has gone.
+        // A producer keeps its transactional id when its proxy goes away, so outdated observations count here, too.
         traffic.learnProducers(groupId, elsewhere.transactions().producers());
         List<GroupErrors> current = errors.current(groupId);
         traffic.learn(

@@ -6,12 +6,12 @@ import dev.topoxy.monitor.observe.broker.BrokerObstacles;
 import java.util.List;
 
 /**
- * Supplies what an application's threads wait for, as all proxies together have seen it: responses, brokers that are
- * down or slow, and restores. Thread-safe; does not block.
+ * Supplies what an application's threads wait for: responses, brokers that are down or slow, and restores. The data
+ * combines the observations of all proxies. Thread-safe; does not block.
  */
 public interface WaitSource {
 
-    /** Returns what the connections of an application have spent the last seconds on. */
+    /** Returns how the connections of an application have spent the last few seconds. */
     GroupWaits waits(String groupId);
 
     BrokerObstacles obstacles(String groupId);

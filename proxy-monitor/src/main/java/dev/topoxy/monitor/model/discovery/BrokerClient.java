@@ -25,9 +25,11 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 
 /**
- * Sends discovery's requests to brokers with Kafka's {@link NetworkClient}, including its TLS and SASL. Kafka's admin
- * client does not suit: it drops the user data of classic members, which contains their tasks, and it accepts responses
- * of any size.
+ * Sends the requests with which Topoxy discovers applications that use no proxy. It uses Kafka's {@link NetworkClient},
+ * which provides TLS and SASL.
+ *
+ * <p>Kafka's admin client is unsuitable for two reasons. It drops the user data of classic members, which contains
+ * their tasks, and it accepts responses of any size.
  */
 final class BrokerClient implements Brokers {
 
@@ -40,7 +42,7 @@ final class BrokerClient implements Brokers {
     private final Metrics metrics;
     private final NetworkClient client;
 
-    /** Creates a client that connects to a broker when it first asks it. */
+    /** Creates a client that only connects to a broker when it sends the first request to that broker. */
     BrokerClient(AdminClientConfig config, Duration timeout, int maxResponseBytes) {
         List<InetSocketAddress> addresses = ClientUtils.parseAndValidateAddresses(
                 config.getList(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG), ClientDnsLookup.USE_ALL_DNS_IPS);
@@ -95,7 +97,8 @@ final class BrokerClient implements Brokers {
                     .responseBody()
                     .data());
         } catch (IOException e) {
-            // Otherwise the client remembers the failure, and fails the next request during its backoff.
+            // Without this close, the network client would remember the failure, and fail the next request during its
+            // backoff.
             client.close(broker.idString());
             throw e;
         }

@@ -6,11 +6,11 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 
 /**
- * Creates the {@link BrokerClient}s with which discovery and audits query real brokers. Each waits for a response until
- * the timeout.
+ * Creates the {@link BrokerClient}s that query real brokers, both for the discovery of applications and for
+ * {@code topoxy audit}. Each client waits for a response for at most the given timeout.
  */
 public record BrokerClientConnector(KafkaAccess access, Duration timeout) implements Brokers.Connector {
-    /** Creates a connector for a proxy, which asks again soon. */
+    /** Creates a connector with a short timeout. That suits a running proxy, which repeats its queries soon anyway. */
     public BrokerClientConnector(KafkaAccess access) {
         this(access, Duration.ofSeconds(10));
     }

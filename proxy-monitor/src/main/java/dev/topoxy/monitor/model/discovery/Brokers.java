@@ -7,15 +7,15 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.AbstractRequest;
 
 /**
- * A minimal blocking Kafka client, with which discovery sends one request at a time to a broker of its choice. Not
- * thread-safe.
+ * A minimal blocking Kafka client that sends one request at a time to a given broker. Topoxy uses it to discover the
+ * applications that use no proxy. Not thread-safe.
  */
 public interface Brokers extends AutoCloseable {
 
-    /** The way to the brokers. Equal connectors lead to the same brokers, with the same rights. */
+    /** Creates clients. Two connectors that are equal connect to the same brokers, with the same permissions. */
     interface Connector {
 
-        /** Creates a client, which reads the credentials and resolves the addresses anew. */
+        /** Creates a client. Each call reads the credentials and resolves the addresses again. */
         Brokers open(int maxResponseBytes);
 
         boolean hasCredentials();

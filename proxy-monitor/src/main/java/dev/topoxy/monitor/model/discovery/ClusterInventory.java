@@ -20,16 +20,19 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Lists the Streams applications of a cluster once, for {@code topoxy audit}. Unlike {@link Discovery}, it looks at
- * every group, finds out whether ACLs may hide any, and holds the offsets of only a few groups at a time. All methods
- * may block. Not thread-safe.
+ * Lists the Streams applications of a cluster once, for {@code topoxy audit}. Unlike the continuous {@link Discovery},
+ * this class examines every group, and checks whether ACLs may hide groups from Topoxy. It only keeps the offsets of a
+ * few groups in memory at a time. All methods may block. Not thread-safe.
  */
 public final class ClusterInventory {
 
-    /** Brokers check the right to a name before they look for it. No topic is expected to have this one. */
+    /**
+     * A name that no topic is expected to have. Asking for it tests Topoxy's permissions, because brokers authorize a
+     * name before they check that the topic exists.
+     */
     private static final String UNUSED_NAME = "topoxy-audit";
 
-    /** Brokers answer for this many partitions well within the time limit of a query. */
+    /** Brokers return the offsets of this many partitions well within the timeout of a query. */
     private static final int PARTITIONS_PER_BATCH = 2_000;
 
     private final GroupScan scan;
@@ -45,7 +48,7 @@ public final class ClusterInventory {
      *
      * @param wanted the ids of the applications to look for; empty for all
      * @throws IOException if the brokers do not answer
-     * @throws org.apache.kafka.common.KafkaException if they reject the login
+     * @throws org.apache.kafka.common.KafkaException if the brokers reject the login
      */
     public ClusterInventory(Brokers brokers, BrokerQueries queries, Set<String> wanted, ModelClock clock)
             throws IOException {
@@ -60,7 +63,8 @@ public final class ClusterInventory {
                 .flatMap(group -> group.topics().stream())
                 .collect(Collectors.toSet()));
 
-        // The rights tell whether an empty list is true.
+        // An empty list of groups needs no warning here, because the permission check below shows whether groups may be
+        // hidden.
         gaps.remove(DiscoveryGap.NO_GROUPS);
         if (wanted.isEmpty() && !cluster.listsAllGroups()) {
             gaps.add(DiscoveryGap.HIDDEN_GROUPS);
@@ -70,12 +74,16 @@ public final class ClusterInventory {
         }
     }
 
-    /** Brokers leave a forbidden topic out of their list, but reject a question that names it. */
+    /**
+     * Returns whether ACLs may hide topics from Topoxy. Brokers silently leave a forbidden topic out of their list, but
+     * return an error for a request that names the topic.
+     */
     private boolean mayHideTopics(ClusterQueries cluster, Set<String> wanted) throws IOException {
         Set<String> ids = wanted.isEmpty() ? groups.keySet() : wanted;
         Set<String> names = new HashSet<>(wanted.isEmpty() ? Set.of(UNUSED_NAME) : Set.of());
         ids.forEach(id -> names.add(InternalTopics.changelog(id, UNUSED_NAME)));
-        // The brokers also hide the offsets in a forbidden topic, and with them a stopped application.
+        // The brokers also hide the committed offsets in a forbidden topic, which makes a stopped application
+        // invisible.
         cluster.topicsWithAcls().stream()
                 .filter(topic -> wanted.isEmpty() || ids.stream().anyMatch(id -> InternalTopics.isChangelog(id, topic)))
                 .forEach(names::add);
@@ -92,7 +100,7 @@ public final class ClusterInventory {
         return gaps.stream().sorted().map(DiscoveryGap::text).toList();
     }
 
-    /** Asks for the offsets of all applications, and passes them on in batches. */
+    /** Queries the offsets of all applications, and passes them to the action in batches. */
     public void forEachBatch(Consumer<List<Item>> action) {
         Map<String, PolledOffsets.Reading> batch = new LinkedHashMap<>();
         int size = 0;

@@ -43,8 +43,8 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * The requests with which one round of discovery lists and describes a cluster's groups and topics. Each query is one
- * request that changes nothing, and fails like {@link Brokers#ask}.
+ * Sends the requests that list and describe a cluster's groups and topics, for one round of the search for
+ * applications. Each query method sends one read-only request, and throws the same exceptions as {@link Brokers#ask}.
  */
 final class ClusterQueries {
 
@@ -63,7 +63,7 @@ final class ClusterQueries {
         this.nodes = nodes;
     }
 
-    /** Asks the first of these addresses that responds for the brokers of the cluster. */
+    /** Fetches the list of the cluster's brokers from the first of these addresses that responds. */
     static ClusterQueries start(Brokers brokers, List<Node> addresses) throws IOException {
         IOException failure = new IOException("No address of a broker is known");
         for (Node address : addresses) {
@@ -87,7 +87,9 @@ final class ClusterQueries {
         return nodes;
     }
 
-    /** Returns the cost of this round so far. One request to each broker is one query. */
+    /**
+     * Returns the cost of this round so far, in queries. One query stands for as many requests as there are brokers.
+     */
     int queries() {
         return (int) Math.ceil((double) requests / Math.max(1, nodes.size()));
     }
@@ -99,9 +101,9 @@ final class ClusterQueries {
     }
 
     /**
-     * Passes on the groups of a coordinator that can be Streams applications.
+     * Lists the groups that a broker coordinates, and passes those that may be Streams applications to the callback.
      *
-     * @return the number of all its groups that Topoxy may see
+     * @return the number of the broker's groups of any type that Topoxy may see
      */
     int listGroups(Node broker, BiConsumer<String, ListedGroup.Listing> listed) throws IOException {
         var response =
@@ -120,7 +122,10 @@ final class ClusterQueries {
         return response.groups().size();
     }
 
-    /** Brokers before 3.8 name no type. A group whose offsets were only set by a tool has no protocol type. */
+    /**
+     * Returns the protocol of a group that may be a Streams application. Brokers before 3.8 return no group type. A
+     * group whose offsets were only set by a tool has no protocol type.
+     */
     private static Optional<Protocol> protocol(ListGroupsResponseData.ListedGroup group) {
         GroupType type = group.groupType().isEmpty() ? GroupType.CLASSIC : GroupType.parse(group.groupType());
         if (type == GroupType.STREAMS) {
@@ -145,9 +150,9 @@ final class ClusterQueries {
     }
 
     /**
-     * Returns whether the brokers list every group for Topoxy. They leave out the others without an error, and only the
-     * right to describe the cluster rules that out. Access to an unused group proves nothing, because brokers may allow
-     * everything that has no ACL.
+     * Returns whether the brokers are certain to list every group for Topoxy. Brokers silently omit the groups that a
+     * user may not describe, unless the user may describe the cluster. Testing the access to an unused group would
+     * prove nothing, because brokers may be configured to allow every resource that has no ACL.
      */
     boolean listsAllGroups() throws IOException {
         var request = new DescribeClusterRequest.Builder(
@@ -178,7 +183,10 @@ final class ClusterQueries {
         return partitions(MetadataRequest.Builder.allTopics());
     }
 
-    /** Returns the partition counts of topics. It is 0 if a topic does not exist, and missing if access is denied. */
+    /**
+     * Returns the partition counts of the given topics. A topic that does not exist has the count 0. A topic that
+     * Topoxy may not describe is missing from the result.
+     */
     Map<String, Integer> partitions(Collection<String> topics) throws IOException {
         return topics.isEmpty() ? Map.of() : partitions(new MetadataRequest.Builder(List.copyOf(topics), false));
     }

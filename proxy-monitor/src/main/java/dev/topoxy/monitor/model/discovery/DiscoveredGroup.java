@@ -12,15 +12,16 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A Streams application that uses no proxy, as the brokers describe its group. Names are text from clients.
+ * A Streams application that uses no proxy, as described by the brokers. All names are untrusted text from clients.
  *
- * @param time when they last described it
- * @param membership its members, without rebalances
- * @param lastRunning the last time at which it had members; empty if it has had none since it was discovered
- * @param emptySince the first time at which it had no members, unless it has some now
- * @param topology empty if it uses the classic protocol and has not been seen running
- * @param topics the source and repartition topics that it reads
- * @param changelogs the changelog topics that have its prefix, which may include those of earlier versions
+ * @param time when the brokers last described the group
+ * @param membership the members, without a history of rebalances
+ * @param lastRunning the last time at which the group had members; empty if it has had none since it was discovered
+ * @param emptySince when the group was first seen without members; empty while it has members
+ * @param topology empty if the group uses the classic protocol and has not been seen running
+ * @param topics the source and repartition topics that the application reads
+ * @param changelogs the changelog topics whose names start with the application id, which may include those of earlier
+ *     versions
  */
 public record DiscoveredGroup(
         Instant time,
@@ -36,7 +37,10 @@ public record DiscoveredGroup(
         changelogs = changelogs.stream().sorted().toList();
     }
 
-    /** Returns a group as it is now, with the times of what was known before. */
+    /**
+     * Returns the current state of a group. The times at which it last ran and became empty carry over from the
+     * previous state.
+     */
     static DiscoveredGroup of(
             Optional<DiscoveredGroup> before,
             Membership membership,
@@ -62,9 +66,9 @@ public record DiscoveredGroup(
     }
 
     /**
-     * Returns the partitions that the application reads, and their members.
+     * Returns the partitions that the application reads, each with the member that it is assigned to.
      *
-     * @param partitionCounts lacks the topics that Topoxy may not describe
+     * @param partitionCounts the counts by topic, without the topics that Topoxy may not describe
      */
     PolledOffsets.Reading reading(String groupId, Map<String, Integer> partitionCounts) {
         Map<String, String> owners = new HashMap<>();

@@ -4,10 +4,13 @@ import dev.topoxy.monitor.observe.offset.ObservedOffsets;
 import java.util.List;
 import java.util.Optional;
 
-/** The Streams applications that are only known from the brokers. Thread-safe; no method blocks. */
+/**
+ * The Streams applications that use no proxy, and that Topoxy has found by querying the brokers. Thread-safe; no method
+ * blocks.
+ */
 public interface DiscoveredGroups {
 
-    /** Stands in while discovery is off. */
+    /** The empty implementation, which is used while the discovery of applications is off. */
     DiscoveredGroups NONE = new DiscoveredGroups() {};
 
     /** Returns the groups that {@link #find} finds, in no particular order. */
@@ -15,7 +18,7 @@ public interface DiscoveredGroups {
         return List.of();
     }
 
-    /** Returns an application, unless proxies know it better. */
+    /** Returns a discovered application. Returns empty if the proxies have better data about the group. */
     default Optional<DiscoveredGroup> find(String groupId) {
         return Optional.empty();
     }
@@ -24,7 +27,7 @@ public interface DiscoveredGroups {
         return ObservedOffsets.NONE;
     }
 
-    /** Returns why applications may be missing, each with its fix. Names no group. */
+    /** Returns why applications may be missing, each reason with its fix. The texts name no group. */
     default List<String> gaps() {
         return List.of();
     }

@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Finds the Streams applications of a cluster that use neither this proxy nor one that shares its description store, by
- * querying the brokers every few seconds. The results are not sent to other proxies. Thread-safe; only {@link #round}
- * blocks.
+ * Finds the Streams applications of a cluster that use no known proxy, by querying the brokers every few seconds. The
+ * known proxies are this proxy and those with which it exchanges observations. The results are not sent to other
+ * proxies. Thread-safe; only {@link #round} blocks.
  */
 public final class Discovery implements DiscoveredGroups, AutoCloseable {
 
@@ -40,10 +40,13 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
 
     private static final long ROUND_MS = 5_000;
 
-    /** Brokers log each failed login. */
+    /** The backoff after a failed round. It grows because brokers log each failed login. */
     private static final Backoff AFTER_FAILURE = Backoff.of(ROUND_MS, 120_000, 0.2);
 
-    /** A response may take the heap share divided by this number. It is several times larger when it is decoded. */
+    /**
+     * The maximum size of a response is the memory budget divided by this number. A response takes several times more
+     * memory when it is decoded.
+     */
     private static final int RESPONSE_DIVISOR = 8;
 
     private static final int MAX_CAUSES = 10;
@@ -65,7 +68,7 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
     /**
      * Creates a discovery that does nothing until it is started.
      *
-     * @param share the heap share for groups, of which discovered ones may fill a part
+     * @param share the memory budget for groups, of which discovered groups may use a part
      */
     public Discovery(
             String cluster,
@@ -96,9 +99,10 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
         return Duration.ofMillis(failures == 0 ? ROUND_MS : AFTER_FAILURE.delayMs(failures - 1));
     }
 
-    /** Asks the brokers once, if the budget allows it. Only one thread calls this. */
+    /** Queries the brokers once, unless the rate limit for queries is reached. Only one thread calls this method. */
     void round() {
-        // A sidecar would otherwise not know which applications use other proxies.
+        // Read the observations of all other proxies. A sidecar would otherwise not know which applications use those
+        // proxies.
         fleet.demandAll();
         if (!budget.allows(QueryBudget.Priority.OTHER)) {
             return;
@@ -124,7 +128,10 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
         }
     }
 
-    /** A client gets its token or ticket while it is created, and wraps that failure. */
+    /**
+     * Returns whether a failure is a failed login. The causes are searched too, because a client gets its token or
+     * ticket while it is being created, and wraps any failure of that step.
+     */
     private static boolean isOfLogin(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(MAX_CAUSES)
@@ -156,7 +163,10 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
         return scan.find(groupId).filter(found -> isNewerThan(fleet.membership(groupId), found));
     }
 
-    /** What proxies have seen is richer. It only gives way if the application has run without them since. */
+    /**
+     * Returns whether the data from the brokers should replace the data from the proxies. The proxies' data is more
+     * detailed, so it is only replaced if the application has since run without a proxy.
+     */
     private static boolean isNewerThan(Membership proxied, DiscoveredGroup found) {
         Instant lastChange = proxied.rebalances().stream()
                 .map(Rebalance::time)
@@ -179,7 +189,7 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
         return gaps.stream().sorted().map(DiscoveryGap::text).toList();
     }
 
-    /** Stops asking. Closes the connections and releases the heap share in the background. */
+    /** Stops the queries. Closes the connections and releases the memory in the background. */
     @Override
     public void close() {
         queue.closeWith(() -> {

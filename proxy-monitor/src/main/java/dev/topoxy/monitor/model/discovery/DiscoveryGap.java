@@ -3,8 +3,8 @@ package dev.topoxy.monitor.model.discovery;
 import java.util.Optional;
 
 /**
- * The reasons why discovery or an audit may have missed applications or parts of them, each with a text for the user.
- * The texts name no group, because any user may read them.
+ * The reasons why Topoxy may have missed applications, or parts of them, when it searched the cluster by querying the
+ * brokers. Each reason has a text for the user. The texts name no group, because any user may read them.
  */
 enum DiscoveryGap {
     STARTING("Topoxy is looking for the applications of the cluster."),

@@ -32,9 +32,13 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Finds applications among the groups of a cluster, round by round. The lists of groups and topics are read rarely.
- * Applications are described in every other round, and plain consumers only until they are recognized. With more to ask
- * than fits into a round, groups take turns. One thread runs the rounds; {@link #find} and {@link #ids} are thread-safe.
+ * Finds the Streams applications among the groups of a cluster, by querying the brokers in repeated rounds.
+ *
+ * <p>The lists of all groups and of all topics are only read occasionally. A known application is described in every
+ * second round. A group that turns out to be a plain consumer is only described again after ten minutes, or when its
+ * entry in the list changes. If more groups are due than fit into a round, those that have waited longest go first.
+ *
+ * <p>One thread runs the rounds; {@link #find} and {@link #ids} are thread-safe.
  */
 final class GroupScan {
 
@@ -44,7 +48,7 @@ final class GroupScan {
     private static final Duration LIST_GROUPS = Duration.ofSeconds(30);
     private static final Duration LIST_TOPICS = Duration.ofMinutes(5);
 
-    /** The id of an application is the prefix of topic names. */
+    /** An application id is the prefix of topic names, so it cannot be longer than a topic name. */
     private static final int MAX_ID_CHARS = 249;
 
     private final BoundedMap<String, ListedGroup> groups;
@@ -121,9 +125,10 @@ final class GroupScan {
     }
 
     /**
-     * Looks at every group and at no offsets, instead of running rounds. Blocks.
+     * Examines every group once, without querying offsets. An audit calls this method instead of running rounds.
+     * Blocks.
      *
-     * @param matters the groups of which it is a gap that they could not be described
+     * @param matters selects the groups for which a failure to describe them is reported
      * @return what may be missing from the results
      */
     Set<DiscoveryGap> runOnce(ClusterQueries cluster, Predicate<String> matters) {
@@ -175,7 +180,8 @@ final class GroupScan {
                 listingGaps.add(DiscoveryGap.UNANSWERED);
             }
         }
-        // A group of a broker that does not respond may still exist.
+        // Only remove groups if all brokers have responded. The groups of a broker that did not respond may still
+        // exist.
         if (!listingGaps.contains(DiscoveryGap.UNANSWERED)) {
             gone.forEach(this::remove);
             if (visible == 0) {
@@ -198,7 +204,10 @@ final class GroupScan {
         offsets.remove(id);
     }
 
-    /** Charges the heap share for what was learned about a group, without evicting others. */
+    /**
+     * Counts a group's current size against the memory budget. If there is no room, drops this group instead of
+     * evicting others.
+     */
     private void measure(ListedGroup group) {
         if (!groups.tryPut(group.id(), group)) {
             listingGaps.add(DiscoveryGap.NO_MEMORY);
@@ -206,7 +215,7 @@ final class GroupScan {
         }
     }
 
-    /** Returns the groups that have waited longest. */
+    /** Returns the groups to describe in this round, starting with those that have waited longest. */
     private List<ListedGroup> due() {
         long now = clock.nanoTime();
         return all().filter(group -> group.isDue(now) && !leaveToProxies(group))
@@ -229,7 +238,7 @@ final class GroupScan {
                 }
             }
         }
-        // The coordinator of the others is gone, or has not responded.
+        // The remaining groups were not described, because their coordinator is gone or has not responded.
         unasked.forEach(group -> group.failed(now));
         Map<String, Optional<Set<String>>> committed = offsets.topicsOfApplications(undecided.keySet());
         undecided.forEach((id, group) -> Optional.ofNullable(committed.get(id))
@@ -238,12 +247,15 @@ final class GroupScan {
                 .anyMatch(group -> group.application().isPresent()
                         && !known.contains(group)
                         && group.listing().hasMembers())) {
-            // A new application has new topics.
+            // A new application has created new topics, so list the topics again soon.
             topicsDueAt = topicsListedAt + LIST_GROUPS.toNanos();
         }
     }
 
-    /** Returns whether proxies know more about a group than its coordinator does. What was found is then dropped. */
+    /**
+     * Returns whether the proxies know more about a group than its coordinator does. If the group has members at a
+     * proxy, this method also drops the data from the brokers.
+     */
     private boolean leaveToProxies(ListedGroup group) {
         Membership seen = proxied.apply(group.id());
         if (!seen.members().isEmpty()) {
@@ -256,7 +268,10 @@ final class GroupScan {
                 && group.application().isEmpty();
     }
 
-    /** A group whose last request has failed gets one of its own, because its description may be too large. */
+    /**
+     * Divides the groups of one coordinator into requests. A group whose last request has failed gets a request of its
+     * own, because its description may be too large.
+     */
     private static List<List<ListedGroup>> batches(List<ListedGroup> due, Node broker) {
         List<List<ListedGroup>> batches = new ArrayList<>();
         List<List<ListedGroup>> singles = new ArrayList<>();
@@ -281,9 +296,10 @@ final class GroupScan {
     }
 
     /**
-     * Describes groups with the same coordinator and protocol. Returns false if it does not respond.
+     * Describes groups that have the same coordinator and protocol. Returns false if the coordinator does not respond.
      *
-     * @param undecided gets the classic groups of which only the commits can tell whether they are applications, and what they read
+     * @param undecided receives the classic groups for which only the committed offsets can show whether they are
+     *     Streams applications, and which topics they read
      */
     private boolean describe(
             ClusterQueries cluster, Node broker, List<ListedGroup> batch, Map<String, ListedGroup> undecided) {
@@ -315,7 +331,8 @@ final class GroupScan {
                 return group;
             }
             case GROUP_AUTHORIZATION_FAILED, TOPIC_AUTHORIZATION_FAILED -> group.ifPresent(each -> each.denied(now));
-            // It was deleted, or has another protocol or coordinator. The next list tells.
+            // The group was deleted, or has another protocol or coordinator. The next listing of the groups shows
+            // which.
             case GROUP_ID_NOT_FOUND, NOT_COORDINATOR -> group.ifPresent(each -> each.moved(now));
             default -> group.ifPresent(each -> each.failed(now));
         }

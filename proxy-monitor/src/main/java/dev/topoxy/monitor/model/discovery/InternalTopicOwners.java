@@ -10,10 +10,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Attributes internal topics to groups by their prefix.
+ * Finds the group that owns each internal topic of Kafka Streams, by matching the prefix of the topic's name with the
+ * group ids.
  *
- * <p>Nothing says where the id ends in {@code orders-eu-totals-changelog}. So {@code orders} gets the named stores of
- * {@code orders-eu} if the brokers do not list that group.
+ * <p>The result can be wrong, because a name such as {@code orders-eu-totals-changelog} does not show where the
+ * application id ends. If the brokers do not list the group {@code orders-eu}, this topic is attributed to the group
+ * {@code orders}.
  */
 final class InternalTopicOwners {
 
@@ -39,13 +41,19 @@ final class InternalTopicOwners {
         return owned;
     }
 
-    /** Returns the application id of a topic whose name Kafka Streams has generated, which shows where the id ends. */
+    /**
+     * Returns the application id in a topic name that Kafka Streams has generated. The generated part shows where the
+     * id ends.
+     */
     private static Optional<String> applicationInName(String topic) {
         Matcher name = GENERATED_NAME.matcher(topic);
         return name.lookingAt() ? Optional.of(name.group(1)) : Optional.empty();
     }
 
-    /** The longest id wins, so that {@code orders} does not get the topics of {@code orders-eu}. */
+    /**
+     * Returns the group that owns a topic. The longest matching id wins, so that {@code orders} does not get the topics
+     * of {@code orders-eu}.
+     */
     private static Optional<String> owner(String topic, Set<String> groups) {
         for (int end = topic.lastIndexOf('-'); end > 0; end = topic.lastIndexOf('-', end - 1)) {
             String group = topic.substring(0, end);

@@ -22,22 +22,27 @@ import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 
 /**
- * A group from the brokers' ListGroups response that may be a Streams application. It holds what discovery has found
- * out about the group, and when to describe it again. Parameters named {@code now} are on a clock like
- * {@link System#nanoTime}. Only the thread of the discovery uses it, except for {@link #application}.
+ * A group from the brokers' ListGroups response that may be a Streams application. This object holds what Topoxy has
+ * found out about the group, and when to describe the group again.
+ *
+ * <p>Parameters named {@code now} are readings of a clock like {@link System#nanoTime}. Only the thread that queries
+ * the brokers uses this class, but any thread may call {@link #application}.
  */
 final class ListedGroup {
 
-    /** Slightly less than two rounds. */
+    /** How often an application is described. This is slightly less than two rounds of queries. */
     private static final Duration APPLICATION_INTERVAL = Duration.ofSeconds(9);
 
-    /** For groups that are no applications, and for those that the brokers refuse to describe, which they log. */
+    /**
+     * How often to describe a group that is not a Streams application, or that Topoxy may not describe. Brokers log
+     * each denied request.
+     */
     private static final Duration OTHER_INTERVAL = Duration.ofMinutes(10);
 
     /**
-     * A group in the list of its coordinator.
+     * The entry of a group in its coordinator's ListGroups response.
      *
-     * @param protocol that of streams, or the classic one
+     * @param protocol the streams protocol or the classic protocol
      */
     record Listing(int broker, Protocol protocol, boolean hasMembers) {}
 
@@ -59,7 +64,7 @@ final class ListedGroup {
     private Optional<ClassicLayout> layout = Optional.empty();
     private Map<String, Integer> internalTopics = Map.of();
 
-    /** The members of a classic group that is not known to be an application yet. */
+    /** The members of a classic group, while it is not yet known whether the group is a Streams application. */
     private List<Member> undecided = List.of();
 
     private volatile Optional<DiscoveredGroup> application = Optional.empty();
@@ -98,7 +103,10 @@ final class ListedGroup {
         listing = next;
     }
 
-    /** Returns whether the group should be described now. Only its internal topics give an empty classic group away. */
+    /**
+     * Returns whether the group should be described now. An empty classic group is only described if it is a known
+     * application, or has internal topics that suggest that it is one.
+     */
     boolean isDue(long now) {
         return now - dueAt >= 0
                 && (listing.hasMembers
@@ -118,7 +126,10 @@ final class ListedGroup {
         application = application.map(this::withChangelogs);
     }
 
-    /** A changelog has one partition for each task of its subtopology. */
+    /**
+     * Adds the changelogs that fit the running topology. A changelog has one partition for each task of its
+     * subtopology.
+     */
     private DiscoveredGroup withChangelogs(DiscoveredGroup group) {
         return group.withChangelogs(internalTopics.entrySet().stream()
                 .filter(topic -> listing.protocol == Protocol.CLASSIC && InternalTopics.isChangelog(id, topic.getKey()))
@@ -146,7 +157,8 @@ final class ListedGroup {
     /**
      * Records the description of a classic group.
      *
-     * @return false if it is empty or its stream threads rebalance, so that only its commits can tell what it reads
+     * @return false if only the committed offsets can show what the group reads, because the group is empty or its
+     *     stream threads are rebalancing
      */
     boolean described(DescribeGroupsResponseData.DescribedGroup group, Instant time, long now) {
         Optional<ClassicGroupDescription> stable = ClassicGroupDescription.of(group);
@@ -158,7 +170,8 @@ final class ListedGroup {
             foundClassic(
                     membership(DescribedMembers.of(group, roster, time), Optional.of(roster)), List.of(), time, now);
         } else if (application.isPresent()) {
-            // The group is empty, or rebalances, which hides the user data.
+            // The group is empty or is rebalancing. In both cases, the brokers return no user data, which would contain
+            // the tasks.
             foundClassic(
                     membership(DescribedMembers.of(group, time), Optional.empty()),
                     application.get().topics(),
@@ -177,9 +190,10 @@ final class ListedGroup {
     }
 
     /**
-     * Decides about a classic group that was not seen stable.
+     * Decides from its committed offsets whether a classic group is a Streams application. This is needed if the group
+     * has not been seen in a stable state.
      *
-     * @param topics those of its commits; empty unless they are commits of Kafka Streams
+     * @param topics the topics with committed offsets; empty unless Kafka Streams has committed them
      */
     void committed(Optional<Set<String>> topics, Instant time, long now) {
         if (topics.isEmpty() && undecided.isEmpty()) {
@@ -218,7 +232,7 @@ final class ListedGroup {
         postpone(Result.APPLICATION, APPLICATION_INTERVAL, now);
     }
 
-    /** Records that the group is no Streams application. */
+    /** Records that the group is not a Streams application. */
     private void isOther(long now) {
         forget();
         postpone(Result.OTHER, OTHER_INTERVAL, now);
@@ -238,7 +252,7 @@ final class ListedGroup {
         postpone(Result.FAILED, APPLICATION_INTERVAL, now);
     }
 
-    /** Drops what was found, because it is outdated. */
+    /** Drops the data about the application, because the data is outdated. */
     void forget() {
         result = Result.NONE;
         application = Optional.empty();

@@ -11,13 +11,13 @@ import java.util.stream.Stream;
  * The limits that an operator has declared for one application in the configuration: how long its records may wait, how
  * long it may be stopped, and which problems and risks to ignore.
  *
- * @param maxDelay how long its records may wait while it runs
- * @param maxStopped how long it may be stopped while records wait
+ * @param maxDelay how long records may wait while the application runs
+ * @param maxStopped how long the application may be stopped while records wait
  * @param ignored kinds of problems and risks that raise no alarm, in lower case
  */
 public record DeclaredLimits(Optional<Duration> maxDelay, Optional<Duration> maxStopped, Set<String> ignored) {
 
-    /** Leaves all to what Topoxy learns. */
+    /** Declares no limits, so that only the defaults and the durations that Topoxy learns apply. */
     public static final DeclaredLimits NONE = new DeclaredLimits(Optional.empty(), Optional.empty(), Set.of());
 
     public DeclaredLimits {
@@ -29,7 +29,10 @@ public record DeclaredLimits(Optional<Duration> maxDelay, Optional<Duration> max
         return ignored.contains(kind.name().toLowerCase(Locale.ROOT));
     }
 
-    /** Returns these limits with the durations that the others set, and with the ignored kinds of both. */
+    /**
+     * Combines these limits with more specific ones. A duration that the argument sets wins, and the ignored kinds of
+     * both are kept.
+     */
     DeclaredLimits refinedBy(DeclaredLimits other) {
         return new DeclaredLimits(
                 other.maxDelay.or(() -> maxDelay),

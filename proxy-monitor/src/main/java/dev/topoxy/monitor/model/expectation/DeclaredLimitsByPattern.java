@@ -5,9 +5,11 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The limits that an operator has declared for the applications of a cluster, by patterns of their names. If several
- * patterns match, each duration comes from the most specific one that sets it, and among equal patterns from the last.
- * The ignored kinds of problems and risks of all matching patterns add up.
+ * The limits that an operator has declared for the applications of a cluster. Each entry applies to the applications
+ * whose names match its pattern.
+ *
+ * <p>If several patterns match, each duration comes from the most specific pattern that sets it. Among equally specific
+ * patterns, the last one wins. A kind of problem or risk is ignored if any matching pattern ignores it.
  */
 public record DeclaredLimitsByPattern(List<Entry> entries) {
 

@@ -6,8 +6,8 @@ import java.time.Instant;
 
 /**
  * The timeouts of the diagnosis: how long a condition, such as missing heartbeats, may last before Topoxy draws a
- * conclusion from it. States and rules take their durations from here. The table of these times in the manual is
- * generated from this enum.
+ * conclusion from it. The code that derives states and finds problems takes its durations from this enum. The table of
+ * timeouts in the manual is generated from it, too.
  */
 public enum DiagnosisTimeouts {
     // Members.
@@ -72,7 +72,7 @@ public enum DiagnosisTimeouts {
             Duration.ofSeconds(90),
             "Three restarts are a loop if the runs, and the pauses between them, are shorter than this."),
 
-    // Reports of clients.
+    // Metrics that clients report.
 
     POLL(Duration.ofMinutes(3), "A stream thread that does not poll is a problem."),
     IMBALANCE(Duration.ofMinutes(10), "A hot partition and uneven tasks are problems."),
@@ -126,17 +126,17 @@ public enum DiagnosisTimeouts {
         return meaning;
     }
 
-    /** Returns this duration, or a limit of the application itself if that is longer. */
+    /** Returns the longer of this timeout and a duration that is specific to the application. */
     public Duration orLonger(Duration own) {
         return own.compareTo(duration) > 0 ? own : duration;
     }
 
-    /** Returns whether something that has lasted for a time has reached this timeout. */
+    /** Returns whether a duration has reached this timeout. */
     public boolean isOverAfter(Duration lasted) {
         return lasted.compareTo(duration) >= 0;
     }
 
-    /** Returns whether this much time lies between two instants. */
+    /** Returns whether at least this timeout lies between two instants. */
     public boolean hasPassed(Instant since, Instant until) {
         return isOverAfter(Duration.between(since, until));
     }

@@ -1,6 +1,6 @@
 /**
- * What the monitor expects of an application. {@link DiagnosisTimeouts} lists how long each thing may last before it counts, and
- * {@link DeclaredLimitsByPattern} has what an operator has declared normal.
+ * What the monitor expects of an application. {@link DiagnosisTimeouts} lists how long a condition may last before the
+ * monitor draws a conclusion from it. {@link DeclaredLimitsByPattern} holds the limits that an operator has configured.
  */
 @NullMarked
 package dev.topoxy.monitor.model.expectation;

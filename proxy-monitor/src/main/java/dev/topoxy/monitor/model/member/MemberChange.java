@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * One member's join or leave of a group, as one proxy has seen it. Proxies exchange this record by its component names,
- * so do not rename them.
+ * A member has joined or left a group, as seen by one proxy. Proxies exchange this record by its component names, so do
+ * not rename them.
  *
  * @param leavesOnClose whether the client tells the coordinator when it is closed
  * @param maxPollInterval zero unless the client has stated it in a join

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * component names, so do not rename them.
  *
  * @param changes oldest first
- * @param lastSeen the last heartbeats of the members in these changes, by member id
+ * @param lastSeen the time of the last heartbeat of each member in these changes, by member id
  */
 record MemberChanges(List<MemberChange> changes, Map<String, Instant> lastSeen) {
 
@@ -30,7 +30,9 @@ record MemberChanges(List<MemberChange> changes, Map<String, Instant> lastSeen) 
         lastSeen = Map.copyOf(lastSeen);
     }
 
-    /** Merges what several proxies have seen. The result depends neither on their order nor on repeats. */
+    /**
+     * Merges what several proxies have seen. The result does not depend on the order of the parts, or on duplicates.
+     */
     static MemberChanges of(List<MemberChanges> parts) {
         Map<String, Instant> lastSeen = new HashMap<>();
         parts.forEach(part -> part.lastSeen.forEach(
@@ -39,13 +41,14 @@ record MemberChanges(List<MemberChange> changes, Map<String, Instant> lastSeen) 
                 parts.stream()
                         .flatMap(part -> part.changes.stream())
                         .distinct()
-                        // The changes of a member within one millisecond have passed one proxy, and keep their order.
+                        // The sort is stable, so the changes of one member within a millisecond keep their order. They
+                        // have passed through the same proxy.
                         .sorted(Comparator.comparing(MemberChange::time).thenComparing(MemberChange::member))
                         .toList(),
                 lastSeen);
     }
 
-    /** Returns the facts behind the runs that an older proxy has sent. */
+    /** Converts the runs of clients, which proxies of older releases send, to joins and leaves. */
     static MemberChanges ofRuns(List<Run> runs) {
         List<MemberChange> changes = new ArrayList<>();
         Map<String, Instant> lastSeen = new HashMap<>();

@@ -11,8 +11,8 @@ import java.util.OptionalInt;
 import java.util.function.Function;
 
 /**
- * The recent past of one group's clients: when each ran, and when a running one had to join again. The diagnosis finds
- * restart loops and rebalance loops in it.
+ * The recent history of one group's clients: when each client ran, and when a running client had to join again. The
+ * diagnosis uses this history to find restart loops and rebalance loops.
  *
  * @param runs oldest first
  * @param rejoins oldest first
@@ -43,22 +43,31 @@ public record MemberHistory(List<Run> runs, List<Rejoin> rejoins) {
      */
     public record Client(String id, String address, String instance, Optional<String> processId, OptionalInt thread) {
 
-        /** Returns the name of its instance for a text. Replicas may have the same name, so it includes the address. */
+        /**
+         * Returns the name of the client's instance for use in a message. The name includes the address, because
+         * several replicas of an application may have the same name.
+         */
         public String located() {
             return Member.locate(instance, address);
         }
 
-        /** Returns what a restart of the instance does not change. A generated name ends in a part of the process id. */
+        /**
+         * Returns a key for the instance that stays the same when the instance restarts. The key omits the part of the
+         * process id at the end of a generated name.
+         */
         public String replica() {
             return address + " " + instance.replaceFirst(" \\(\\p{XDigit}{8}\\)$", "");
         }
 
-        /** Returns whether both are one client. Behind a load balancer, its address may change. */
+        /**
+         * Returns whether both records describe the same client. Behind a load balancer, the address of a client may
+         * change.
+         */
         boolean isSameAs(Client other) {
             return id.equals(other.id) && (address.equals(other.address) || isInProcessOf(other));
         }
 
-        /** Returns whether each start of its process starts a thread with its number. */
+        /** Returns whether this is thread 1 or a plain consumer. Every start of a process creates such a client. */
         public boolean isFirstThread() {
             return thread.orElse(1) == 1;
         }
@@ -69,14 +78,14 @@ public record MemberHistory(List<Run> runs, List<Rejoin> rejoins) {
     }
 
     /**
-     * The life of a client, from its first join on.
+     * One run of a client, from its first join until it leaves or was last seen.
      *
-     * @param member its latest member id
-     * @param leavesOnClose whether it tells the coordinator when it is closed
-     * @param start time of its first join; {@link Instant#EPOCH} if that was long ago
-     * @param joined time of its latest join
-     * @param end last time at which it was a member
-     * @param left why it has left, if it has
+     * @param member the client's latest member id
+     * @param leavesOnClose whether the client tells the coordinator when it is closed
+     * @param start time of the first join; {@link Instant#EPOCH} if that join was long ago
+     * @param joined time of the latest join
+     * @param end last time at which the client was a member
+     * @param left why the client has left, if it has
      */
     public record Run(
             Client client,
@@ -87,13 +96,15 @@ public record MemberHistory(List<Run> runs, List<Rejoin> rejoins) {
             Instant end,
             Optional<RebalanceTrigger> left) {
 
-        /** A thread that replaces another may join shortly before that one leaves. */
+        /** A replacement thread may join this long before the old thread leaves. */
         private static final Duration OVERLAP = Duration.ofSeconds(2);
 
-        /** Members that join within this time start together, even if each ends at once. */
+        /**
+         * Members that join within this time count as having started together, even if each of them ends immediately.
+         */
         private static final Duration SAME_REBALANCE = Duration.ofSeconds(1);
 
-        /** Returns the run of the member in a change, as far as it is known at its start. */
+        /** Returns a run that has just started, for the member that has joined or left. */
         static Run of(MemberChange change, Instant start) {
             return new Run(
                     change.client(), change.member(), change.leavesOnClose(), start, start, start, Optional.empty());
@@ -103,7 +114,7 @@ public record MemberHistory(List<Run> runs, List<Rejoin> rejoins) {
             return Duration.between(start, end);
         }
 
-        /** Returns whether this run began when an earlier one was over, rather than beside it. */
+        /** Returns whether this run began after an earlier run had ended, as opposed to running at the same time. */
         public boolean follows(Run earlier) {
             return start.isAfter(earlier.end.minus(OVERLAP))
                     && start.isAfter(earlier.start.plus(earlier.length().dividedBy(2)))

@@ -13,12 +13,15 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Builds a {@link MemberHistory} from the joins and leaves that all proxies have seen. It tells a client that has
- * started from one that kept running and has joined again.
+ * Builds a {@link MemberHistory} from the joins and leaves that all proxies have seen. It distinguishes a client that
+ * has just started from a client that kept running and has joined again.
  */
 final class MemberHistoryBuilder {
 
-    /** A client that was fenced leaves and joins again within this time. A slow one first finishes its records. */
+    /**
+     * A client that was fenced leaves and joins again within this time. A client that was too slow to poll takes
+     * longer, because it first finishes its records.
+     */
     private static final Duration AT_ONCE = Duration.ofSeconds(1);
 
     private final List<Run> runs = new ArrayList<>();
@@ -26,7 +29,10 @@ final class MemberHistoryBuilder {
 
     private MemberHistoryBuilder() {}
 
-    /** Returns the history that the facts tell, with the rejoins of proxies that send no facts. */
+    /**
+     * Builds the history from joins and leaves. Adds the given rejoins, which come from older proxies that do not send
+     * single joins and leaves.
+     */
     static MemberHistory of(MemberChanges facts, List<Rejoin> more) {
         MemberHistoryBuilder history = new MemberHistoryBuilder();
         facts.changes().forEach(history::add);
@@ -39,7 +45,10 @@ final class MemberHistoryBuilder {
                         .toList());
     }
 
-    /** Heartbeats after a leave show that the next join was lost, or that the clocks of two proxies differ. */
+    /**
+     * Extends a run to its last heartbeat. Heartbeats after a leave mean that the next join was missed, or that the
+     * clocks of two proxies differ.
+     */
     private static Run extended(Run run, Instant lastSeen) {
         Instant end = run.left().isPresent() ? run.end().plus(AT_ONCE) : run.end();
         return lastSeen.isAfter(end) ? run.until(lastSeen, Optional.empty()) : run;
@@ -71,15 +80,22 @@ final class MemberHistoryBuilder {
                 .orElseGet(() -> new Rejoin(join.client(), RebalanceTrigger.RETURNED, join.time())));
     }
 
-    /** Returns whether a client that has left without a reason, and now returns, has exceeded its time between polls. */
+    /**
+     * Returns whether a returning client, which had left without giving a reason, had exceeded
+     * {@code max.poll.interval.ms}.
+     */
     private static boolean wasTooSlow(Run run, MemberChange join) {
         return run.left().equals(Optional.of(RebalanceTrigger.UNKNOWN))
                 && run.end().plus(AT_ONCE).isBefore(join.time())
-                // The client's timer started shortly before the coordinator accepted it.
+                // The client's poll timer started shortly before its join was accepted, so half of the interval is
+                // enough.
                 && run.joined().plus(join.maxPollInterval().dividedBy(2)).isBefore(run.end());
     }
 
-    /** A slow member that does not release its tasks is fenced after {@code max.poll.interval.ms}, before it can leave. */
+    /**
+     * Ends a run. A slow member that does not release its tasks is fenced after {@code max.poll.interval.ms}, before it
+     * can leave.
+     */
     private void left(MemberChange leave, Optional<Run> earlier) {
         if (earlier.flatMap(Run::left).isPresent()) {
             return;

@@ -38,16 +38,19 @@ import org.apache.kafka.common.protocol.Errors;
 /** Records the joins and leaves of each group, and shares them with other proxies. Thread-safe. */
 public final class MemberLog {
 
-    /** The threads of an instance join within this time. Two of them and the first one stand for all. */
+    /**
+     * The threads of an instance join within this time. To keep the log short, only the first two threads that join and
+     * thread 1 are recorded.
+     */
     private static final Duration TOGETHER = Duration.ofSeconds(2);
 
     private static final int MAX_CHARS = 200;
 
     /**
-     * What a proxy shares.
+     * The data about a group that a proxy sends to the other proxies.
      *
      * @param runs for proxies of older releases, which exchange runs and rejoins instead of single joins and leaves
-     * @param settled older proxies cannot read a section without it
+     * @param settled unused, but older proxies cannot read this record without it
      */
     record Section(Optional<MemberChanges> facts, List<Run> runs, List<Rejoin> rejoins, Instant settled) {}
 
@@ -55,7 +58,7 @@ public final class MemberLog {
     private final SharedSection<Section> elsewhere;
     private final InstantSource clock;
 
-    /** Creates a log that listens to the groups of a fleet. */
+    /** Creates a log that records the members at this proxy, and exchanges its entries with the other proxies. */
     public MemberLog(Fleet fleet, HeapShare groupsShare, ModelClock clock) {
         this.groups = BoundedMap.firstCome(
                 groupsShare.part(MonitorHeapParts.RESTARTS), RetentionPeriods.RECENT, clock::nanoTime);
@@ -126,7 +129,8 @@ public final class MemberLog {
     }
 
     private void add(Origin origin, MemberChange change) {
-        // Any client can name any member in a request that fails. Its join may have passed another proxy.
+        // Any client can name any member in a request that fails, so only trust the error if the member is known to
+        // have joined. The join may have passed through another proxy.
         if (change.type() == MemberChange.Type.FENCED && !mayBeMember(origin)) {
             return;
         }
@@ -171,7 +175,10 @@ public final class MemberLog {
         return name.substring(0, Math.min(name.length(), MAX_CHARS));
     }
 
-    /** Adds the present members, and returns what all proxies have seen, including sidecars that have ended. */
+    /**
+     * Records the heartbeats of the current members, and returns the history that all proxies have seen. That includes
+     * sidecars that have since ended.
+     */
     public MemberHistory update(String group, Membership membership) {
         List<Section> sections = elsewhere.all(group);
         if (sections.isEmpty() && groups.get(group) == null) {
@@ -185,7 +192,10 @@ public final class MemberLog {
         return MemberHistoryBuilder.of(facts(group, sections), ofOlderProxies);
     }
 
-    /** Notes the last heartbeats of the members that have joined lately, and forgets what is too old to be part of a loop. */
+    /**
+     * Records the last heartbeats of the members that have joined lately. Drops the joins and leaves that are too old
+     * to be part of a restart or rebalance loop.
+     */
     private void noteHeartbeats(String group, MemberChanges all, Membership membership) {
         Set<String> members = all.changes().stream().map(MemberChange::member).collect(Collectors.toSet());
         Map<String, Instant> seen = membership.members().stream()

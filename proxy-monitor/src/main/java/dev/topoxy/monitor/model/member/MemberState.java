@@ -7,22 +7,23 @@ import java.time.Duration;
 
 /** What a member of a group is doing. This is the only definition of whether a member is alive. */
 public enum MemberState {
-    /** It sends heartbeats. */
+    /** The member sends heartbeats. */
     RUNNING,
-    /** It waits for a rebalance, and sends no heartbeats meanwhile. */
+    /** The member waits for a rebalance, and sends no heartbeats meanwhile. */
     JOINING,
-    /** It misses heartbeats, but its session still runs, so it keeps its partitions. */
+    /** The member has stopped sending heartbeats. It keeps its partitions until its session expires. */
     SILENT,
-    /** It has left, or its session has ended. */
+    /** The member has left, or its session has expired. */
     GONE;
 
-    /** Returns the state of a member that its group lists. */
+    /** Returns the state of a member that is still listed in its group. */
     public static MemberState of(Member member, ObservedPeriod observed) {
         if (member.joiningSince().isPresent()) {
             Duration waited = observed.since(member.joiningSince().get());
             return DiagnosisTimeouts.HEARTBEAT.isOverAfter(waited.minus(member.longestJoin())) ? SILENT : JOINING;
         }
-        // Kafka advises a third of the session timeout at most.
+        // If the heartbeat interval is unknown, assume the longest that Kafka recommends: a third of the session
+        // timeout.
         Duration interval = member.heartbeatInterval()
                 .or(() -> member.sessionTimeout().map(session -> session.dividedBy(3)))
                 .orElse(Duration.ZERO);

@@ -20,22 +20,24 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The progress of one group in the partitions that it reads. A sum is empty if one of its parts is unknown.
+ * The progress of one group in the partitions that it reads. A method that adds up all partitions returns empty if the
+ * value of any partition is unknown.
  *
  * @param partitions sorted by topic and number
  * @param outputs the partitions that the group has written to recently
  * @param lastCommit last time at which the group committed through a proxy, whether or not an offset changed
- * @param withoutMembers present if its consumers assign their partitions themselves
- * @param isShareGroup whether its members share partitions. The end minus its lag then stands for the committed offset.
- * @param commitInterval the time within which it usually commits; at least 30 s
- * @param usualPause how long it stays away after a run, if it is a job that has finished its latest one
- * @param learned sentences about what Topoxy has learned to be normal for it
- * @param lastStall the latest period that is over in which records waited for longer than a commit interval
- * @param lastReset last time at which a tool set its offsets
+ * @param withoutMembers present if the group's consumers assign their own partitions
+ * @param isShareGroup whether this is a share group. The end of a partition minus the lag then stands for the committed
+ *     offset.
+ * @param commitInterval the time within which the group usually commits; at least 30 s
+ * @param usualPause the usual time between two runs, if the group is a periodic job that has finished its latest run
+ * @param learned sentences for the user about the timing that Topoxy has learned to be normal for the group
+ * @param lastStall the latest completed period in which records waited for longer than a commit interval
+ * @param lastReset last time at which a tool set the group's offsets
  * @param runsElsewhere whether the brokers show members or commits, although no live member uses a proxy
- * @param isEmptyAtBrokers whether the brokers have said that it has no members, since it last read
- * @param incomplete whether partitions are missing for lack of memory or rights
- * @param whyUnknown why the lag stays unknown, and how to change that; empty while it is known, or about to be
+ * @param isEmptyAtBrokers whether the brokers have reported the group as empty since it last read
+ * @param incomplete whether partitions are missing for lack of memory or permissions
+ * @param whyUnknown why the lag stays unknown, and how to fix that; empty if the lag is known or will be known soon
  */
 public record GroupOffsets(
         List<PartitionOffsets> partitions,
@@ -71,10 +73,10 @@ public record GroupOffsets(
             Optional.empty());
 
     /**
-     * The signs of life of a group that has no members.
+     * The signs of life of a group whose consumers assign their own partitions, and so never become members.
      *
-     * @param lastFetch empty unless a running proxy has recognized its consumers, which takes a commit
-     * @param commitsWithin the time after which a missing commit shows that it no longer works
+     * @param lastFetch empty unless a running proxy has linked the consumers to the group, which requires a commit
+     * @param commitsWithin the time without a commit after which the group is taken to have stopped working
      */
     public record WithoutMembers(Optional<Instant> lastFetch, Duration commitsWithin) {}
 
@@ -141,12 +143,14 @@ public record GroupOffsets(
         return OptionalLong.of(sum);
     }
 
-    /** Returns the time for which the oldest record has waited at least. */
+    /** Returns a lower bound for how long the oldest record has waited. */
     public Optional<Duration> age() {
         return withKnownLag().map(each -> each.backlog().orElseThrow().age()).max(Comparator.naturalOrder());
     }
 
-    /** Returns the longest delay in event time. Only Kafka Streams reveals it. */
+    /**
+     * Returns the longest delay in event time. It is only known for Kafka Streams, whose commits contain a timestamp.
+     */
     public Optional<Duration> eventDelay() {
         return withKnownLag().flatMap(each -> each.eventDelay().stream()).max(Comparator.naturalOrder());
     }
@@ -155,7 +159,7 @@ public record GroupOffsets(
         return isKnown(each -> each.backlog().isPresent());
     }
 
-    /** Returns all partitions, or none if the backlog of one is unknown. */
+    /** Returns all partitions, or no partitions if the lag of any of them is unknown. */
     private Stream<PartitionOffsets> withKnownLag() {
         return isLagKnown() ? partitions.stream() : Stream.empty();
     }
@@ -185,12 +189,12 @@ public record GroupOffsets(
         return !incomplete && !partitions.isEmpty();
     }
 
-    /** Returns the last fetch of its consumers, if they assign their partitions themselves. */
+    /** Returns the time of the group's last fetch, if its consumers assign their own partitions. */
     public Optional<Instant> lastFetchWithoutMember() {
         return withoutMembers.flatMap(WithoutMembers::lastFetch);
     }
 
-    /** Returns the last time at which the lag was known, if it no longer is. */
+    /** Returns the last time at which the lag was known, if the lag is unknown now. */
     public Optional<Instant> unknownSince() {
         return partitions.stream().flatMap(each -> each.unknownSince().stream()).min(Comparator.naturalOrder());
     }
@@ -205,8 +209,9 @@ public record GroupOffsets(
     }
 
     /**
-     * Returns how long the group needs to catch up at its recent rates, which is the time of its slowest member. Empty
-     * unless it is behind, all other partitions are current, and each member that is behind catches up.
+     * Returns how long the group needs to catch up at its recent rates, which is the time that its slowest member
+     * needs. Returns empty unless the group is behind, every member that is behind is catching up, and all other
+     * partitions are current.
      */
     public Optional<Duration> timeToCatchUp() {
         if (!isKeepingUp()) {
@@ -223,7 +228,10 @@ public record GroupOffsets(
                 : ofMembers.stream().flatMap(Optional::stream).max(Comparator.naturalOrder());
     }
 
-    /** Records also arrive in the partitions that the member has not begun with, and that have no trend yet. */
+    /**
+     * Returns how long one member needs to catch up. The estimate includes the records that arrive in the partitions
+     * that the member has not begun to read, and that have no trend yet.
+     */
     private static Optional<Duration> timeToWorkOff(List<PartitionOffsets> ofMember) {
         long records = ofMember.stream().mapToLong(PartitionOffsets::leastLag).sum();
         double arrivingInOthers = ofMember.stream()
@@ -238,12 +246,12 @@ public record GroupOffsets(
                         (long) Math.ceil(records / (trend.consumedPerSecond() - trend.arrivingPerSecond()))));
     }
 
-    /** Returns the time without a commit after which a member that has records is blocked. */
+    /** Returns the time without a commit after which a member with waiting records counts as blocked. */
     public Duration blockedAfter() {
         return DiagnosisTimeouts.BLOCKED.orLonger(commitInterval.multipliedBy(2));
     }
 
-    /** Returns whether all partitions are current, catch up, or have their normal delay. */
+    /** Returns whether every partition is current, is catching up, or has its normal delay. */
     public boolean isKeepingUp() {
         return isKnown(PartitionOffsets::isKeepingUp);
     }

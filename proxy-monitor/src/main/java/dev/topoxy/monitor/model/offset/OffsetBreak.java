@@ -5,14 +5,14 @@ import dev.topoxy.monitor.observe.offset.PartitionScoped;
 import java.time.Instant;
 
 /**
- * A range of offsets in one partition that an application has skipped, read twice or lost from a changelog, with the
- * cause. It arises where a consumer or a restore does not continue from the application's last position. The component
- * names are the stored format of checkpoints, so do not rename them.
+ * A range of offsets in one partition that an application has skipped, has read twice or has lost from a changelog,
+ * together with the cause. Such a break occurs when a consumer or a restore does not continue from the application's
+ * last position. The monitor saves this record by its component names, so do not rename them.
  *
  * @param from the first of these offsets
  * @param to the offset after the last one
- * @param records how many of them are likely to hold records, and not the markers of transactions
- * @param before when the application last got further in the partition before the break
+ * @param records how many of the offsets probably hold records, as opposed to transaction markers
+ * @param before when the application last made progress in the partition before the break
  * @param at when the break happened, or when a proxy noticed it
  */
 public record OffsetBreak(
@@ -31,7 +31,7 @@ public record OffsetBreak(
         PartitionScoped.check(topic, partition);
     }
 
-    /** Why the offsets broke. */
+    /** Why the application did not continue from its last position. */
     public enum Cause {
         /** Retention or a tool has deleted records before they were read. */
         RECORDS_DELETED,
@@ -39,13 +39,19 @@ public record OffsetBreak(
         COMMIT_LOST,
         /** The topic was deleted, and created again. */
         RECREATED,
-        /** The log has become shorter. Without an effect, that is only one explanation for a step back. */
+        /**
+         * The log was truncated. With the effect {@code NONE}, truncation is only one possible reason why a consumer
+         * went back.
+         */
         TRUNCATED,
-        /** A restore began after the start of what was logged. Window stores expect that. */
+        /**
+         * The broker has removed records from the start of a changelog, as a restore has shown. That is normal for
+         * window stores.
+         */
         TRIMMED,
         /** Somebody has moved the offsets on purpose. */
         RESET,
-        /** A consumer has ended or gone back before it had committed. */
+        /** A consumer has stopped or gone back before it committed the records that it had fetched. */
         INTERRUPTED
     }
 
@@ -53,30 +59,39 @@ public record OffsetBreak(
     public enum Effect {
         SKIPPED,
         REPEATED,
-        /** They are missing from the changelog of a store. */
+        /** The records are missing from the changelog of a state store. */
         MISSING,
         NONE
     }
 
-    /** Returns whether records are certainly affected in a way that nobody wanted, and that is no ordinary repeat. */
+    /**
+     * Returns whether records were certainly skipped, repeated or lost by accident. A reset, the normal repeat of
+     * uncommitted records, and a trimmed changelog do not count.
+     */
     public boolean isHarmful() {
         return effect != Effect.NONE && cause != Cause.RESET && cause != Cause.INTERRUPTED && cause != Cause.TRIMMED;
     }
 
-    /** Returns false while the break may still turn out to be a step of a reset. */
+    /** Returns false while the break may still turn out to be one step of a deliberate application reset. */
     public boolean isSettled(Instant now) {
         return (cause != Cause.COMMIT_LOST && cause != Cause.RECREATED)
                 || DiagnosisTimeouts.TRANSIENT.hasPassed(at, now);
     }
 
-    /** Returns this break as a step of a reset, if another step was seen since the application last got further. */
+    /**
+     * Returns this break with the cause {@code RESET} if another step of an application reset was seen around it: after
+     * the application last made progress, and while this break is not settled yet. Otherwise returns this break.
+     */
     public OffsetBreak asResetIfAround(Instant otherStep) {
         return effect != Effect.NONE && otherStep.isAfter(before) && !isSettled(otherStep)
                 ? new OffsetBreak(topic, partition, Cause.RESET, effect, from, to, records, before, at)
                 : this;
     }
 
-    /** Returns what to keep if the same happens again in the partition. Retention deletes one segment after another. */
+    /**
+     * Combines this break with a later break of the same kind in the same partition. Adjacent ranges of deleted records
+     * are joined, because retention deletes one segment after another.
+     */
     public OffsetBreak followedBy(OffsetBreak next) {
         if (cause == Cause.RECORDS_DELETED && next.from == to) {
             return new OffsetBreak(

@@ -13,27 +13,30 @@ import java.util.OptionalDouble;
 import java.util.OptionalLong;
 
 /**
- * The lag, the rates and the state of a group in one partition, with the offsets that they rest on. Proxies of older
- * releases read this record by its component names, so do not rename them.
+ * The lag, the rates and the state of a group in one partition, together with the offsets from which they were
+ * computed. Proxies of older releases read this record by its component names, so do not rename them.
  *
  * @param whyUnknown why the state or the backlog is unknown
  * @param member id of the member that has the partition, if that member uses a proxy
- * @param readAt last time at which the group read this partition through a proxy, or a member had it
- * @param fetchedAt last time at which a proxy saw the group fetch it
- * @param readElsewhere whether its offset has been committed without a proxy since then
+ * @param readAt last time at which the group read the partition through a proxy, or the partition was assigned to a
+ *     member
+ * @param fetchedAt last time at which a proxy saw the group fetch the partition
+ * @param readElsewhere whether an offset has been committed without a proxy since the last read through a proxy
  * @param commit empty if the group has never committed this partition, or if that is not known yet
  * @param log the last known bounds of the partition, which may be old
- * @param backlog empty unless the position of the group and the end of the partition are both current
- * @param minimumBacklog the backlog up to the last known end; empty unless the position of the group is current
- * @param unknownSince last time at which the backlog was known, if it no longer is
+ * @param backlog the waiting records; empty unless the position of the group and the end of the partition are both up
+ *     to date
+ * @param minimumBacklog the waiting records up to the last known end; empty unless the position of the group is up to
+ *     date
+ * @param unknownSince last time at which the backlog was known, if it is unknown now
  * @param consumedPerSecond average progress of the group
  * @param arrivingPerSecond average growth of the partition
- * @param eventDelay how far Kafka Streams is behind by the timestamps of its records; zero if none wait
+ * @param eventDelay how far Kafka Streams is behind according to the record timestamps; zero if no records wait
  * @param trend present while records are overdue, although the member commits
  * @param timeliness whether the records wait for longer than is normal for their topic
  * @param blockage present if the partition is blocked
- * @param openTransaction present if it is held
- * @param loss only for older proxies; see {@link PositionHistory}
+ * @param openTransaction present if an open transaction holds back the reader
+ * @param loss only filled for proxies of older releases; newer ones use {@link PositionHistory}
  */
 public record PartitionOffsets(
         String topic,
@@ -66,7 +69,7 @@ public record PartitionOffsets(
     /**
      * A committed offset.
      *
-     * @param since time when it last changed, or when the proxy first saw it
+     * @param since when the offset last changed, or when the proxy first saw it
      * @param advanced whether the proxy saw the group reach this offset from a lower one
      * @param repeatedAt when the group last committed the same offset again
      */
@@ -75,12 +78,14 @@ public record PartitionOffsets(
     /**
      * The records that wait.
      *
-     * @param offset offset of the first one
-     * @param records their number, without markers and aborted records at the end of the partition
-     * @param overdue those that the group should have committed by now; unlike their number, it is no sawtooth
-     * @param age time for which the first one has waited at least
+     * @param offset offset of the first waiting record
+     * @param records the number of waiting records, without markers and aborted records at the end of the partition
+     * @param overdue the records that the group should have committed by now. Unlike the total, this number does not
+     *     rise and fall with each commit.
+     * @param age a lower bound for how long the first record has waited
      * @param stalled time for which records have waited without any progress of the group
-     * @param mayBeMarkers whether they are so few that they may be the markers of transactions, and nobody has fetched them
+     * @param mayBeMarkers whether the waiting offsets may be mere transaction markers, because they are very few and no
+     *     consumer has fetched them
      */
     public record Backlog(
             long offset, long records, long overdue, Duration age, Duration stalled, boolean mayBeMarkers) {
@@ -97,10 +102,10 @@ public record PartitionOffsets(
      * @param behind time for which records have been overdue
      */
     public record Trend(Duration behind, double arrivingPerSecond, double consumedPerSecond) {
-        /** Factor by which one rate must exceed the other, so that it is no noise. */
+        /** The factor by which one rate must exceed the other for the difference to count as more than noise. */
         private static final double FASTER = 1.05;
 
-        /** Returns the trend of several partitions together, if any has one. */
+        /** Returns the combined trend of several partitions, or empty if none of them has a trend. */
         public static Optional<Trend> sum(List<PartitionOffsets> partitions) {
             return partitions.stream().flatMap(each -> each.trend.stream()).reduce(Trend::plus);
         }
@@ -126,27 +131,29 @@ public record PartitionOffsets(
     /** How the wait of records compares with the delay that was declared or learned for their topic. */
     public enum Timeliness {
         ON_TIME,
-        /** They wait for longer, but no limit was declared, and their member gains on its input over the whole wait. */
+        /**
+         * The records wait too long, but their member is reducing its backlog, and the operator has declared no limit.
+         */
         CATCHING_UP,
-        /** They wait for longer, and nothing shows that they are being caught up. */
+        /** The records wait too long, and nothing shows that their member is catching up. */
         LATE,
-        /** They have been late for {@link DiagnosisTimeouts#WAITING}, which is always a problem. */
+        /** The records have been late for {@link DiagnosisTimeouts#WAITING}, which is always a problem. */
         LATE_FOR_LONG,
-        /** Their offsets or their age are unknown, or the rhythm of their group. */
+        /** The offsets, the age of the records or the commit interval of the group are unknown. */
         UNKNOWN
     }
 
     /**
-     * Records that their member does not process.
+     * The waiting records of a partition whose member is blocked.
      *
-     * @param records their number as far as the end of the partition is known; there may be more
+     * @param records the number of records up to the last known end of the partition; there may be more
      */
     public record Blockage(long offset, long records, Duration age) {}
 
     /**
      * A transaction that keeps the group from reading further.
      *
-     * @param offset its first offset, which is the last stable offset
+     * @param offset the first offset of the transaction, which is the last stable offset
      */
     public record OpenTransaction(long offset, Duration age, Optional<String> transactionalId) {}
 
@@ -155,21 +162,26 @@ public record PartitionOffsets(
         return backlog.stream().mapToLong(Backlog::records).findFirst();
     }
 
-    /** Returns the number of records that wait at least, also if the end of the partition is not current. */
+    /** Returns a lower bound for the number of waiting records, even if the known end of the partition is outdated. */
     public long leastLag() {
         return lag().orElseGet(() -> commit.flatMap(known -> log.map(last -> Math.max(0, last.end() - known.offset)))
                 .orElse(0L));
     }
 
-    /** Returns the last known end. A commit beyond it that came later shows that the partition has grown at least that far. */
+    /**
+     * Returns the last known end of the partition. If a higher offset was committed later, returns that offset, because
+     * the partition must have grown at least that far.
+     */
     public Optional<Long> end() {
         return log.map(last -> commit.filter(known -> !known.since.isBefore(last.knownAt()))
                 .map(later -> Math.max(last.end(), later.offset))
                 .orElse(last.end()));
     }
 
-    /** Returns whether fresh offsets prove that the partition is current, catches up, or has its normal delay. A rebalance does no
-     * harm while no record is overdue. */
+    /**
+     * Returns whether up-to-date offsets prove that the partition is current, is catching up, or has its normal delay.
+     * A partition in a rebalance also counts, as long as its records are on time.
+     */
     public boolean isKeepingUp() {
         return state == PartitionState.CURRENT
                 || (backlog.isPresent()

@@ -7,22 +7,22 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * How far an application has got in one input or changelog partition. The next start of a consumer or a restore is
- * compared with this position, to find skipped, repeated or lost records. Unknown offsets are negative. The component
- * names are the stored format of checkpoints, so do not rename them.
+ * How far an application has got in one input or changelog partition. When a consumer or a restore starts, its first
+ * offset is compared with this position to find skipped, repeated or lost records. Unknown offsets are negative. The
+ * monitor saves this record by its component names, so do not rename them.
  *
- * @param topicId the topic that the offsets belong to; empty if that is unknown
+ * @param topicId the id of the topic that the offsets belong to; empty if the id is unknown
  * @param recreatedAt when the topic was last found to have a new id, or {@link Instant#EPOCH}
  * @param reached the committed offset of an input, or the end of a changelog
- * @param former the position before a commit that did not follow from it. Another proxy may report later where the
- *     consumer started, and that start must be compared with the old position.
+ * @param former the position before a commit that did not continue from that position. Another proxy may report later
+ *     where the consumer started, and that start must be compared with the old position.
  * @param formerUntil the time of that commit
  * @param fetched how far a consumer has fetched without a commit
- * @param emptyTo the offsets from the committed one up to this one hold no records
- * @param deletedTo the deleted records up to this offset have been accounted for
+ * @param emptyTo the end of a range of offsets that starts at the committed offset and holds no records
+ * @param deletedTo the offset up to which deleted records have already been recorded as a loss
  * @param end the last known end of an input
- * @param recordShare the part of the recent offsets that held records
- * @param judged the ids of the recent starts of consumers that have already been checked
+ * @param recordShare the fraction of the recent offsets that held records
+ * @param judged the ids of the recent consumer starts that have already been checked
  */
 public record PartitionPosition(
         String topic,

@@ -4,18 +4,18 @@ package dev.topoxy.monitor.model.offset;
 public enum PartitionState {
     /** No record is overdue. */
     CURRENT,
-    /** Its member runs, but records are overdue. */
+    /** The partition's member runs, but records are overdue. */
     BEHIND,
-    /** Its task restores state. */
+    /** The partition's task is restoring state. */
     RESTORING,
-    /** It waits for an assignment. */
+    /** The partition waits for an assignment. */
     REBALANCING,
-    /** Its member is silent, or it has none. */
+    /** The partition has no member, or its member has stopped sending heartbeats. */
     UNATTENDED,
-    /** Its member has read up to a transaction that has been open for too long. */
+    /** The member has read up to a transaction that has been open for too long. */
     HELD,
-    /** Its member runs, but has committed nothing for too long, although records wait. */
+    /** The member runs, but has committed nothing for too long, although records wait. */
     BLOCKED,
-    /** Its offsets are not known, or too old. */
+    /** The offsets are unknown or too old. */
     UNKNOWN
 }

@@ -7,22 +7,23 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The highest timestamp that Kafka Streams has processed in one partition, according to its commits. The component
- * names are the stored format of checkpoints, so do not rename them.
+ * The highest timestamp that Kafka Streams has processed in one partition, according to its commits. The monitor saves
+ * this record by its component names, so do not rename them.
  *
- * @param millis the timestamp, or a negative number
- * @param since when it was first committed
- * @param jump its last jump into the future
+ * @param millis the timestamp, or a negative number if it is unknown
+ * @param since when the timestamp was first committed
+ * @param jump the last time that a record moved the timestamp into the future
  */
 public record PartitionTime(long millis, Instant since, Optional<Jump> jump) {
 
     public static final PartitionTime UNKNOWN = new PartitionTime(-1, Instant.EPOCH, Optional.empty());
 
     /**
-     * A record whose timestamp lay in the future. It is among the offsets from {@code from} up to {@code to}.
+     * A record whose timestamp was in the future. The record is among the offsets from {@code from} up to {@code to}.
      *
-     * @param millis its timestamp
-     * @param wasSeen false if the time was ahead from the first known commit on, so that it may always be
+     * @param millis the record's timestamp
+     * @param wasSeen whether a proxy saw the timestamp jump. If false, the timestamp was already ahead at the first
+     *     known commit, and may always be ahead.
      */
     public record Jump(long from, long to, long millis, Instant at, boolean wasSeen) {
 
@@ -37,9 +38,9 @@ public record PartitionTime(long millis, Instant since, Optional<Jump> jump) {
     }
 
     /**
-     * Returns the time after a commit.
+     * Returns the partition time after a commit.
      *
-     * @param previous the offset of the commit before it
+     * @param previous the offset of the previous commit
      * @param start the first offset of the log
      */
     public PartitionTime after(Commit commit, long previous, long start) {
@@ -50,7 +51,8 @@ public record PartitionTime(long millis, Instant since, Optional<Jump> jump) {
         }
         boolean advances = isKnown() && commit.streamTime() > millis && commit.offset() > previous;
         long now = commit.since().toEpochMilli();
-        // A clock that is always ahead, at a producer or here, makes no jump.
+        // Subtract the usual lead, because a constant skew between the producer's clock and this proxy's clock is not a
+        // jump.
         long usualLead = advances ? Math.max(0, millis - Math.min(since.toEpochMilli(), now)) : 0;
         boolean jumps =
                 DiagnosisTimeouts.STREAM_TIME.isOverAfter(Duration.ofMillis(commit.streamTime() - now - usualLead));
@@ -66,7 +68,10 @@ public record PartitionTime(long millis, Instant since, Optional<Jump> jump) {
                 jumps ? Optional.of(next) : jump.filter(last -> advances && last.wasSeen && last.millis > now));
     }
 
-    /** Returns the jump whose timestamp is still in the future. One that nobody saw shows in a time that stands. */
+    /**
+     * Returns the last jump if its timestamp is still in the future. A jump that no proxy saw happen only counts once
+     * the timestamp has stood still for a while. With a mere clock skew, the timestamp would keep advancing.
+     */
     public Optional<Jump> jumpAhead(Instant now) {
         return jump.filter(last -> last.millis > now.toEpochMilli())
                 .filter(last -> last.wasSeen || DiagnosisTimeouts.STREAM_TIME.hasPassed(since, now));

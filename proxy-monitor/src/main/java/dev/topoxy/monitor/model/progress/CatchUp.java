@@ -1,19 +1,22 @@
 package dev.topoxy.monitor.model.progress;
 
 /**
- * Follows the highs and lows of a consumer's lag over the whole wait, to tell whether it really catches up. The recent
- * rates are not enough, because any consumer gains on its input between two batches. A backlog that has shrunk, and has
- * then grown to a new peak, only catches up once it is smaller than it had already been.
+ * Tracks the peaks and troughs of a consumer's lag while its records are late, to tell whether the consumer is really
+ * catching up. The recent rates are not enough, because the lag of any consumer shrinks between two batches of input.
+ * So if the lag has shrunk and then grown to a new peak, the consumer only counts as catching up once the lag is below
+ * the earlier trough.
  *
- * <p>For example, a reader works off 6,000 records down to 3,000, and then gets another 6,000. It catches up below
- * 3,000. If the next batch arrives at 6,000, that is the new target.
+ * <p>For example, a consumer reduces its lag from 6,000 records to 3,000, and then gets another 6,000 records. The
+ * target is then 3,000. If the lag has only fallen to 6,000 when the next batch raises it to a new peak, 6,000 becomes
+ * the target.
  *
- * <p>All numbers are the waiting records of one partition. A member may work off one partition after another, so their
- * sums decide. The component names are the stored format of checkpoints, so do not rename them.
+ * <p>All numbers count the waiting records of one partition. A member may work through its partitions one after
+ * another, so the sums over all its partitions decide. The monitor saves this record by its component names, so do not
+ * rename them.
  *
- * @param peak when the backlog of the member was largest
- * @param trough when the member last gained on its input since then, or else the peak
- * @param target the trough before that peak until the member has passed it, or else the peak
+ * @param peak the lag when the member's total lag was highest
+ * @param trough the lag when the member's total lag last shrank after that peak; the peak if it has not shrunk
+ * @param target the trough before that peak, until the member's lag has fallen below it; otherwise the peak
  */
 record CatchUp(long peak, long trough, long target) {
 
@@ -22,17 +25,18 @@ record CatchUp(long peak, long trough, long target) {
     }
 
     /**
-     * Returns these numbers after a diagnosis.
+     * Returns the numbers updated with the current lag of the partition.
      *
-     * @param all the sum for the member
-     * @param gains whether the member has lately processed more than has arrived
+     * @param all the sums over all partitions of the member
+     * @param gains whether the member has lately processed more records than have arrived
      */
     CatchUp after(long lag, CatchUp all, long allLag, boolean gains) {
         if (allLag > all.peak) {
             long unreached = all.target < all.peak ? target : lag;
             return new CatchUp(lag, lag, all.trough < all.peak ? trough : unreached);
         }
-        // Lulls that are too short to show in the rates also move a target, which would otherwise stay far behind.
+        // While a target is open, any new low counts, even in a lull that is too short to show in the rates. Otherwise
+        // the target would stay far below the actual troughs.
         boolean isLow = gains || (all.target < all.peak && allLag < all.trough);
         return new CatchUp(peak, isLow ? lag : trough, allLag < all.target ? peak : target);
     }

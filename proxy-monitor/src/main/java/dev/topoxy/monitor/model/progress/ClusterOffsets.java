@@ -34,9 +34,10 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The entry point for the lag of a cluster's groups. At each diagnosis, it merges the offsets that all proxies have
- * observed, updates each group's progress and positions, and collects the queries for offsets that the traffic has not
- * shown. One thread updates, while others read.
+ * The entry point for computing the lag of a cluster's groups. At each periodic diagnosis, this class merges the
+ * offsets that all proxies have observed, and updates the progress and the positions of each group. It also collects
+ * the offsets that the traffic has not shown, and that must be queried from the brokers. One thread updates, while
+ * other threads read.
  */
 public final class ClusterOffsets {
 
@@ -57,9 +58,9 @@ public final class ClusterOffsets {
     private volatile Function<String, Optional<GroupOffsets>> exported = group -> Optional.empty();
 
     /**
-     * Shares what this proxy sees with a fleet.
+     * Creates the object, and registers the observed offsets for the exchange with other proxies.
      *
-     * @param groups the share for groups, in whose parts it keeps how the offsets have changed
+     * @param groups the memory budget for groups, of which the history of the offsets uses a part
      */
     public ClusterOffsets(OffsetFeature feature, Fleet fleet, Mode mode, HeapShare groups, ModelClock clock) {
         this.feature = feature;
@@ -84,12 +85,15 @@ public final class ClusterOffsets {
                         .filter(offsets -> !offsets.partitions().isEmpty()));
     }
 
-    /** Sets the source of the offsets for older proxies, which expect them to be judged. */
+    /**
+     * Sets the source of the offsets that are sent to proxies of older releases. Those proxies expect the computed lag
+     * and states instead of the observations.
+     */
     public void sendToOlderProxies(Function<String, Optional<GroupOffsets>> offsets) {
         exported = offsets;
     }
 
-    /** Returns why a group is not watched in full, because it does not fit into the heap. */
+    /** Returns a message if a group is only partly monitored for lack of memory. */
     public Optional<String> shortage(String group) {
         return tracker.shortage(group).or(() -> progress.shortage(group));
     }
@@ -98,18 +102,27 @@ public final class ClusterOffsets {
         return positionHistories.find(group).orElse(PositionHistory.EMPTY);
     }
 
-    /** Notes that nobody would get to see the stopped groups that only the brokers know, so that they are not asked for them. */
+    /**
+     * Turns off the query for stopped groups that only the brokers know. Call this method if no user would get to see
+     * such groups.
+     */
     public void doNotListGroups() {
         recall.doNotListGroups();
     }
 
-    /** Keeps across a restart which groups have offsets, since when their records wait, and their positions. */
+    /**
+     * Saves the following across a restart of the proxy: which groups have offsets, since when their records wait, and
+     * their positions.
+     */
     public void keepIn(Checkpoints checkpoints) {
         positionHistories.keepIn(checkpoints);
         checkpoints.register("progress", SavedProgress.class, this::toSave, recall::restore);
     }
 
-    /** A discovered group has no facts from proxies, and is discovered again. */
+    /**
+     * Returns the progress to save for a group. Nothing new is saved for a group that no proxy has observed, because
+     * discovery finds such a group again after a restart.
+     */
     private Optional<SavedProgress> toSave(String group) {
         if (isDeleted(group)) {
             return Optional.empty();
@@ -125,7 +138,7 @@ public final class ClusterOffsets {
         return tracker.groupIds();
     }
 
-    /** Returns the offsets of a discovered application that is looked at only once, so that it has no rates. */
+    /** Computes the offsets of an application that uses no proxy from a single query. The result has no rates. */
     public static GroupOffsets withoutHistory(Application known, ObservedOffsets polled) {
         ClockReading now = new ClockReading(0, known.time());
         return new GroupProgress(now.millis())
@@ -133,14 +146,18 @@ public final class ClusterOffsets {
                 .offsets();
     }
 
-    /** Returns the partitions whose metrics this proxy exports. Adding up those of all proxies counts each one once. */
+    /**
+     * Returns the partitions whose metrics this proxy exports. Only one proxy exports each partition, so the metrics of
+     * all proxies can be added up.
+     */
     public GroupOffsets here(Application application, OffsetSources sources) {
         if (!fleet.follows(application.name())) {
             return GroupOffsets.NONE;
         }
         boolean isAlone = !fleet.isShared() && !sources.hasOthers();
         boolean hearsOthers = !isAlone && application.observed().whyIncomplete().isEmpty();
-        // A proxy that this one does not hear may export any partition that was not last read here.
+        // If the observations of another proxy do not arrive, that proxy may export any partition that was not last
+        // read through this proxy.
         Predicate<PartitionOffsets> isReadHere = each -> !each.readElsewhere()
                 && (isAlone ? each.readAt().isAfter(Instant.EPOCH) : sources.hasCarried(each.name()));
         return application
@@ -169,7 +186,7 @@ public final class ClusterOffsets {
         return new OffsetSources(tracker.find(group).orElseGet(tracker::nothingSeen), others, gone);
     }
 
-    /** Returns whether a group was found in the brokers' list, and has not been seen to use a proxy. */
+    /** Returns whether a group was only found in the brokers' list of groups, and has not been seen to use a proxy. */
     public boolean isOnlyListed(String group) {
         return tracker.isOnlyListed(group);
     }
@@ -182,10 +199,10 @@ public final class ClusterOffsets {
     }
 
     /**
-     * Returns the present offsets of an application, remembers them, and notes what the brokers must be asked.
+     * Updates and returns the offsets of an application, and notes the offsets that must be queried from the brokers.
      *
-     * @param known all else that is known about it
-     * @param polled its facts if it was discovered, so that no proxy has any
+     * @param known everything else that is known about the application
+     * @param polled the offsets from the brokers, if the application uses no proxy
      */
     public GroupOffsets update(Application known, OffsetSources sources, Optional<ObservedOffsets> polled) {
         if (polled.isPresent()) {
@@ -221,11 +238,15 @@ public final class ClusterOffsets {
         return result;
     }
 
-    /** Drops this proxy's facts about partitions that the group no longer reads, or that another proxy has taken over. */
+    /**
+     * Drops this proxy's observations of the partitions that the group no longer reads, or that another proxy has taken
+     * over.
+     */
     private void forgetUnneeded(String group, GroupOffsets offsets, OffsetSources sources) {
         Set<TopicPartition> read =
                 offsets.partitions().stream().map(PartitionOffsets::name).collect(Collectors.toSet());
-        // They must outlast the older facts of other proxies, which would bring such a partition back.
+        // If there are other proxies, keep these observations until the older observations of those proxies have
+        // expired. The older observations would otherwise bring the partition back.
         Instant unusedSince = tracker.now()
                 .wall()
                 .minus(sources.hasOthers() ? RetentionPeriods.RECENT : DiagnosisTimeouts.OFFSETS.duration());
@@ -240,15 +261,18 @@ public final class ClusterOffsets {
     }
 
     /**
-     * Follows the groups that had stopped before this proxy started.
+     * Starts to monitor the groups that had stopped before this proxy started.
      *
-     * @param observed returns the groups that this proxy or another one already follows
+     * @param observed returns the groups that this proxy or another one already monitors
      */
     public void recall(Checkpoints checkpoints, Supplier<Set<String>> observed) {
         recall.lookForStoppedGroups(checkpoints, observed);
     }
 
-    /** Starts to ask the brokers for what the updates since the last call have found missing. Does not block. */
+    /**
+     * Starts to query the brokers for the offsets that the updates since the last call have found missing. Does not
+     * block.
+     */
     public void askBrokers() {
         tracker.takeToolDeletions(positionHistories::deletedByTool);
         Map<String, OffsetQuestions> open = questions;

@@ -7,12 +7,12 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * How often a group commits, as learned from its past commits. It tells when the next commit is due, and after how long
- * without one a member counts as blocked.
+ * How often a group commits, as learned from its past commits. This record tells when the next commit is due, and after
+ * how long without a commit a member counts as blocked.
  *
- * @param usualWait the time for which it usually lets records wait
- * @param isKnown whether it has committed three times, which is enough to tell
- * @param waitWhileFetching the longest recent wait for a commit during which it kept fetching
+ * @param usualWait how long records usually wait for a commit
+ * @param isKnown whether the group has committed three times, which is enough to know its usual wait
+ * @param waitWhileFetching the longest recent wait for a commit during which the group kept fetching
  */
 record CommitRhythm(Duration usualWait, boolean isKnown, Duration waitWhileFetching) {
     private static final Duration SHORTEST_WINDOW = Duration.ofSeconds(20);
@@ -22,16 +22,20 @@ record CommitRhythm(Duration usualWait, boolean isKnown, Duration waitWhileFetch
         return new CommitRhythm(
                 waits.isKnown() ? waits.usual() : DiagnosisTimeouts.COMMIT.orLonger(waits.longest()),
                 waits.isKnown(),
-                // A consumer may leave its last records uncommitted until more arrive, which can take hours.
+                // Limit this wait, because a consumer may leave its last records uncommitted until more arrive, which
+                // can take hours.
                 Collections.min(List.of(longest, DiagnosisTimeouts.BUSY.duration())));
     }
 
-    /** Returns whether the group keeps fetching between commits that are too far apart to show its rate. */
+    /** Returns whether the group keeps fetching, but commits too rarely for its commits to show its processing rate. */
     boolean isRare() {
         return waitWhileFetching.toMillis() > PartitionProgress.WINDOW_MS;
     }
 
-    /** Returns the time within which a commit is due. Sparse input makes an interval look shorter than it is. */
+    /**
+     * Returns the time within which a commit is due. It has a minimum, because sparse input makes the interval look
+     * shorter than it is.
+     */
     Duration interval() {
         return DiagnosisTimeouts.COMMIT.orLonger(usualWait);
     }
@@ -42,8 +46,9 @@ record CommitRhythm(Duration usualWait, boolean isKnown, Duration waitWhileFetch
     }
 
     /**
-     * Returns the time without a commit after which a member is blocked. Some commit only every few minutes. A wait is
-     * only measured at each diagnosis, so the time between two of those is added.
+     * Returns the time without a commit after which a member counts as blocked. The time depends on the group, because
+     * some groups only commit every few minutes. One interval of the diagnosis is added, because a wait is only
+     * measured once per diagnosis.
      *
      * @param keepsFetching whether the partition was fetched within {@link DiagnosisTimeouts#OFFSETS}
      */
@@ -55,7 +60,7 @@ record CommitRhythm(Duration usualWait, boolean isKnown, Duration waitWhileFetch
         return DiagnosisTimeouts.BLOCKED.orLonger(wait.plus(wait).plus(Application.INTERVAL));
     }
 
-    /** Returns the milliseconds over which rates are averaged, which cover two commits of most groups. */
+    /** Returns the window over which rates are averaged, in milliseconds. For most groups, it covers two commits. */
     long window() {
         return Math.min(PartitionProgress.WINDOW_MS, Math.max(SHORTEST_WINDOW.toMillis(), 2 * usualWait.toMillis()));
     }

@@ -29,8 +29,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Follows the offsets of one group from one diagnosis to the next. Each update takes what all proxies have observed,
- * learns the group's usual timing, and returns the lag, the rates and the state of each partition as
+ * Tracks the offsets of one group from one periodic diagnosis to the next. Each update takes the observations of all
+ * proxies, learns the group's usual timing, and returns the lag, the rates and the state of each partition as
  * {@link GroupOffsets}. Thread-safe.
  */
 final class GroupProgress {
@@ -40,7 +40,10 @@ final class GroupProgress {
     private final LearnedBaselines baselines = new LearnedBaselines();
     private JobSchedule schedule = JobSchedule.NONE;
 
-    /** What waited before this proxy started, until the offsets of its partition are known. */
+    /**
+     * The records that already waited before this proxy started. An entry is kept until the current offsets of its
+     * partition are known.
+     */
     private final Map<TopicPartition, WaitingRecords> earlier = new HashMap<>();
 
     private boolean hasHadMembers;
@@ -55,7 +58,8 @@ final class GroupProgress {
      * The result of an update.
      *
      * @param isDeleted whether the brokers have dropped the last committed offset of the group
-     * @param undated returns, once for each partition, the offsets of overdue records whose age only the brokers know
+     * @param undated returns the offsets of overdue records whose age must be queried from the brokers. Each partition
+     *     is only returned once.
      */
     record Result(
             GroupOffsets offsets,
@@ -63,7 +67,10 @@ final class GroupProgress {
             boolean isDeleted,
             Supplier<Map<TopicPartition, Long>> undated) {}
 
-    /** The milliseconds for which records had waited for a commit, while they were read and while they were fetched. */
+    /**
+     * How long records had waited for a commit, in milliseconds. One time counts while a running member read the
+     * partition, and the other while the partition was being fetched.
+     */
     private record Wait(long whileReading, long whileFetching, boolean wasBlocked) {
 
         Wait max(Wait other) {
@@ -96,12 +103,13 @@ final class GroupProgress {
 
     /** Adds what is known about the records that waited before this proxy started. */
     synchronized void addPast(List<WaitingRecords> waiting) {
-        // A checkpoint comes first, and does not rest on the timestamps of records.
+        // The monitor's saved state is added first, and takes precedence because it does not depend on record
+        // timestamps.
         waiting.forEach(each ->
                 earlier.merge(each.name(), each, (first, later) -> first.includes(later.offset()) ? first : later));
     }
 
-    /** Returns what a checkpoint must keep, or empty if no offset is known. */
+    /** Returns the progress to save for a restart of the proxy, or empty if no offset is known. */
     synchronized Optional<SavedProgress> toSave(ClockReading now) {
         Map<TopicPartition, WaitingRecords> waiting = new HashMap<>(earlier);
         partitions.forEach(
@@ -157,7 +165,8 @@ final class GroupProgress {
                 : schedule.after(
                         read.stream().mapToLong(ReadPartition::readAt).max().orElse(ClockReading.NEVER),
                         group.observedUntil(),
-                        // What had waited at the start of the first run is unknown.
+                        // The first run counts as finished if it ended cleanly, because it is unknown which records
+                        // waited at its start.
                         start -> group.hasEndedCleanly()
                                 && (start <= createdAt
                                         || figures.stream().allMatch(each -> each.isProcessedUntil(start))));
@@ -174,7 +183,8 @@ final class GroupProgress {
         Map<TopicPartition, Long> undated = new HashMap<>();
         for (PartitionFigures each : figures) {
             PartitionProgress progress = each.progress();
-            // A group that keeps up has passed the first records with its next commit.
+            // Wait for one commit interval. A group that keeps up has passed its first records by then, so their age is
+            // not needed.
             boolean isOverdue = each.minimumBacklog()
                     .filter(backlog -> backlog.overdue() > 0
                             && DiagnosisTimeouts.COMMIT.isOverAfter(
@@ -188,7 +198,10 @@ final class GroupProgress {
         return undated;
     }
 
-    /** Updates one partition. If its member has committed, adds for how long it had let the records wait. */
+    /**
+     * Updates one partition. If the partition's member has committed, reports how long the records had waited for that
+     * commit.
+     */
     private PartitionFigures update(
             ReadPartition partition, GroupSituation group, CommitRhythm rhythm, Consumer<Wait> waits) {
         PartitionProgress progress = partitions.computeIfAbsent(partition.name(), first -> new PartitionProgress());
@@ -197,13 +210,14 @@ final class GroupProgress {
         long unprocessedSince = progress.since(Condition.WAITING, Condition.READING);
         long fetchedSince = progress.since(Condition.WAITING, Condition.FETCHED);
         long uncommittedSince = progress.since(Condition.BEFORE_FIRST_COMMIT);
-        // The first wait after a restart is only seen in part, and must not shorten a long rhythm.
+        // The first wait after a restart of the proxy is only seen in part. It must not shorten a long commit interval
+        // that was learned before.
         boolean isSeenInPart = DiagnosisTimeouts.BLOCKED.isOverAfter(rhythm.usualWait())
                 && progress.advancedAt() == ClockReading.NEVER;
         Move move = progress.move(partition, position, group);
         if (uncommittedSince != ClockReading.NEVER
                 && group.lastCommitOfReader(partition.facts()).isPresent()) {
-            // Until now, its fetches have counted as progress.
+            // This is the group's first commit. Until this commit, its fetches counted as progress.
             waits.accept(new Wait(Math.max(0, group.observedUntil() - uncommittedSince), 0, false));
         }
         if (move == Move.ADVANCED) {
@@ -226,13 +240,14 @@ final class GroupProgress {
             if (stood >= timeout) {
                 progress.resume();
             } else if (stood >= rhythm.blockedAfter(false).toMillis()) {
-                // It may only commit rarely, so what its fetches show stays true.
+                // The group may simply commit rarely, so keep the rate of its fetches, and only forget the rate of its
+                // commits.
                 progress.positions().clear();
             }
         } else if (move == Move.RESET) {
             resetAt = Math.max(resetAt, progress.movedAt());
         }
-        // The next sample of the log forgets when the processed records have arrived.
+        // Read the delay first, because the next sample of the log drops the arrival times of the processed records.
         OptionalLong delay =
                 move == Move.ADVANCED && position.isCommit() ? progress.waitOfLastRecord() : OptionalLong.empty();
         PartitionFigures figures = new PartitionFigures(partition, position, progress, group, rhythm, baselines);
@@ -253,7 +268,10 @@ final class GroupProgress {
         return figures;
     }
 
-    /** Returns for how long a condition had held before a move, while the member made no progress elsewhere either. */
+    /**
+     * Returns how long a condition had held before the position moved. Only the time since the member last made
+     * progress in any partition counts.
+     */
     private static long untilMove(PartitionProgress progress, long since) {
         return since == ClockReading.NEVER
                 ? 0

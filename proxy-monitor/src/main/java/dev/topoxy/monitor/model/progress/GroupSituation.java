@@ -22,9 +22,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The context that all partitions of a group share during one diagnosis: the states of its members, its restores,
- * whether it commits, and up to when it was observed. Times in milliseconds are those of the monotonic clock in
- * {@link #now}.
+ * The context that all partitions of a group share during one diagnosis: the states of the members, the restores,
+ * whether the group commits, and the time up to which it was observed. Times in milliseconds are readings of the
+ * monotonic clock in {@link #now}.
  */
 final class GroupSituation {
     private final Application application;
@@ -39,7 +39,7 @@ final class GroupSituation {
      * Creates the situation.
      *
      * @param application all that is known besides the offsets
-     * @param facts the merged facts of all proxies
+     * @param facts the merged offset observations of all proxies
      */
     GroupSituation(Application application, ObservedOffsets facts, ClockReading now) {
         this(application, facts, now, false);
@@ -63,7 +63,7 @@ final class GroupSituation {
         restores = application.restores().of(Restore.Role.ACTIVE);
     }
 
-    /** Returns this situation for a group that commits, although no fact shows that. */
+    /** Returns this situation for a group that is known to commit, even if no current observation shows a commit. */
     GroupSituation withCommits() {
         return commits ? this : new GroupSituation(application, facts, now, true);
     }
@@ -80,25 +80,28 @@ final class GroupSituation {
         return now;
     }
 
-    /** Returns the time up to which the facts of all proxies are known, or the present if the brokers must supply them. */
+    /**
+     * Returns the time up to which the observations of all proxies have arrived. If observations are missing, the
+     * brokers must supply the offsets, and the current time is returned.
+     */
     long observedUntil() {
         ObservedPeriod observed = application.observed();
         return observed.isComplete() ? now.toMillis(observed.to()) : now.millis();
     }
 
-    /** Returns for how long something has been observed, or zero if it has not begun. */
+    /** Returns how much observed time has passed since the given time, or zero if that time is {@code NEVER}. */
     Duration observedSince(long time) {
         return time == ClockReading.NEVER
                 ? Duration.ZERO
                 : application.observed().since(now.toInstant(time));
     }
 
-    /** Returns whether an offset that was confirmed at a time still counts as known. */
+    /** Returns whether an offset that was last confirmed at the given time is recent enough to count as known. */
     boolean isCurrent(long confirmedAt) {
         return !DiagnosisTimeouts.OFFSETS.isOverAfter(Duration.ofMillis(observedUntil() - confirmedAt));
     }
 
-    /** Returns why missing offsets cannot be learned. */
+    /** Returns why Topoxy cannot find out the offsets that are missing. */
     Optional<String> whyUnknown() {
         return application.observed().whyIncomplete().or(facts::whyUnknown);
     }
@@ -108,12 +111,15 @@ final class GroupSituation {
         return hasHadMembers;
     }
 
-    /** Returns whether its members acknowledge records instead of committing, so that only queries show its progress. */
+    /**
+     * Returns whether this is a share group. Its members acknowledge records instead of committing offsets, so only
+     * queries to the brokers show its progress.
+     */
     boolean isShareGroup() {
         return application.membership().protocol().map(Protocol.SHARE::equals).orElse(facts.isShareGroup());
     }
 
-    /** Returns false if only its fetches show the progress of the group. */
+    /** Returns whether the group commits offsets. If it does not, only its fetches show its progress. */
     boolean commits() {
         return commits;
     }
@@ -126,7 +132,7 @@ final class GroupSituation {
         return memberStates.contains(MemberState.RUNNING) || isRebalancing();
     }
 
-    /** Returns whether no member is left, and the last one did not merely fall silent. */
+    /** Returns whether the group has no members left, and the last member did not simply time out. */
     boolean hasEndedCleanly() {
         return !hasMembers()
                 && application.membership().rebalances().stream()
@@ -142,13 +148,16 @@ final class GroupSituation {
         return memberStates.contains(MemberState.JOINING);
     }
 
-    /** Returns whether a member processes none of its tasks, because it restores one of them. */
+    /** Returns whether a member processes none of its tasks, because its thread is restoring one of them. */
     boolean isHeldUpByRestore(Optional<String> member) {
         return restores.stream()
                 .anyMatch(restore -> restore.blocksThread() && restore.member().equals(member));
     }
 
-    /** Returns since when a changelog with the number of a partition is being read for an active task of its member. */
+    /**
+     * Returns when the restore of the active task for an input partition began. The task is recognized by a changelog
+     * partition that has the same number.
+     */
     Optional<Instant> restoreOf(ObservedPartition partition, Optional<String> member) {
         return restores.stream()
                 .filter(restore -> member.isEmpty() || restore.member().equals(member))
@@ -158,7 +167,10 @@ final class GroupSituation {
                 .findFirst();
     }
 
-    /** Returns the last commit that a reader of the partition has sent through a proxy. Tools send no member id. */
+    /**
+     * Returns the time of the last commit that a consumer of the partition has sent through a proxy. The commits of
+     * tools are excluded, and are recognized by their missing member id.
+     */
     Optional<Instant> lastCommitOfReader(ObservedPartition partition) {
         return partition
                 .committer()

@@ -10,17 +10,18 @@ import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /**
- * Learns whether a group is a periodic job, which works off its records, ends, and returns after a longer pause. Such a
- * group is not reported as stopped during its usual pause. It counts as a job after three similar cycles, and no longer
- * does after a cycle that differs. Times are milliseconds of the monotonic clock. Immutable.
+ * Learns whether a group is a periodic job, which processes its records, ends, and returns after a longer pause. A job
+ * is not reported as stopped during its usual pause. A group counts as a job after three similar cycles of run and
+ * pause, and stops counting as a job after a cycle that differs. Times are milliseconds of the monotonic clock.
+ * Immutable.
  *
  * <p>For example, a consumer runs for 2 minutes each hour. When its fourth run has finished, its usual pause is 58
  * minutes.
  *
- * @param startedAt when its latest run began
+ * @param startedAt when the latest run began
  * @param seenAt the last sign of life of that run
- * @param hasFinished whether that run has processed all that waited at its start, and has ended cleanly
- * @param cycles the runs before it, the latest first. All have finished.
+ * @param hasFinished whether that run has processed all records that waited at its start, and has ended cleanly
+ * @param cycles the earlier runs, the latest first. All of them have finished.
  */
 record JobSchedule(long startedAt, long seenAt, boolean hasFinished, List<Cycle> cycles) {
 
@@ -28,14 +29,14 @@ record JobSchedule(long startedAt, long seenAt, boolean hasFinished, List<Cycle>
 
     private static final int CYCLES = 3;
 
-    /** A run and the pause after it, in milliseconds. Checkpoints contain this record. */
+    /** A run and the pause after it, in milliseconds. This record is part of the monitor's saved state. */
     record Cycle(long run, long pause) {}
 
     /**
      * Returns the schedule after a diagnosis.
      *
      * @param signOfLife the last time at which the group was seen to run
-     * @param hasFinishedRun returns whether the run that began at a time has finished
+     * @param hasFinishedRun returns whether the run that began at the given time has finished
      */
     JobSchedule after(long signOfLife, long now, LongPredicate hasFinishedRun) {
         if (signOfLife == ClockReading.NEVER || (signOfLife <= seenAt && isPause(now - seenAt))) {
@@ -56,7 +57,10 @@ record JobSchedule(long startedAt, long seenAt, boolean hasFinished, List<Cycle>
         return DiagnosisTimeouts.RESTART.isOverAfter(Duration.ofMillis(millis));
     }
 
-    /** Returns the pause that is to be expected if the latest run is over, or empty if the group is no job. */
+    /**
+     * Returns the pause to expect after the latest run. Returns empty if that run has not finished, or if the group is
+     * not a periodic job.
+     */
     Optional<Duration> usualPause() {
         if (!hasFinished || cycles.size() < CYCLES) {
             return Optional.empty();
@@ -66,7 +70,7 @@ record JobSchedule(long startedAt, long seenAt, boolean hasFinished, List<Cycle>
         runs.accept(seenAt - startedAt);
         boolean areAlike =
                 pauses.getMax() <= pauses.getMin() + pauses.getMin() / 4 && !isPause(runs.getMax() - 2 * runs.getMin());
-        // A service that fails at the same time each day runs for longer than it is away.
+        // The pauses must be longer than the runs. That excludes a service that fails at the same time each day.
         return areAlike && runs.getMax() < pauses.getMin()
                 ? Optional.of(Duration.ofMillis(pauses.getMax()))
                 : Optional.empty();

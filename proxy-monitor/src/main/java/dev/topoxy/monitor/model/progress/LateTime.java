@@ -6,14 +6,14 @@ import dev.topoxy.monitor.observe.offset.ClockReading;
 import java.time.Duration;
 
 /**
- * Counts for how long the records of a partition have been late, up to the alarm at {@link DiagnosisTimeouts#WAITING}. The count
- * falls while the consumer catches up, and only returns to zero when no record is late. So neither a rebalance nor a
- * moment of progress prevents the alarm.
+ * Counts how long the records of a partition have been late. An alarm is raised when the count reaches
+ * {@link DiagnosisTimeouts#WAITING}. The count falls while the consumer catches up, and is only reset when no record is
+ * late. So neither a rebalance nor a brief moment of progress prevents the alarm.
  *
  * <p>For example, 90 s of being late and 30 s of catching up leave 60 s. Another 60 s of being late reach the limit of
  * two minutes.
  *
- * @param countedTo the time of the last diagnosis, on the steady clock
+ * @param countedTo the time of the last diagnosis, on the monotonic clock
  */
 record LateTime(long millis, long countedTo) {
 
@@ -22,7 +22,8 @@ record LateTime(long millis, long countedTo) {
     private static final long LIMIT = DiagnosisTimeouts.WAITING.duration().toMillis();
 
     LateTime after(Timeliness timeliness, GroupSituation group) {
-        // A pause of this proxy does not count. Missed traffic does, because the brokers have confirmed the offsets.
+        // A pause of this proxy is not counted. A period of missed traffic is counted, because the brokers have
+        // confirmed the offsets.
         long passed = group.isCurrent(countedTo)
                 ? Math.max(0, group.observedUntil() - countedTo)
                 : group.observedSince(countedTo).toMillis();
@@ -35,13 +36,19 @@ record LateTime(long millis, long countedTo) {
         return new LateTime(next, Math.max(countedTo, group.observedUntil()));
     }
 
-    /** Gives a reader that has returned the time for two commits, which show whether it catches up. */
+    /**
+     * Lowers the count for a consumer that has returned after an absence. The consumer gets enough time for two
+     * commits, which show whether it is catching up.
+     */
     LateTime afterReturn() {
         return new LateTime(
                 Math.min(millis, LIMIT - DiagnosisTimeouts.BLOCKED.duration().toMillis()), countedTo);
     }
 
-    /** Continues a count from before this proxy started, and leaves the reader the time for a commit. */
+    /**
+     * Continues a count that was saved before this proxy started. The count is capped, so that the consumer has time
+     * for one commit before an alarm.
+     */
     LateTime resumed(Duration earlier) {
         long kept = Math.min(
                 earlier.toMillis(), LIMIT - DiagnosisTimeouts.COMMIT.duration().toMillis());

@@ -6,10 +6,10 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * One duration that Topoxy has learned to be normal for a group, such as the time between its commits. It is shown to
- * the user and saved in checkpoints. The component names are the stored format, so do not rename them.
+ * One duration that Topoxy has learned to be normal for a group, such as the time between its commits. The duration is
+ * shown to the user. The monitor also saves this record by its component names, so do not rename them.
  *
- * @param topic empty if it holds for the whole group
+ * @param topic empty if the duration applies to the whole group
  * @param confirmedOn the day on which the group last behaved that way
  */
 record LearnedBaseline(Kind kind, String topic, Duration length, Instant confirmedOn) {
@@ -17,7 +17,10 @@ record LearnedBaseline(Kind kind, String topic, Duration length, Instant confirm
     enum Kind {
         /** The time between two commits. */
         COMMITS,
-        /** A long wait for a commit that has not repeated yet. A rebalance may have cut it short. */
+        /**
+         * A long wait for a commit that has only been seen once. The real interval may be longer, if a rebalance cut
+         * the wait short.
+         */
         RARE_COMMIT,
         /** The time for which the records of a topic may wait. */
         DELAY,

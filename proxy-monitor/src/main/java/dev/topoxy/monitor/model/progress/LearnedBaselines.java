@@ -16,12 +16,13 @@ import java.util.function.LongFunction;
 
 /**
  * Learns the normal timing of one group: how often it commits, how long the records of each topic wait, and how long
- * transactions stay open. These baselines decide when its records are overdue. A baseline that the group does not show
- * again within {@link DiagnosisTimeouts#LEARNED} is forgotten. Times are milliseconds of the monotonic clock. Not thread-safe.
+ * transactions stay open. These baselines decide when the group's records are overdue. A baseline is forgotten if the
+ * group's behavior does not confirm it again within {@link DiagnosisTimeouts#LEARNED}. Times are milliseconds of the
+ * monotonic clock. Not thread-safe.
  */
 final class LearnedBaselines {
 
-    /** For further topics, nothing is learned. */
+    /** Baselines are learned for at most this many topics. */
     private static final int MAX_TOPICS = 200;
 
     private final Map<String, UsualDelay> delays = new TreeMap<>();
@@ -40,16 +41,20 @@ final class LearnedBaselines {
                 .or(() -> Optional.ofNullable(delays.get(topic)).map(UsualDelay::normal));
     }
 
-    /** Returns the age from which an open transaction holds back a topic. */
+    /** Returns the age from which an open transaction counts as holding back the consumers of a topic. */
     Duration transactionAgeLimit(String topic) {
         UsualDuration learned = transactions.get(topic);
         return DiagnosisTimeouts.TRANSACTION.orLonger(
                 learned == null ? Duration.ZERO : learned.usual().multipliedBy(2));
     }
 
-    /** Notes for how long records had waited for a commit, while they were read and while they were fetched. */
+    /**
+     * Records how long records had waited for a commit. One time counts while a running member read the partition, and
+     * the other while the partition was being fetched.
+     */
     void committed(long whileReading, long whileFetching, boolean wasBlocked, long now) {
-        // Before a rhythm is known, a long wait may be that rhythm.
+        // A long wait only counts as an incident once the commit interval is known. Before that, the wait may be the
+        // normal interval.
         if (wasBlocked && commitWaits.isKnown()) {
             commitWaits = commitWaits.afterIncident(whileReading, now);
             waitsWhileFetching = waitsWhileFetching.afterIncident(whileFetching, now);
@@ -64,7 +69,9 @@ final class LearnedBaselines {
         put(delays, topic, usual == null ? UsualDelay.of(waited, now) : usual.after(waited, now));
     }
 
-    /** Notes a transaction that was committed. One that has written to several partitions counts once. */
+    /**
+     * Records a committed transaction. A transaction that has written to several partitions of the topic counts once.
+     */
     void transactionCommitted(String topic, long from, long to) {
         UsualDuration usual = transactions.getOrDefault(topic, UsualDuration.UNKNOWN);
         if (usual.confirmedAt() < (from + to) / 2) {
@@ -88,7 +95,10 @@ final class LearnedBaselines {
         }
     }
 
-    /** Returns what has been learned. It is rounded, so that it rarely changes a checkpoint. */
+    /**
+     * Returns the learned baselines. They are rounded, so that the monitor's saved state rarely needs to be written
+     * again.
+     */
     List<LearnedBaseline> list(ClockReading now) {
         LongFunction<Instant> day = time -> now.toInstant(time).truncatedTo(ChronoUnit.DAYS);
         List<LearnedBaseline> all = new ArrayList<>();

@@ -22,18 +22,24 @@ import org.apache.kafka.common.TopicPartition;
  * recently. While the group's members fetch and commit through proxies, no query is needed.
  */
 record MissingOffsets(GroupSituation group, CommitRhythm rhythm, OffsetSources sources) {
-    /** A little less than the time between two rounds of queries, so that each renews the answers of the previous one. */
+    /**
+     * The age from which an offset is queried again. It is a little less than the time between two rounds of queries,
+     * so that each round renews the answers of the previous round.
+     */
     private static final long FRESH_MS = Application.INTERVAL.minusSeconds(1).toMillis();
 
     /**
-     * Returns the questions of this proxy.
+     * Returns the offsets that this proxy must query.
      *
-     * @param mayWait whether it has only just met the group, and knows of no records that waited before
+     * @param mayWait whether the queries can wait, because this proxy has only just seen the group for the first time,
+     *     and knows of no records that waited earlier
      */
     OffsetQuestions questions(List<PartitionFigures> all, boolean mayWait) {
-        // A starting group gets time for its first fetches. Asking earlier would cost each sidecar an admin client.
+        // Give a starting group time for its first fetches. Querying earlier would make each sidecar create an admin
+        // client.
         boolean isStarting = group.hasMembers() && mayWait;
-        // The answers that other proxies get are of no use while their summaries do not arrive.
+        // While the observations of other proxies do not arrive, this proxy cannot rely on their queries, and must
+        // query all partitions itself.
         boolean isCutOff = !group.isCurrent(
                 group.now().toMillis(group.application().observed().to()));
         List<PartitionFigures> own = all.stream()
@@ -61,7 +67,10 @@ record MissingOffsets(GroupSituation group, CommitRhythm rhythm, OffsetSources s
                 .collect(Collectors.toSet());
     }
 
-    /** A plain consumer that has left without a trace was a tool or a job, unless it had joined before Topoxy looked. */
+    /**
+     * Returns whether the group probably reads partitions that Topoxy does not know. A plain consumer that has left
+     * without known offsets is taken for a tool or a job, unless it had joined before Topoxy began to observe it.
+     */
     private boolean hasUnknownPartitions() {
         Membership membership = group.application().membership();
         return group.hasMembers()
@@ -79,21 +88,30 @@ record MissingOffsets(GroupSituation group, CommitRhythm rhythm, OffsetSources s
                         .orElse(member.tasks().isEmpty());
     }
 
-    /** The brokers also confirm an offset that stands, before anything is concluded from it. */
+    /**
+     * Returns whether to query the committed offset. An offset that has stopped moving is also queried, so that the
+     * brokers confirm it before a problem is reported.
+     */
     private boolean needsCommit(PartitionFigures figures) {
         return figures.partition().facts().commit().isEmpty()
                 || isStale(figures, figures.commitKnownAt())
                 || figures.stalled().compareTo(rhythm.interval().plus(Application.INTERVAL)) > 0;
     }
 
-    /** What another proxy sees is only as new as its last summary. */
+    /**
+     * Returns whether an offset is old enough to be queried again. If another proxy relays the partition, the age is
+     * measured up to the last observations that have arrived from the other proxies.
+     */
     private boolean isStale(PartitionFigures figures, long knownAt) {
         return (sources.isClosestTo(figures.partition().name()) ? group.now().millis() : group.observedUntil())
                         - knownAt
                 >= FRESH_MS;
     }
 
-    /** Returns the first offset of a transaction that is about to hold back its partition, unless its id was looked for. */
+    /**
+     * Returns the first offset of an open transaction that will soon count as holding back its partition. Returns empty
+     * if Topoxy has already looked up the transactional id.
+     */
     private static Optional<Long> unnamedTransaction(PartitionFigures figures) {
         ObservedPartition facts = figures.partition().facts();
         return facts.log()
@@ -107,7 +125,10 @@ record MissingOffsets(GroupSituation group, CommitRhythm rhythm, OffsetSources s
                         .isEmpty());
     }
 
-    /** The members may use a proxy that shares nothing, or none. */
+    /**
+     * Returns whether to ask the brokers if the group has members. A group without known members may connect directly,
+     * or through a proxy that does not share its observations.
+     */
     private boolean needsMembers() {
         Instant askedAt =
                 group.facts().members().map(ObservedOffsets.Members::at).orElse(Instant.EPOCH);

@@ -23,10 +23,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Finds the records that an application has skipped, repeated or lost in one partition. It advances the application's
- * last known position (a {@link PartitionPosition}) through the latest commits and starts of consumers, in the order of their
- * times. The rule: a consumer or a restore must start where the application had got to, in the topic with the same id.
- * Each difference is an {@link OffsetBreak}.
+ * Finds the records that an application has skipped, repeated or lost in one partition. The rule is that a consumer or
+ * a restore must start at the offset that the application had reached, in a topic with the same topic id. Each
+ * violation is an {@link OffsetBreak}. The check starts from the application's last known {@link PartitionPosition},
+ * and applies the latest commits and consumer starts in chronological order.
  *
  * <p>For example, a group has committed offset 1,000.
  * <ul>
@@ -40,10 +40,10 @@ import java.util.stream.Collectors;
  *
  * <p>Each diagnosis creates a new check, and sees mostly the same observations again. So these invariants matter:
  * <ul>
- *   <li>Each start of a consumer is checked once. The position keeps the ids of the checked ones.
- *   <li>A start or a reset is only checked when the reports of all proxies cover its time.
+ *   <li>Each start of a consumer is checked once. The position keeps the ids of the starts that have been checked.
+ *   <li>A start or a reset is only checked when the observations of all proxies up to its time have arrived.
  *   <li>Times are compared with a margin, because they may come from the clocks of different proxies.
- *   <li>A gap of very few offsets is no loss, because they may be the markers of transactions.
+ *   <li>A gap of very few offsets does not count as a loss, because the offsets may be transaction markers.
  * </ul>
  */
 final class OffsetContinuityCheck {
@@ -93,12 +93,18 @@ final class OffsetContinuityCheck {
         time = last.time();
     }
 
-    /** The reason for a jump may have passed another proxy, whose summary is still on its way. */
+    /**
+     * Returns whether the observations of all proxies up to a time have arrived. The request that explains a jump may
+     * have passed through another proxy, whose observations are still on their way.
+     */
     private boolean isObservedByAllProxies(Instant at) {
         return !at.isAfter(group.application().observed().to());
     }
 
-    /** After the clock was set back, all new observations would seem older than the position. */
+    /**
+     * Limits a stored time to the present. After the clock is set back, all new observations would otherwise seem older
+     * than the position.
+     */
     private Instant notInFuture(Instant at) {
         return at.isAfter(now) ? now : at;
     }
@@ -110,7 +116,7 @@ final class OffsetContinuityCheck {
     /**
      * Applies the observations, and returns the breaks. Call it once.
      *
-     * @param topic what is known about the present topic of this name
+     * @param topic the id and the size of the topic that currently has this name
      * @param isReadHere whether the group reads the partition, and only through proxies
      */
     List<OffsetBreak> follow(Optional<TopicUse.Size> topic, boolean isReadHere) {
@@ -150,7 +156,10 @@ final class OffsetContinuityCheck {
                 time);
     }
 
-    /** Offsets mean nothing in another topic of the same name. What was unread or logged in the old one is gone. */
+    /**
+     * Checks whether the topic was recreated. The old offsets mean nothing in a new topic of the same name. The unread
+     * records or the changelog records of the old topic are lost.
+     */
     private void checkTopic(TopicUse.Size topic) {
         if (topicId.isEmpty()) {
             topicId = topic.id();
@@ -175,10 +184,14 @@ final class OffsetContinuityCheck {
         }
     }
 
-    /** A store is restored from the start of its changelog up to the end, which must enclose all that was written. */
+    /**
+     * Checks the start or the end offset of a restore. A state store is restored from the start of its changelog to the
+     * end, and that range must contain everything that was written.
+     */
     private void checkRestore(Beginning restore) {
         logged(restore.previous());
-        // A proxy that resumes after a pause passes on ends that the broker named before the latest writes.
+        // Right after a pause, a proxy passes on end offsets that the broker returned before the latest writes. Such an
+        // end must not count as a truncation.
         boolean isFresh = isClearlyBefore(group.application().observed().from(), restore.at());
         if (restore.rejected() >= 0) {
             add(Cause.TRIMMED, Effect.MISSING, Math.max(0, deletedTo), restore.offset(), reached, restore.at());
@@ -191,7 +204,10 @@ final class OffsetContinuityCheck {
         }
     }
 
-    /** A consumer must begin at the committed offset, or at a later one that it had fetched. */
+    /**
+     * Checks the offset at which a consumer began. It must be the committed offset, or a later offset that the consumer
+     * had already fetched.
+     */
     private void checkReading(Beginning reading) {
         Point before = reachedAt(reading.at());
         Optional<Cause> cause = before.isKnown() ? causeOfJump(before, reading) : Optional.empty();
@@ -200,7 +216,7 @@ final class OffsetContinuityCheck {
             end = reading.offset();
             reached = reached.orLater(new Point(Math.min(before.offset(), end), reading.at()));
         } else if (cause.isPresent()) {
-            // A log that was cut off no longer has all that was read.
+            // A truncated log no longer has all the records that were read, so only count up to its end.
             long expected = cause.get() == Cause.TRUNCATED
                     ? Math.min(
                             reading.rejected(),
@@ -208,7 +224,8 @@ final class OffsetContinuityCheck {
                     : before.offset();
             if (cause.get() == Cause.RESET
                     && facts.lookup().stream().allMatch(lookup -> lookup.at().isBefore(before.at()))) {
-                // Nobody has asked where to begin. The log may have been cut off, and have grown again.
+                // The consumer went back without asking for the committed offset. The log may have been truncated, and
+                // have grown again since.
                 add(Cause.TRUNCATED, Effect.NONE, reading.offset(), expected, before, reading.at());
             } else {
                 addJump(cause.get(), expected, reading.offset(), before, reading.at());
@@ -221,7 +238,10 @@ final class OffsetContinuityCheck {
         fetched = fetched.at().isAfter(reading.at()) ? fetched : Point.NONE;
     }
 
-    /** Returns whether a log has lost records that were read. A Java consumer goes back to the cut without an error. */
+    /**
+     * Returns whether the log was truncated below records that had been read. A Java consumer then goes back to the
+     * point of truncation without getting an error.
+     */
     private boolean hasGoneBackToCut(Point before, Beginning reading) {
         long read = Math.min(end, Math.max(before.offset(), reading.previous().offset()));
         return !topicId.isEmpty()
@@ -239,32 +259,42 @@ final class OffsetContinuityCheck {
         return former.at().isAfter(at) || isClearlyBefore(formerUntil, at) ? Point.NONE : former;
     }
 
-    /** Returns why a consumer may not have begun at the committed offset. Deleted records have a check of their own. */
+    /**
+     * Returns the likely reason why a consumer did not begin at the committed offset. Deleted records are handled by a
+     * separate check.
+     */
     private Optional<Cause> causeOfJump(Point before, Beginning reading) {
         if (before.at().equals(recreatedAt)) {
             return Optional.of(Cause.RECREATED);
         } else if (reading.rejected() > reading.offset()) {
-            // Without its id, this may also be a new topic, of which nothing is read twice.
+            // If the topic id is unknown, this may also be a new topic, in which no record is read twice.
             return Optional.of(Cause.TRUNCATED).filter(any -> !topicId.isEmpty());
         } else if (facts.log().filter(log -> log.end() < before.offset()).isPresent()) {
-            // This is a new topic whose id no proxy has seen, as with old clients.
+            // The topic was recreated, but no proxy has seen its new id. That happens with old clients.
             return Optional.empty();
         } else if (reading.rejected() < 0 && foundNoCommit(before, reading.at())) {
             return Optional.of(Cause.COMMIT_LOST);
         }
-        // After a pause of the proxy, a beginning may have the same time as the commits that followed it.
+        // Require a clear order, because after a pause of the proxy, the start of a consumer may have the same time as
+        // the commits that followed it.
         return Optional.of(Cause.RESET)
                 .filter(any -> reading.offset() < before.offset() && isClearlyBefore(before.at(), reading.at()));
     }
 
-    /** Returns whether a member was told that there is no committed offset, after there had been one. */
+    /**
+     * Returns whether a member was told that the group has no committed offset, although the group had committed
+     * before.
+     */
     private boolean foundNoCommit(Point commit, Instant until) {
         return reads.noCommitAt()
                 .filter(at -> isClearlyBefore(commit.at(), at) && !isClearlyBefore(until, at))
                 .isPresent();
     }
 
-    /** Finds records that were fetched but not committed. In an orderly rebalance, a commit follows the last fetch. */
+    /**
+     * Finds records that are read again because they were fetched but not committed. An orderly rebalance causes no
+     * repeat, because a commit follows the last fetch.
+     */
     private void checkRepeat(Point before, Beginning reading) {
         boolean isAtKnownCommit = reading.offset() == before.offset();
         Point last = isAtKnownCommit && fetched.at().isBefore(reading.at())
@@ -276,7 +306,10 @@ final class OffsetContinuityCheck {
         }
     }
 
-    /** Reading cannot begin before the start of the log. That is known before a stopped consumer tries. */
+    /**
+     * Finds records that were deleted before the group read them. Comparing the position with the start offset of the
+     * log shows the loss even before a stopped consumer tries to fetch.
+     */
     private void checkDeletedRecords(boolean isReadHere) {
         facts.loss()
                 .filter(loss -> loss.noticedAt().isAfter(recreatedAt))
@@ -299,7 +332,10 @@ final class OffsetContinuityCheck {
         }
     }
 
-    /** Nothing is read twice yet when the offset of a stopped group vanishes. A deployment restores it. */
+    /**
+     * Records that the committed offset of a stopped group has vanished. The break has no effect, because nothing has
+     * been read twice yet. A group in a deployment is skipped, because the deployment restores its offsets.
+     */
     private void checkCommitExists() {
         boolean isStopped =
                 !group.hasMembers() && group.application().deployment().isEmpty();
@@ -311,7 +347,7 @@ final class OffsetContinuityCheck {
                         add(Cause.COMMIT_LOST, Effect.NONE, reached.offset(), reached.offset(), reached, since));
     }
 
-    /** Moves the position to where the group had got at a time. */
+    /** Advances the position to where the group was at the given time. */
     private void advanceUntil(Instant until) {
         Point last = reads.reached().at().isAfter(until) ? Point.NONE : reads.reached();
         if (isChangelog) {
@@ -327,7 +363,10 @@ final class OffsetContinuityCheck {
         fetched = fetched.at().isAfter(reached.at()) ? fetched : Point.NONE;
     }
 
-    /** A running consumer commits its old offset again, until it has begun in the new topic. */
+    /**
+     * Returns whether a commit refers to the deleted topic of the same name. A running consumer keeps committing its
+     * old offset until it has begun to read the new topic.
+     */
     private boolean isOfDeletedTopic(Commit commit) {
         return commit.since().isBefore(recreatedAt)
                 || (reached.at().equals(recreatedAt) && commit.offset() == former.offset());
@@ -353,7 +392,8 @@ final class OffsetContinuityCheck {
                 former = reached;
                 formerUntil = commit.since();
             }
-            // The same offset may have been committed before a jump.
+            // The same offset may already have been committed before a jump. In that case, use the time of its last
+            // confirmation.
             Instant at = commit.since().isAfter(reached.at()) ? commit.since() : commit.confirmedAt();
             reached = new Point(commit.offset(), at);
             emptyTo = -1;
@@ -365,7 +405,10 @@ final class OffsetContinuityCheck {
                 commit, previous, facts.log().map(log -> log.start().orElse(0)).orElse(0L));
     }
 
-    /** A tool that uses no proxy shows in an offset that goes back, or that has lost the time that Kafka Streams adds. */
+    /**
+     * Returns whether a tool has set the offset. If the commit did not pass through a proxy, there are two signs of a
+     * tool: the offset goes back, or it lacks the partition time that Kafka Streams adds.
+     */
     private boolean isReset(Commit commit) {
         if (group.isCommitOfReader(facts) || group.isCommitOfTool(facts)) {
             return group.isCommitOfTool(facts);

@@ -15,17 +15,21 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Merges the offsets that all proxies have observed for one group, and divides the work among the proxies: for each
- * partition, one queries the brokers and one exports the metrics. There is no election. Every proxy applies the same
- * rules to the same data, and so gets the same result.
+ * Merges the offsets that all proxies have observed for one group, and divides the work among the proxies. For each
+ * partition, one proxy queries the brokers and one proxy exports the metrics. There is no election: every proxy applies
+ * the same rules to the same data, and so gets the same result.
  *
- * <p>The proxy that has carried the partition's last fetch queries the brokers, if it can. Of the proxies that have
- * carried the partition, the one with the highest id exports it. For example, a consumer moves from proxy 7 to proxy 3.
- * Proxy 3 takes over the queries at once, while proxy 7 keeps exporting until it drops the partition.
+ * <p>The proxy that has relayed the partition's last fetch queries the brokers, if it can. Among the proxies that have
+ * relayed requests for the partition, the proxy with the highest id exports the metrics. For example, a consumer moves
+ * from proxy 7 to proxy 3. Proxy 3 takes over the queries at once, while proxy 7 keeps exporting until it drops its
+ * data about the partition.
  */
 public final class OffsetSources {
 
-    /** How close a proxy is to a partition. The closest has carried its last fetch, or else its commits. */
+    /**
+     * How close a proxy is to the consumer of a partition. The closest proxy is the one that has relayed the last
+     * fetch, or else the commits.
+     */
     private record Rank(long fetchOrder, boolean seesCommits, long proxy) {
         static final Comparator<Rank> ORDER = Comparator.comparingLong(Rank::fetchOrder)
                 .thenComparing(Rank::seesCommits)
@@ -44,10 +48,13 @@ public final class OffsetSources {
     private final ObservedOffsets merged;
     private final boolean hasOthers;
 
-    /** Whether this proxy exports the partitions of which none has facts. */
+    /** Whether this proxy exports the partitions that no proxy has observed. */
     private final boolean exportsUnseen;
 
-    /** The partitions to which another proxy is closer, and those of them for which such a proxy can ask. */
+    /**
+     * The partitions to which another proxy is closer. The next field holds those for which that proxy can query the
+     * brokers.
+     */
     private final Map<TopicPartition, ObservedPartition> ofOthers = new HashMap<>();
 
     private final Set<TopicPartition> askedByOthers = new HashSet<>();
@@ -56,10 +63,10 @@ public final class OffsetSources {
     private final Map<TopicPartition, ObservedPartition> ownPartitions = new HashMap<>();
 
     /**
-     * Merges the facts.
+     * Merges the observations.
      *
-     * @param others of the proxies that still send summaries
-     * @param gone of those that no longer do
+     * @param others the observations of the other proxies that still send updates
+     * @param gone the last observations of the proxies that have stopped sending updates
      */
     OffsetSources(ObservedOffsets own, List<ObservedOffsets> others, List<ObservedOffsets> gone) {
         this.own = own;
@@ -93,7 +100,11 @@ public final class OffsetSources {
         return here == null || Rank.ORDER.compare(Rank.of(partition, other), Rank.of(here, own)) > 0;
     }
 
-    /** The closest proxy would change with each new connection of a client that restarts, faster than the others notice. */
+    /**
+     * Returns whether another proxy exports a partition instead of this proxy. The proxy id decides, and not the
+     * closeness. The closest proxy would change with each new connection of a restarting client, faster than the other
+     * proxies notice.
+     */
     private boolean exportsRatherThanThisProxy(ObservedPartition partition, ObservedOffsets other) {
         ObservedPartition here = ownPartitions.get(partition.name());
         return here == null
@@ -104,7 +115,7 @@ public final class OffsetSources {
         return merged;
     }
 
-    /** Returns whether any other proxy has sent facts about the group. */
+    /** Returns whether any other proxy has sent observations of the group. */
     boolean hasOthers() {
         return hasOthers;
     }
@@ -114,12 +125,12 @@ public final class OffsetSources {
         return !ofOthers.containsKey(partition);
     }
 
-    /** Returns whether no other proxy exports a partition. One of those that have carried it does. */
+    /** Returns whether this proxy exports the metrics of a partition. */
     boolean exports(TopicPartition partition) {
         return !exportedByOthers.contains(partition) && (exportsUnseen || ownPartitions.containsKey(partition));
     }
 
-    /** Returns whether no closer proxy can ask the brokers for a partition. */
+    /** Returns whether this proxy must query the brokers for a partition, because no closer proxy can. */
     boolean asksFor(TopicPartition partition) {
         return !askedByOthers.contains(partition);
     }
@@ -136,7 +147,10 @@ public final class OffsetSources {
         return own.partitions();
     }
 
-    /** Returns whether another running proxy has taken over a partition, and knows all that this one does. */
+    /**
+     * Returns whether another running proxy has taken over a partition, and knows everything about it that this proxy
+     * knows.
+     */
     boolean isSuperseded(ObservedPartition here) {
         ObservedPartition closer = ofOthers.get(here.name());
         Instant confirmedHere =
@@ -144,7 +158,8 @@ public final class OffsetSources {
         return closer != null
                 && closer.commit()
                         .filter(commit -> commit.confirmedAt().isAfter(confirmedHere))
-                        // The same offset would look newly committed there, as after progress or a reset.
+                        // If only the other proxy's data were left, the same offset would look newly committed, as
+                        // after progress or a reset.
                         .filter(commit -> here.committer().isEmpty() || commit.offset() != here.committed())
                         .isPresent()
                 && closer.fetch().isPresent()

@@ -23,7 +23,8 @@ final class OlderProxyOffsets {
     /** Returns the commits and fetches that an older proxy's results imply. */
     static ObservedOffsets factsOf(GroupOffsets shared) {
         return new ObservedOffsets(
-                // It cannot know that another proxy exports its partitions, so it must win that choice.
+                // An older proxy does not know that another proxy may export its partitions. So it gets the highest id,
+                // which makes it the exporter.
                 Long.MAX_VALUE,
                 shared.partitions().stream()
                         .filter(each -> !each.readElsewhere())
@@ -67,7 +68,11 @@ final class OlderProxyOffsets {
                         .map(open -> new ObservedPartition.Transaction(open.offset(), open.transactionalId())));
     }
 
-    /** Such a proxy asks for the partitions of its members, whichever proxy carries their fetches. */
+    /**
+     * Makes up a fetch for an older proxy. Such a proxy always queries the brokers for the partitions of its members,
+     * whichever proxy relays their fetches. So the fetch gets the highest order, which leaves the queries to that
+     * proxy.
+     */
     private static ObservedPartition.Fetch fetchFrom(long offset, PartitionOffsets shared) {
         long order =
                 shared.member().isPresent() ? Long.MAX_VALUE : shared.readAt().toEpochMilli();

@@ -18,9 +18,10 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 
 /**
- * Decides the {@link PartitionState} of a group in one partition, such as current, behind or blocked. No other code
- * decides that. {@link ObservedPartition} has what the proxies have observed, {@link PartitionProgress} remembers how that
- * has changed, and {@link PartitionFigures} computes the lag and the rates from both.
+ * Decides the {@link PartitionState} of a group in one partition, such as current, behind or blocked. This is the only
+ * class that makes that decision. It uses three inputs: {@link ObservedPartition} holds the offsets that the proxies
+ * have observed, {@link PartitionProgress} remembers how the offsets have changed, and {@link PartitionFigures}
+ * computes the lag and the rates from both.
  */
 final class PartitionAssessment {
     private static final String UNCOMMITTED =
@@ -69,7 +70,8 @@ final class PartitionAssessment {
         } else if (isBlocked()) {
             return PartitionState.BLOCKED;
         } else if (backlog.isEmpty()) {
-            // A slow consumer may not fetch for minutes, but its records are overdue by the last known end, too.
+            // A slow consumer may not fetch for minutes, so the known end becomes outdated. But records that are
+            // overdue up to that old end still show that the consumer is behind.
             return figures.progress().holds(PartitionProgress.Condition.OVERDUE)
                     ? PartitionState.BEHIND
                     : PartitionState.UNKNOWN;
@@ -92,12 +94,14 @@ final class PartitionAssessment {
     }
 
     /**
-     * Returns whether all of these hold, for the time of {@link CommitRhythm#blockedAfter}:
+     * Returns whether the partition is blocked. All of these conditions must have held for the time of
+     * {@link CommitRhythm#blockedAfter}:
      *
      * <ol>
      *   <li>The committed offset is known, and records wait after it.
      *   <li>One running member has read the partition, and was not idle at the end of a log that has stopped growing.
-     *   <li>That member has committed in none of its partitions. It may work off one after another.
+     *   <li>That member has committed in none of its partitions. All partitions count, because a member may work
+     *       through them one after another.
      *   <li>The first record has waited for longer than is normal.
      * </ol>
      */
@@ -133,7 +137,7 @@ final class PartitionAssessment {
         return whyOffsetsStayUnknown().orElse(NO_OFFSETS);
     }
 
-    /** Returns why the offsets are unknown, unless they are known or about to be. */
+    /** Returns why the offsets are unknown. Returns empty if they are known, or will be known soon. */
     Optional<String> whyOffsetsStayUnknown() {
         boolean isUncommitted = facts.commit().isPresent() && facts.log().isPresent() && !figures.isKnown();
         return group.whyUnknown()
@@ -141,7 +145,7 @@ final class PartitionAssessment {
                 .filter(any -> backlog.isEmpty());
     }
 
-    /** Returns the state with its evidence. */
+    /** Returns the state of the partition, together with the offsets and rates that support it. */
     PartitionOffsets snapshot() {
         PartitionState state = state();
         PartitionProgress progress = figures.progress();
@@ -149,7 +153,7 @@ final class PartitionAssessment {
         Optional<Instant> unknownSince = backlog.isEmpty() && figures.isKnown()
                 ? now.toOptional(Math.min(figures.endKnownAt(), figures.commitKnownAt()))
                 : Optional.empty();
-        // Without a member or a fetch, it may be a tool that moves the offset.
+        // Without a member or a fetch, no processing rate is shown, because a tool may be moving the offset.
         boolean hasReader = group.hasHadMembers() || facts.fetch().isPresent();
         return new PartitionOffsets(
                 facts.topic(),

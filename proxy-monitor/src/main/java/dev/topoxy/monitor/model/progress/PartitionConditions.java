@@ -8,14 +8,17 @@ import dev.topoxy.monitor.observe.offset.ObservedPartition;
 import java.time.Duration;
 
 /**
- * Decides at each diagnosis which {@link Condition}s hold for a partition, such as that records wait or that it is
- * being fetched. {@link PartitionProgress} then remembers since when each has held.
+ * Decides at each diagnosis which {@link Condition}s hold for a partition, such as that records wait or that the
+ * partition is being fetched. {@link PartitionProgress} then remembers since when each condition has held.
  */
 final class PartitionConditions {
 
     private PartitionConditions() {}
 
-    /** Completes the progress after a move. The order matters, because figures depend on the earlier conditions. */
+    /**
+     * Updates the conditions of a partition after its position has been updated. The order of the steps matters,
+     * because later steps use figures that depend on the earlier conditions.
+     */
     static void note(PartitionFigures figures, ProcessedOffset position, Move move, GroupSituation group) {
         PartitionProgress progress = figures.progress();
         ObservedPartition facts = figures.partition().facts();

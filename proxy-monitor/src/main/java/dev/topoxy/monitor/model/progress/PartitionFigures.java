@@ -17,17 +17,21 @@ import java.util.OptionalDouble;
 import java.util.function.Predicate;
 
 /**
- * Computes the numbers of a group in one partition for one diagnosis: how many records wait, for how long, and how fast
- * the group and the end of the log advance.
+ * Computes the numbers of a group in one partition for one diagnosis: how many records wait, how long they have waited,
+ * and how fast the group and the end of the log advance.
  *
- * <p>The lag of a healthy consumer is a sawtooth: at 100 records per second and a commit every 30 s, it swings between
- * 0 and 3,000. Alarms therefore rest on overdue records, which had already waited for 15 s at the last commit, or when
- * a missing commit was due. That consumer has none. If a group commits rarely, its fetches show its progress instead.
+ * <p>The lag of a healthy consumer is a sawtooth. At 100 records per second and with a commit every 30 s, it swings
+ * between 0 and 3,000. Alarms are therefore based on overdue records instead. A record is overdue if it had already
+ * waited for 15 s at the time of the last commit, or at the time when a missing commit was due. The healthy consumer in
+ * the example has no overdue records. If a group commits rarely, its fetches are used to measure its progress.
  */
 final class PartitionFigures {
     private static final long SHORTEST_TREND_MS = 20_000;
 
-    /** A backlog varies by chance with the square root of the records that pass. Bursts multiply that. */
+    /**
+     * The random variation of a backlog grows with the square root of the number of records. A backlog must grow by
+     * this multiple of the root to count as growing, which allows for bursts.
+     */
     private static final int BEYOND_CHANCE = 8;
 
     private final ReadPartition partition;
@@ -72,7 +76,7 @@ final class PartitionFigures {
         return memberState.isAlive();
     }
 
-    /** Returns whether a consumer that assigns its partitions itself, as that of Flink does, fetches this one. */
+    /** Returns whether the partition is being fetched by a consumer that assigns its own partitions, as Flink does. */
     boolean isReadWithoutMember() {
         return !group.hasHadMembers() && partition.isFetched(group);
     }
@@ -98,7 +102,7 @@ final class PartitionFigures {
         return memberCommits() || (fetchesShowProgress() && fetchedPerSecond().orElse(0) > 0);
     }
 
-    /** Returns whether a group that commits rarely has stopped fetching, which leaves no sign of its progress. */
+    /** Returns whether a group that commits rarely has stopped fetching, so that nothing shows its progress. */
     boolean hasStoppedFetching() {
         return rhythm.isRare() && !partition.isFetched(group) && unfetched(Duration.ZERO) > 0;
     }
@@ -114,7 +118,8 @@ final class PartitionFigures {
 
     boolean isRestoring() {
         Optional<String> member = partition.member().map(Member::id);
-        // The last fetch of an earlier run may be seen with the first one of the restore, as after a pause.
+        // Allow a margin, because the last fetch of an earlier run may be seen at the same time as the first fetch of
+        // the restore, for example after a pause of the proxy.
         Predicate<Instant> isReadSince = start -> hasBegunToRead()
                 && facts.fetch()
                         .filter(fetch -> fetch.at().isAfter(start.plus(ObservedPartition.SAME_TIME)))
@@ -123,7 +128,10 @@ final class PartitionFigures {
                 || group.restoreOf(facts, member).filter(isReadSince.negate()).isPresent();
     }
 
-    /** Some consumers leave their last records uncommitted until more arrive. */
+    /**
+     * Returns whether the consumer has fetched everything from a log that has stopped growing. No commit is expected
+     * then, because some consumers leave their last records uncommitted until more arrive.
+     */
     boolean isIdle() {
         OffsetCurve ends = progress.ends();
         return partition.isFetched(group)
@@ -153,7 +161,7 @@ final class PartitionFigures {
         return progress.offset() < 0 ? 0 : position.records(progress.offset(), end);
     }
 
-    /** Returns the records that wait, as far as the end is known. There may be more. */
+    /** Returns the number of waiting records up to the last known end of the log. There may be more. */
     long records() {
         return recordsBefore(facts.log().map(ObservedPartition.Log::end).orElse(-1L));
     }
@@ -162,13 +170,17 @@ final class PartitionFigures {
         return group.now().toMillis(facts.log().map(ObservedPartition.Log::knownAt));
     }
 
-    /** Returns the last time at which no commit can have been missed. Those of a live member pass a proxy. */
+    /**
+     * Returns the last time up to which the committed offset is known for certain. For a live member, that is normally
+     * the present, because its commits pass through a proxy.
+     */
     long commitKnownAt() {
         if (progress.holds(Condition.COMMIT_UNDECIDED)) {
             return progress.since(Condition.COMMIT_UNDECIDED);
         }
         if (facts.commit().isEmpty() && !group.commits() && position.emptyFrom() >= 0) {
-            // Its fetches would only show its progress if it never committed.
+            // The position is unknown. Fetches only show the progress of a group that never commits, and it is not
+            // known yet whether this group has a committed offset.
             return ClockReading.NEVER;
         }
         long confirmedAt = group.now().toMillis(facts.commit().map(ObservedPartition.Commit::confirmedAt));
@@ -179,7 +191,10 @@ final class PartitionFigures {
         return areCommitsSeen() ? group.now().millis() : Math.max(confirmedAt, fetchedAt);
     }
 
-    /** Returns whether a live member has the partition, and its commits are seen. An older proxy may not share them. */
+    /**
+     * Returns whether the partition has a live member whose commits are seen. A proxy of an older release may not share
+     * the commits.
+     */
     private boolean areCommitsSeen() {
         return hasLiveMember() && !group.isShareGroup() && !partition.isGuessed() && facts.isCarried();
     }
@@ -209,7 +224,7 @@ final class PartitionFigures {
         return Duration.ofMillis(since == ClockReading.NEVER ? 0 : Math.max(0, endKnownAt() - since));
     }
 
-    /** Returns the age from which an open transaction holds back the partition. */
+    /** Returns the age from which an open transaction counts as holding back the partition. */
     Duration transactionAgeLimit() {
         return baselines.transactionAgeLimit(facts.topic());
     }
@@ -218,7 +233,7 @@ final class PartitionFigures {
         return baselines.normalDelay(facts.topic(), group.application().declaredLimits());
     }
 
-    /** Returns for how long its member has committed in none of its partitions. */
+    /** Returns how long ago the partition's member last made progress in any of its partitions. */
     Duration memberWithoutProgress() {
         return Duration.ofMillis(group.observedUntil() - progress.memberAdvancedAt());
     }
@@ -227,7 +242,10 @@ final class PartitionFigures {
         return memberWithoutProgress().compareTo(rhythm.blockedAfter(false)) < 0;
     }
 
-    /** Compares the position with the end at the time of the last commit, which takes the sawtooth out of the lag. */
+    /**
+     * Returns the number of overdue records. The position is compared with the end of the log shortly before the last
+     * commit, or before a missing commit was due. That removes the sawtooth from the lag.
+     */
     long overdue(Duration delay) {
         return arrivedBefore(Math.max(progress.advancedAt(), commitDue()), delay, progress.offset());
     }
@@ -237,7 +255,10 @@ final class PartitionFigures {
                 - rhythm.interval().plus(Application.INTERVAL).toMillis();
     }
 
-    /** Returns the overdue records that show a slow reader, and not merely a rare commit. */
+    /**
+     * Returns the number of overdue records that show a slow consumer, as opposed to a consumer that merely commits
+     * rarely.
+     */
     long behind(Duration delay) {
         if (!fetchesShowProgress()) {
             return overdue(delay);
@@ -253,7 +274,10 @@ final class PartitionFigures {
         return arrivedBefore(group.observedUntil(), delay, Math.max(progress.offset(), fetchedTo));
     }
 
-    /** Returns the records from an offset on that were overdue at a time, if they may wait for a delay. */
+    /**
+     * Returns the number of records, from the given offset on, that were overdue at the given time. The delay is the
+     * extra time for which records may wait.
+     */
     private long arrivedBefore(long time, Duration delay, long from) {
         long arrivedBy = time - DiagnosisTimeouts.OVERDUE.duration().plus(delay).toMillis();
         return progress.offset() < 0
@@ -272,7 +296,7 @@ final class PartitionFigures {
         return recordsBefore(progress.firstEnd()) > 0;
     }
 
-    /** Returns whether all records are processed that had arrived by a time. */
+    /** Returns whether the group has processed all records that were due by the given time. */
     boolean isProcessedUntil(long time) {
         return arrivedBefore(time, Duration.ZERO, progress.offset()) <= ProcessedOffset.LIKELY_MARKERS;
     }
@@ -286,12 +310,15 @@ final class PartitionFigures {
                         > ProcessedOffset.LIKELY_MARKERS;
     }
 
-    /** Returns whether no delay is known yet, and the backlog has kept its size while the group was seen to advance. */
+    /**
+     * Returns whether the group may be reading with a constant, intended delay. That is possible if no normal delay is
+     * known yet, and the backlog has kept its size while the group advanced.
+     */
     boolean mayBeConstantDelay() {
         if (normalDelay().isPresent() || !memberAdvances() || progress.offset() < 0) {
             return false;
         }
-        // The end at the last commit takes the sawtooth out of the growth.
+        // Use the end of the log at the last commit, which removes the sawtooth from the growth.
         long end = progress.advancedAt() == ClockReading.NEVER || fetchesShowProgress()
                 ? readableEnd()
                 : (long) progress.ends().at(progress.advancedAt());
@@ -305,14 +332,20 @@ final class PartitionFigures {
                         < DiagnosisTimeouts.USUAL_DELAY.duration().toSeconds();
     }
 
-    /** Returns whether the group has stood before records since they were first seen, and so perhaps for much longer. */
+    /**
+     * Returns whether records were already waiting when the partition was first seen, and the group has not advanced
+     * since. The records may then have waited much longer than Topoxy knows.
+     */
     boolean mayHaveWaitedLong() {
         return (position.isCommit() || progress.holds(Condition.TRANSACTION_OPEN))
                 && progress.advancedAt() == ClockReading.NEVER
                 && recordsBefore(progress.firstEnd()) > ProcessedOffset.LIKELY_MARKERS;
     }
 
-    /** Returns whether few offsets wait, nobody has fetched them, and markers may follow what was fetched. */
+    /**
+     * Returns whether the waiting offsets may be mere transaction markers. That requires that they are very few, that
+     * no consumer has fetched records from them, and that a marker may follow the last fetched record.
+     */
     private boolean mayBeMarkers() {
         return records() <= ProcessedOffset.LIKELY_MARKERS
                 && facts.fetch()
@@ -321,8 +354,9 @@ final class PartitionFigures {
     }
 
     /**
-     * Returns whether a record is certain to wait. Offsets that nobody has fetched and that do not grow may be aborted. The
-     * brokers move a share group past those.
+     * Returns whether at least one real record is certain to wait. If no consumer has fetched the partition and the log
+     * does not grow, the waiting offsets may hold aborted records. That does not apply to a share group, which the
+     * brokers move past aborted records.
      */
     boolean hasRecordsForCertain() {
         return group.isShareGroup()
@@ -330,7 +364,10 @@ final class PartitionFigures {
                 || progress.ends().at(progress.since(Condition.WAITING)) < readableEnd();
     }
 
-    /** Returns whether what waits may be markers or aborted records, which only a fetch tells apart. */
+    /**
+     * Returns whether the waiting offsets may hold only markers or aborted records. Only a fetch can distinguish those
+     * from real records.
+     */
     boolean mayBeNoRecords() {
         boolean fetchWouldBeSeen = areCommitsSeen() || group.isRebalancing();
         return mayBeMarkers() || !(hasRecordsForCertain() || fetchWouldBeSeen);
@@ -340,7 +377,10 @@ final class PartitionFigures {
         return minimumBacklog().filter(any -> isCurrent());
     }
 
-    /** Returns the backlog up to the last known end. A member that crashes before it fetches does not renew that end. */
+    /**
+     * Returns the backlog up to the last known end of the log. That end may be outdated, for example if a member keeps
+     * crashing before it fetches.
+     */
     Optional<Backlog> minimumBacklog() {
         boolean mayBeMarkers = mayBeMarkers();
         return isKnown() && group.isCurrent(commitKnownAt())
@@ -354,7 +394,7 @@ final class PartitionFigures {
                 : Optional.empty();
     }
 
-    /** Returns how far Kafka Streams is behind by the timestamps of its records. */
+    /** Returns how far Kafka Streams is behind according to the record timestamps. */
     Optional<Duration> eventDelay() {
         return facts.commit()
                 .filter(commit -> commit.streamTime() >= 0 && isCurrent())
@@ -381,7 +421,10 @@ final class PartitionFigures {
         return hasStopped ? OptionalDouble.of(0) : progressPerSecond();
     }
 
-    /** A consumer that fetches, and rarely commits, does not reveal its rate. */
+    /**
+     * Returns whether the consumer is fetching, and is waiting for its next rare commit. Its processing rate is unknown
+     * during that time.
+     */
     private boolean isBetweenRareCommits() {
         return stalled().compareTo(rhythm.isKnown() ? rhythm.late() : Duration.ZERO) > 0
                 && isLate(progress.advancedAt())
@@ -394,7 +437,10 @@ final class PartitionFigures {
         return group.observedUntil() - time > rhythm.late().toMillis();
     }
 
-    /** The window ends at the last commit, unless the next one is late. */
+    /**
+     * Returns the rate at which the position advances. The averaging window ends at the last commit, unless the next
+     * commit is late.
+     */
     private OptionalDouble progressPerSecond() {
         OffsetCurve positions = progress.positions();
         return stalled().compareTo(rhythm.blockedAfter(false)) >= 0
@@ -411,7 +457,10 @@ final class PartitionFigures {
                 .perSecond(PartitionProgress.WINDOW_MS, progress.fetches().lastTime()));
     }
 
-    /** Returns the rate of a reader that is behind. If it fetches all at once, only its last commits show that. */
+    /**
+     * Returns the processing rate of a consumer that is behind. If the consumer has already fetched all waiting
+     * records, only its last commits show the rate.
+     */
     private OptionalDouble workedOffPerSecond() {
         if (!fetchesShowProgress()) {
             return progressPerSecond();
@@ -430,27 +479,32 @@ final class PartitionFigures {
         return inRecords(progress.ends().perSecond(window, progress.ends().lastTime()));
     }
 
-    /** Short transactions can spend every other offset on a marker. */
+    /**
+     * Converts offsets per second to records per second. With short transactions, every second offset can be a marker.
+     */
     private OptionalDouble inRecords(OptionalDouble offsets) {
         double share = facts.fetch().map(ObservedPartition.Fetch::recordShare).orElse(1.0);
         return offsets.isPresent() ? OptionalDouble.of(offsets.getAsDouble() * share) : offsets;
     }
 
     /**
-     * The older the waiting records are, the longer the input is averaged. That bridges the lulls between bursts, and
-     * leaves out the one burst that the group is working off.
+     * Returns the average rate of the input. The older the waiting records are, the longer is the averaging window. The
+     * window then spans the lulls between bursts, but leaves out the burst that the group is still working on.
      */
     private OptionalDouble averageInputPerSecond() {
         return growthPerSecond(Math.min(
                 DiagnosisTimeouts.WAITING.duration().toMillis(), Math.max(SHORTEST_TREND_MS, ageMillis() / 3)));
     }
 
-    /** Returns how the backlog has changed during this wait, which may begin now. */
+    /**
+     * Returns the peaks and troughs of the backlog since records became late. If none are recorded yet, they start at
+     * the current backlog.
+     */
     CatchUp catchUp() {
         return progress.catchUp().orElse(new CatchUp(records(), records(), records()));
     }
 
-    /** Returns the recent rates, with the worst case for one that is unknown. */
+    /** Returns the recent rates of input and processing. An unknown rate is replaced by its worst case. */
     Trend provenRates() {
         return new Trend(
                 Duration.ZERO,

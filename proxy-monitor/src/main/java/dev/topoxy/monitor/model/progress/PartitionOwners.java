@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Finds the member that has a partition. The streams protocol only names the tasks of a member, so its partitions follow
- * from what its client fetches and commits.
+ * Finds the member to which a partition is assigned. The streams protocol only names the tasks of a member, and not its
+ * partitions. In that case, the partitions are derived from the fetches and commits of the member's client.
  */
 final class PartitionOwners {
     private final Map<TopicPartition, Member> byPartition = new HashMap<>();
@@ -59,7 +59,11 @@ final class PartitionOwners {
                         .add(member));
     }
 
-    /** A shared partition counts for one of its live members. Heartbeats must not change which one. */
+    /**
+     * Chooses between two members that both claim a partition. In a share group, a live member is preferred and then
+     * the member id decides, so that heartbeats do not change the choice. In other groups, the member with the later
+     * heartbeat wins.
+     */
     private Member owner(Member earlier, Member later) {
         Comparator<Member> preferred = Comparator.comparing(
                         (Member each) -> MemberState.of(each, observed).isAlive())
@@ -67,7 +71,7 @@ final class PartitionOwners {
         return later.partitions().orElseThrow().shared() && preferred.compare(earlier, later) > 0 ? earlier : later;
     }
 
-    /** Returns the partitions that assignments name. */
+    /** Returns the partitions that the members' assignments name explicitly. */
     Set<TopicPartition> assigned() {
         return byPartition.keySet();
     }
@@ -75,7 +79,7 @@ final class PartitionOwners {
     /**
      * Returns the member that has a partition, if there is evidence.
      *
-     * @param previous the id of the member that had it last
+     * @param previous the id of the member that had the partition last
      */
     Optional<Member> find(ObservedPartition facts, String previous) {
         Member owner = byPartition.get(facts.name());
@@ -84,7 +88,8 @@ final class PartitionOwners {
         }
         Request client = facts.lastClient().orElse(new Request("", Instant.EPOCH));
         String committer = facts.committer().map(Request::sender).orElse("");
-        // The next version of an application has the same client ids, but may read other topics.
+        // Only trust a recent client id. The next version of an application has the same client ids, but may read other
+        // topics.
         boolean isRecent = !DiagnosisTimeouts.RESTART.hasPassed(client.at(), observed.to());
         List<Member> named = new ArrayList<>();
         for (String id : List.of(previous, committer, isRecent ? client.sender() : "")) {
@@ -98,7 +103,10 @@ final class PartitionOwners {
                         .thenComparing(Member::lastSeen));
     }
 
-    /** Returns the only member with a task for the number of a partition. That task may read other topics instead. */
+    /**
+     * Returns the member that has a task with the partition's number, if there is only one such member. This is a
+     * guess, because that task may read other topics.
+     */
     Optional<Member> guess(ObservedPartition facts) {
         Set<Member> candidates = withTaskFor(facts);
         return candidates.size() == 1 ? candidates.stream().findAny() : Optional.empty();

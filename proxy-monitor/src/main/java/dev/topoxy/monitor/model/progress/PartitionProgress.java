@@ -14,12 +14,12 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The recent past of a group in one partition: how its position and the end of the log have moved, and since when each
- * {@link Condition} has held. {@link PartitionAssessment} draws the conclusions from it. Times are milliseconds of the
- * monotonic clock. Not thread-safe.
+ * The recent history of a group in one partition: how the group's position and the end of the log have moved, and since
+ * when each {@link Condition} has held. {@link PartitionAssessment} derives the state of the partition from this
+ * history. Times are milliseconds of the monotonic clock. Not thread-safe.
  */
 final class PartitionProgress {
-    /** The longest time over which rates are averaged while nothing waits for longer. */
+    /** The longest window over which rates are averaged, unless records have waited for longer. */
     static final long WINDOW_MS = 60_000;
 
     /** How the offset up to which the group has processed has changed. */
@@ -29,11 +29,11 @@ final class PartitionProgress {
         ADVANCED,
         /** A tool has set the offset. */
         RESET,
-        /** The offset is new for another reason, such as that it was unknown. */
+        /** The offset has changed for another reason, for example because it was unknown before. */
         JUMPED
     }
 
-    /** The ends reach back to the oldest waiting record, and tell its age. */
+    /** The end of the log over time. The samples reach back to the oldest waiting record, and so show its age. */
     private final OffsetCurve ends = new OffsetCurve(16);
 
     private final OffsetCurve positions = new OffsetCurve(8);
@@ -51,7 +51,10 @@ final class PartitionProgress {
     private long firstEnd = -1;
     private boolean isDated;
 
-    /** Whether a query has found the first position, which the group may have reached long before. */
+    /**
+     * Whether the first position came from a query to the brokers. The group may have reached that position long before
+     * the query.
+     */
     private boolean isFirstPositionOld;
 
     private long baseOffset = -1;
@@ -70,7 +73,7 @@ final class PartitionProgress {
     /** A transaction that began at an offset, and was open between two times. */
     record EndedTransaction(long offset, long from, long to) {}
 
-    /** What can hold for a partition for some time. */
+    /** A condition that can be true of a partition for some time. */
     enum Condition {
         /** Records wait, and the group has not moved. */
         WAITING,
@@ -84,11 +87,11 @@ final class PartitionProgress {
         OVERDUE,
         /** One transaction is open at the last stable offset. */
         TRANSACTION_OPEN,
-        /** A transaction has included an offset, and no proxy has seen what became of it. */
+        /** A transaction has included an offset commit, and no proxy has seen whether the transaction was committed. */
         COMMIT_UNDECIDED
     }
 
-    /** Takes the member and the position from the latest facts, and returns how the group has moved. */
+    /** Updates the member and the position from the latest observations, and returns how the position has changed. */
     Move move(ReadPartition partition, ProcessedOffset position, GroupSituation group) {
         if (!partition.memberId().equals(memberId)) {
             since.remove(Condition.READING);
@@ -115,13 +118,15 @@ final class PartitionProgress {
         boolean byReader = position.isCommit() && group.isCommitOfReader(facts);
         boolean byTool = position.isCommit() && group.isCommitOfTool(facts);
         boolean isForward = position.processedTo() > processedTo;
-        // One change without a reader can be a reset. From the second one on, somebody reads.
+        // A single commit without a known consumer may be a reset by a tool. From the second such commit on, a consumer
+        // is assumed.
         boolean isRead = position.isCommit()
                 ? byReader || (!byTool && (holds(Condition.READING) || isReadElsewhere()))
                 : !group.commits();
 
         movedAt = committed.map(group.now()::toMillis).orElse(group.observedUntil());
-        // The first offset that the brokers name replaces a guess, and may have been committed long ago.
+        // The first committed offset that the brokers return replaces a guess. It does not count as progress, because
+        // it may have been committed long ago.
         boolean isFirst = processedTo < 0 || (position.isCommit() && !byReader && !knowsCommit);
         if (isFirst) {
             lastMove = Move.JUMPED;
@@ -140,7 +145,7 @@ final class PartitionProgress {
             measureAnew();
             catchUp = catchUp.filter(any -> isFirst || isForward);
         } else if (isFirstPositionOld && holds(Condition.OVERDUE)) {
-            // The rate would be too high, and prove that a slow group catches up.
+            // Forget the first position. The computed rate would be too high, and make a slow group seem to catch up.
             positions.clear();
         }
         isFirstPositionOld = lastMove == Move.JUMPED
@@ -150,7 +155,10 @@ final class PartitionProgress {
         return lastMove;
     }
 
-    /** What a consumer has skipped stays skipped when later records arrive, until it fetches that again. */
+    /**
+     * Moves the position past deleted records and past offsets without records. Offsets that a consumer has skipped
+     * stay skipped when later records arrive, unless the consumer fetches them again.
+     */
     private void skipUnreadable(ObservedPartition facts, ProcessedOffset position, Move move) {
         long start = facts.log().map(log -> log.start().orElse(-1)).orElse(-1L);
         boolean staysSkipped = move == Move.NONE && position.emptyTo() >= offset && position.seek() == seek;
@@ -162,21 +170,29 @@ final class PartitionProgress {
         offset = processedTo < 0 ? -1 : position.skipEmpty(Math.max(from, start));
     }
 
-    /** Forgets the rate of the group, which says nothing about another member or offset. */
+    /**
+     * Forgets the measured rates of the group, which do not apply after a change of the member or a jump of the offset.
+     */
     private void measureAnew() {
         positions.clear();
         fetches.clear();
         since.remove(Condition.OVERDUE);
     }
 
-    /** Notes the end of a stall, whose time says nothing about how fast the group catches up. */
+    /**
+     * Records the end of a stall. The rates are measured again from here, because the stall says nothing about how fast
+     * the group catches up.
+     */
     void resume() {
         measureAnew();
         baseOffset = -1;
         returned();
     }
 
-    /** The backlog of an outage is not held against the reader that works it off. */
+    /**
+     * Gives a consumer that has returned after an outage time to catch up, so that the backlog of the outage does not
+     * raise an alarm at once.
+     */
     private void returned() {
         lateTime = lateTime.afterReturn();
         catchUp = Optional.empty();
@@ -190,7 +206,10 @@ final class PartitionProgress {
         catchUp = next;
     }
 
-    /** Notes the last progress of the member in any partition. Measured at the same times, their rates add up to its own. */
+    /**
+     * Records when the member last made progress in any of its partitions. All its partitions are sampled at these same
+     * times, so that their rates add up to the member's rate.
+     */
     void memberAdvanced(long time) {
         memberAdvancedAt = time;
         if (offset >= 0 && time > positions.lastTime()) {
@@ -198,7 +217,10 @@ final class PartitionProgress {
         }
     }
 
-    /** Counts the time since the last diagnosis, and returns the timeliness with regard to how long it has lasted. */
+    /**
+     * Updates how long the records have been late. Returns the given timeliness, or {@code LATE_FOR_LONG} if they have
+     * been late for too long.
+     */
     Timeliness count(Timeliness present, GroupSituation group) {
         lateTime = lateTime.after(present, group);
         return present == Timeliness.LATE && lateTime.isUp() ? Timeliness.LATE_FOR_LONG : present;
@@ -218,7 +240,8 @@ final class PartitionProgress {
         long knownAt = group.now().toMillis(log.knownAt());
         ends.add(Math.max(knownAt, ends.lastTime()), log.readableEnd());
         ends.forgetBefore(Math.min(knownAt - WINDOW_MS, ends.timeAbove(offset, knownAt)));
-        // Between two commits, the real position is unknown.
+        // Only sample the position at a commit or while no records wait. Between two commits, the real position is
+        // unknown.
         if (move == Move.ADVANCED) {
             positions.add(Math.max(advancedAt, positions.lastTime()), offset);
         } else if (offset >= 0
@@ -229,7 +252,7 @@ final class PartitionProgress {
 
         if (log.readableEnd() != lastStable && holds(Condition.TRANSACTION_OPEN)) {
             long openedAt = since(Condition.TRANSACTION_OPEN);
-            // Short transactions of other producers must not displace the long ones.
+            // Only remember long transactions, so that the short transactions of other producers do not displace them.
             if (DiagnosisTimeouts.COMMIT.isOverAfter(Duration.ofMillis(knownAt - openedAt))) {
                 endedTransaction = new EndedTransaction(lastStable, openedAt, knownAt);
             }
@@ -248,7 +271,7 @@ final class PartitionProgress {
         fetches.forgetBefore(time - WINDOW_MS);
     }
 
-    /** Records whether a condition holds. If it has just begun, that was at the given time. */
+    /** Records whether a condition holds. If it did not hold before, the given time becomes its start. */
     void note(Condition condition, boolean holds, long time) {
         if (holds) {
             since.putIfAbsent(condition, time);
@@ -257,12 +280,12 @@ final class PartitionProgress {
         }
     }
 
-    /** Records that a condition has not held for longer than since a time. */
+    /** Moves the start of a condition forward to the given time, if the condition holds and began earlier. */
     void notBefore(Condition condition, long time) {
         since.computeIfPresent(condition, (same, start) -> Math.max(start, time));
     }
 
-    /** Records that a condition, if it holds, has held since a time at least. */
+    /** Moves the start of a condition back to the given time, if the condition holds and began later. */
     void notAfter(Condition condition, long time) {
         since.computeIfPresent(condition, (same, start) -> Math.min(start, time));
     }
@@ -284,7 +307,7 @@ final class PartitionProgress {
         return latest;
     }
 
-    /** Returns the member that has the partition, unless it is only a guess. */
+    /** Returns the id of the member that has the partition, or empty if that member is only a guess. */
     Optional<String> provenMember() {
         return Optional.of(memberId).filter(any -> !isMemberGuessed);
     }
@@ -321,12 +344,14 @@ final class PartitionProgress {
         return baseEnd;
     }
 
-    /** Returns whether the group has not got past the records that were there when the log was first seen. */
+    /** Returns whether the group has not yet passed the records that were already there when the log was first seen. */
     boolean isAmongFirstRecords() {
         return offset >= 0 && firstEnd - offset > ProcessedOffset.LIKELY_MARKERS;
     }
 
-    /** Returns whether the age of those first records is known, or has been asked for. */
+    /**
+     * Returns whether the age of the records that were there at first is known, or has been requested from the brokers.
+     */
     boolean isDated() {
         return isDated;
     }
@@ -335,7 +360,10 @@ final class PartitionProgress {
         isDated = true;
     }
 
-    /** Returns for how long a member has been late without an alarm. The next member starts anew. */
+    /**
+     * Returns how long the records of the current member have been late without raising an alarm yet. Returns zero if
+     * there is no member, because the next member starts a new count.
+     */
     Duration lateFor() {
         return Duration.ofMillis(memberId.isEmpty() || lateTime.isUp() ? 0 : lateTime.millis());
     }
@@ -360,7 +388,7 @@ final class PartitionProgress {
         return advancedAt;
     }
 
-    /** Returns whether the committed offset has changed without a proxy since the partition was last read through one. */
+    /** Returns whether an offset was committed without a proxy after the partition was last read through a proxy. */
     boolean isReadElsewhere() {
         return changedElsewhereAt > readAt;
     }
@@ -375,12 +403,15 @@ final class PartitionProgress {
         return positions;
     }
 
-    /** Returns the offset from which the group fetches over time. */
+    /** Returns the group's fetch offset over time. */
     OffsetCurve fetches() {
         return fetches;
     }
 
-    /** Returns the last long transaction once, when a fetch shows that it was not aborted. */
+    /**
+     * Returns the last long transaction as soon as a fetch shows that it was not aborted. Each transaction is only
+     * returned once.
+     */
     Optional<EndedTransaction> takeCommittedTransaction(ObservedPartition.Fetch fetch) {
         EndedTransaction ended = endedTransaction;
         if (ended == null || fetch.offset() <= ended.offset) {

@@ -21,13 +21,13 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Decides which partitions a group reads. A topic counts with all its partitions, also with those that no proxy has
- * seen, so that a total never shrinks because a part is unknown. The exception is a sidecar that does not know all
- * instances. It leaves out their partitions, because every sidecar would otherwise query the brokers for all
- * partitions.
+ * Decides which partitions count towards the lag of a group. Normally all partitions of a topic count, including those
+ * that no proxy has seen, so that a total never shrinks because one part is unknown. The exception is a sidecar that
+ * does not know all instances of the application. It leaves out the partitions of the unknown instances, because
+ * otherwise every sidecar would query the brokers for all partitions.
  *
- * <p>A topic without a reader counts until its offsets are deleted, or a deployment has dropped it
- * ({@link TopicCompanions}).
+ * <p>A topic that no member reads still counts until its offsets are deleted, or until a new version of the application
+ * has dropped the topic (see {@link TopicCompanions}).
  */
 final class PartitionSelection {
     /** Kafka deletes an empty group without offsets within this time. */
@@ -44,7 +44,12 @@ final class PartitionSelection {
     /** Whether all instances of the group are known, or none runs. */
     private final boolean seesAllInstances;
 
-    /** @param recalled partitions of topics with companions, whose records waited before this proxy started */
+    /**
+     * Selects the partitions for one diagnosis.
+     *
+     * @param recalled the partitions whose records waited before this proxy started, limited to the topics that have an
+     *     entry in the companions map
+     */
     PartitionSelection(
             GroupSituation group,
             Map<TopicPartition, PartitionProgress> history,
@@ -84,7 +89,10 @@ final class PartitionSelection {
         return new ReadPartition(facts, owner.or(() -> guess), guess.isPresent(), readAt);
     }
 
-    /** Returns the partitions in no particular order. The stream may be very long, because any proxy can claim a size. */
+    /**
+     * Returns the partitions in no particular order. The stream may be very long, because another proxy can report any
+     * number of partitions for a topic.
+     */
     Stream<ReadPartition> partitions(Mode mode) {
         if (application.discovered().isPresent()) {
             return known.values().stream();
@@ -110,7 +118,10 @@ final class PartitionSelection {
         return partitions.stream().mapToLong(ReadPartition::readAt).max().orElse(ClockReading.NEVER);
     }
 
-    /** Returns whether a present member has asked for a topic, and no later join can have been missed. */
+    /**
+     * Returns whether a live member has subscribed to a topic, and no later join with another subscription can have
+     * been missed.
+     */
     private boolean isSubscribed(String topic) {
         return application.topicUse().subscription().stream()
                 .anyMatch(last -> last.topics().contains(topic)
@@ -142,7 +153,7 @@ final class PartitionSelection {
         boolean runsWithoutThem = !isWanted
                 && group.hasHadMembers()
                 && DiagnosisTimeouts.RESTART.isOverAfter(Duration.ofMillis(lastReadAt - readAt));
-        // Of a recalled partition, nothing is known until the brokers have answered.
+        // For a partition that comes from the monitor's saved state, nothing is known until the brokers have answered.
         boolean isRecalled = isWanted && readAt == ClockReading.NEVER;
         return !runsWithoutThem
                 && (partitions.stream()
@@ -155,7 +166,8 @@ final class PartitionSelection {
 
     private boolean awaitFirstCommit(List<ReadPartition> partitions, long readAt) {
         Duration unread = Duration.ofMillis(group.observedUntil() - readAt);
-        // Another consumer of the process may have the client id of a member. It does not ask for the group's offsets.
+        // A fetch alone is not enough, because another consumer in the process may use the client id of a member. Such
+        // a consumer does not ask for the group's offsets.
         return partitions.stream()
                         .anyMatch(each -> each.facts().lookup().isPresent()
                                 || each.facts().offeredAt().isPresent()
@@ -164,7 +176,9 @@ final class PartitionSelection {
                 && unread.compareTo(group.commits() ? UNCOMMITTED : DiagnosisTimeouts.OFFSETS.duration()) < 0;
     }
 
-    /** Returns whether the brokers have dropped a committed offset since it was last read. */
+    /**
+     * Returns whether the brokers have dropped the committed offset of any partition since the partition was last read.
+     */
     boolean hasLostCommits() {
         return known.values().stream().anyMatch(each -> each.hasLostItsCommit(group));
     }

@@ -15,14 +15,14 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Holds the positions of each application of a cluster in its inputs and changelogs (its {@link PositionHistory}), and saves
- * them in checkpoints, so that lost records are also noticed across a restart of the proxy. One thread updates them,
- * while others read.
+ * Holds a {@link PositionHistory} for each application of a cluster, with the application's positions in its inputs and
+ * changelogs. The histories are part of the monitor's saved state, so that lost records are also noticed across a
+ * restart of the proxy. One thread updates the histories, while other threads read them.
  */
 final class PositionHistories {
     private static final int SHARE_BYTES_PER_PARTITION = 700;
 
-    /** So many partitions fit into a checkpoint. */
+    /** The number of partitions that fit into the saved state of one application. */
     private static final int MAX_SAVED = 1_000;
 
     /** A position history, and whether its application ran at the last update. */
@@ -31,7 +31,10 @@ final class PositionHistories {
     private final BoundedMap<String, Entry> entries;
     private final int maxPartitions;
 
-    /** Gets the name of an application whose history has changed in a way that a crash should not undo. */
+    /**
+     * Is called with the name of an application whose history has an important change, which must be saved soon to
+     * survive a crash.
+     */
     private volatile Consumer<String> onNews = name -> {};
 
     PositionHistories(HeapShare share, ModelClock clock) {
@@ -39,7 +42,10 @@ final class PositionHistories {
         maxPartitions = (int) Math.min(Integer.MAX_VALUE, share.capacity() / SHARE_BYTES_PER_PARTITION);
     }
 
-    /** Saves the histories in checkpoints. A restored history is then updated with the observations that it lacks. */
+    /**
+     * Adds the histories to the monitor's saved state. After a restart, a restored history is updated with the
+     * observations that it lacks.
+     */
     void keepIn(Checkpoints checkpoints) {
         checkpoints.register(
                 "ledger",
@@ -88,7 +94,10 @@ final class PositionHistories {
                 .count();
     }
 
-    /** Records that a tool has deleted committed offsets of an application, which may no longer be diagnosed. */
+    /**
+     * Records that a tool has deleted committed offsets of an application. This needs its own method, because the
+     * application may not be diagnosed any more.
+     */
     void deletedByTool(String name, Instant time) {
         find(name).ifPresent(positionHistory -> {
             replace(name, positionHistory.clearedAt(time));

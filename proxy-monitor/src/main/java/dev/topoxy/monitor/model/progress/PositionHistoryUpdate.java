@@ -29,8 +29,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Computes an application's next {@link PositionHistory} from the latest observations. It checks each partition for skipped or
- * repeated records with {@link OffsetContinuityCheck}, recognizes the two steps of an application reset, and drops old entries.
+ * Computes an application's next {@link PositionHistory} from the latest observations. It checks each partition for
+ * skipped or repeated records with {@link OffsetContinuityCheck}, and drops old entries. It also recognizes an
+ * application reset, in which the inputs are rewound and the internal topics are recreated.
  */
 final class PositionHistoryUpdate {
 

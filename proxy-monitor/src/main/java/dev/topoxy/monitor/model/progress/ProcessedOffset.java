@@ -4,15 +4,16 @@ import dev.topoxy.monitor.observe.offset.ObservedPartition;
 import java.time.Instant;
 
 /**
- * The offset up to which a group has processed a partition, according to its latest commit and fetch. It also knows the
- * fetched offsets that held no records, such as transaction markers, so that they do not count as lag. Unknown offsets
- * are negative.
+ * The offset up to which a group has processed a partition, according to the group's latest commit and fetch. This
+ * record also holds the range of fetched offsets that contained no records, such as transaction markers, so that this
+ * range does not count as lag. Unknown offsets are negative.
  *
- * @param processedTo its committed offset, unless it has none or the log no longer has it
- * @param isCommit whether that is the committed offset
- * @param emptyFrom the start of the last offsets that its consumer has fetched without getting a record
- * @param emptyTo the offset after them
- * @param seek the offset at which its consumer began to fetch
+ * @param processedTo the committed offset. If there is none, or the log no longer contains it, the offset comes from
+ *     the consumer's fetches.
+ * @param isCommit whether the processed offset is the committed offset
+ * @param emptyFrom the start of the last range that the consumer has fetched without getting a record
+ * @param emptyTo the offset after that range
+ * @param seek the offset at which the consumer began to fetch
  */
 record ProcessedOffset(long processedTo, boolean isCommit, long emptyFrom, long emptyTo, long seek) {
     static final int LIKELY_MARKERS = ObservedPartition.LIKELY_MARKERS;
@@ -27,7 +28,8 @@ record ProcessedOffset(long processedTo, boolean isCommit, long emptyFrom, long 
         ObservedPartition.Fetch fetch = facts.fetch().get();
         boolean isCommit = committed >= 0
                 && !(fetch.seek().afterError() && fetch.seek().at().isAfter(committedSince));
-        // After a reset, the next consumer starts below what this one was seen to fetch.
+        // Ignore a fetch from before the commit. After a reset, the next consumer starts below the offset of that
+        // fetch.
         boolean isOutdated = isCommit
                 && fetch.recordsTo() < 0
                 && committedSince.isAfter(fetch.at().plus(ObservedPartition.SAME_TIME));
@@ -39,7 +41,10 @@ record ProcessedOffset(long processedTo, boolean isCommit, long emptyFrom, long 
                 fetch.seek().offset());
     }
 
-    /** Nothing can wait in a partition that has neither records nor a commit. */
+    /**
+     * Returns the end of a partition that has neither records nor a commit, because nothing can wait there. Otherwise
+     * returns -1.
+     */
     private static long endIfUnused(ObservedPartition facts) {
         return facts.log()
                 .filter(log ->

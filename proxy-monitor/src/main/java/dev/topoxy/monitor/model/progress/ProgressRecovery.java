@@ -17,9 +17,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Recovers, after a start of this proxy, what the traffic cannot show: which groups had already stopped, and since when
- * their records wait. The checkpoints that were saved before the restart tell both. The brokers are asked for whatever
- * the checkpoints lack. One thread uses this class.
+ * Recovers two things that the traffic cannot show after a start of this proxy: which groups had already stopped, and
+ * since when their records have been waiting. Both normally come from the state that the monitor saved before the
+ * restart. The brokers are asked for whatever the saved state lacks. One thread uses this class.
  */
 final class ProgressRecovery {
 
@@ -27,7 +27,7 @@ final class ProgressRecovery {
 
         Candidate candidate() {
             Source withOffsets = progress.isShareGroup() ? Source.CHECKPOINT_OF_SHARE_GROUP : Source.CHECKPOINT;
-            // A later time would look like another run of a job.
+            // For a periodic job, use the end of its last run. A later time would look like another run.
             Instant lastSeen = progress.job().map(SavedProgress.Job::seenAt).orElse(savedAt);
             return new Candidate(progress.commits() ? withOffsets : Source.SEEN, lastSeen);
         }
@@ -37,7 +37,7 @@ final class ProgressRecovery {
     private final Fleet fleet;
     private final Mode mode;
 
-    /** The checkpoints of the groups that have no progress yet. */
+    /** The saved progress of the groups whose current offsets are not known yet. */
     private final BoundedMap<String, Restored> restored;
 
     private boolean hasLooked;
@@ -58,12 +58,15 @@ final class ProgressRecovery {
         restored.tryPutQuietly(group, new Restored(saved, savedAt));
     }
 
-    /** Returns the checkpoint of a group whose offsets are still unknown, so that it is not lost by another restart. */
+    /**
+     * Returns the saved progress of a group whose offsets are still unknown. It must be saved again, or another restart
+     * would lose it.
+     */
     Optional<SavedProgress> unused(String group) {
         return Optional.ofNullable(restored.get(group)).map(Restored::progress);
     }
 
-    /** Gives the progress of a group what has become known about its past. */
+    /** Adds the saved state of a group, and the record ages that the brokers have returned, to the group's progress. */
     void complete(String group, GroupProgress progress) {
         unused(group).ifPresent(saved -> progress.restore(saved, tracker.now()));
         progress.addPast(
@@ -72,8 +75,9 @@ final class ProgressRecovery {
     }
 
     /**
-     * Asks the brokers for the age of records. Later on, a proxy has seen them arrive, unless a group reads a topic from
-     * its start. Their timestamps then say nothing about how late the group is.
+     * Asks the brokers for the age of waiting records, but only in the first minutes after the start. Records that wait
+     * later have arrived while a proxy was watching, unless a group reads a topic from its beginning. In that case, the
+     * timestamps of the records say nothing about how late the group is.
      */
     void askForAges(String group, GroupProgress.Result result) {
         if (!DiagnosisTimeouts.WAITING.isOverAfter(uptime().dividedBy(2)) && !tracker.isOnlyListed(group)) {
@@ -86,13 +90,14 @@ final class ProgressRecovery {
     }
 
     /**
-     * Looks once for stopped groups, as soon as running ones have connected and other proxies have named theirs. A sidecar
-     * only does if it has a store of its own.
+     * Looks once for stopped groups, as soon as the running groups have had time to connect and the other proxies have
+     * reported their groups. A sidecar only finds stopped groups if it has a description store of its own.
      *
-     * @param observed returns the groups that this proxy or another one already follows
+     * @param observed returns the groups that this proxy or another one already monitors
      */
     void lookForStoppedGroups(Checkpoints checkpoints, Supplier<Set<String>> observed) {
-        // A store names the groups that used this proxy, and those that still do send a heartbeat soon.
+        // With a description store, the saved state names the groups that used this proxy. The groups that still run
+        // send a heartbeat soon, so a shorter wait is enough.
         DiagnosisTimeouts toConnect = checkpoints.hasStore() ? DiagnosisTimeouts.HEARTBEAT : DiagnosisTimeouts.RESTART;
         if (hasLooked
                 || !toConnect.isOverAfter(uptime())
@@ -102,7 +107,8 @@ final class ProgressRecovery {
         }
         hasLooked = true;
         Set<String> known = observed.get();
-        // Without members, a group that runs only shows itself at its next commit.
+        // Skip groups whose consumers assign their own partitions. They may be running, and are only recognized at
+        // their next commit.
         restored.entries().stream()
                 .filter(each -> each.getValue().progress.hasHadMembers() && !known.contains(each.getKey()))
                 .forEach(each ->

@@ -8,9 +8,9 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * A partition that a group reads.
  *
- * @param member the member that has it, if that member uses a proxy
- * @param isGuessed whether only the number of a task suggests that member
- * @param readAt the last time on the steady clock at which it was read or had a member
+ * @param member the member that has the partition, if that member uses a proxy
+ * @param isGuessed whether the member was only guessed from the partition number of one of its tasks
+ * @param readAt the last time, on the monotonic clock, at which the partition was read or had a member
  */
 record ReadPartition(ObservedPartition facts, Optional<Member> member, boolean isGuessed, long readAt) {
 
@@ -26,14 +26,16 @@ record ReadPartition(ObservedPartition facts, Optional<Member> member, boolean i
         return member.map(Member::id).orElse("");
     }
 
-    /** Returns whether a client has fetched the partition within the time for which an offset is current. */
+    /**
+     * Returns whether a client has fetched the partition so recently that the offset of the fetch is still up to date.
+     */
     boolean isFetched(GroupSituation group) {
         return facts.fetch()
                 .filter(fetch -> group.isCurrent(group.now().toMillis(fetch.at())))
                 .isPresent();
     }
 
-    /** Returns whether its committed offset has expired, or was deleted with its group or topic. */
+    /** Returns whether the committed offset has expired, or was deleted together with the group or the topic. */
     boolean hasLostItsCommit(GroupSituation group) {
         return facts.commit()
                 .filter(commit -> commit.offset() < 0 && group.now().toMillis(commit.since()) > readAt)

@@ -10,14 +10,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What a proxy saves about a group's progress to survive its own restart: since when records wait, the learned
- * baselines, and the schedule of a job. It is a section of the checkpoint of each group that has used a proxy and has
- * offsets. The component names are the stored format, so do not rename them.
+ * The progress of a group that a proxy saves to survive its own restart: since when records wait, the learned normal
+ * durations, and the schedule of a periodic job. It is saved for each group that has used a proxy and has offsets. The
+ * component names are the stored format, so do not rename them.
  *
  * @param hasHadMembers false for consumers that assign their partitions themselves
- * @param commits false if only its fetches show its progress. A group that has stopped to commit looks the same.
+ * @param commits false if only the group's fetches show its progress. This is saved because, after a restart, a group
+ *     that has stopped committing looks like a group that never commits.
  * @param companions the {@link TopicCompanions} of the topics whose records wait
- * @param normalDelays by topic. Earlier releases wrote them instead of {@code habits}.
+ * @param normalDelays the normal delay of each topic. Earlier releases wrote this map instead of {@code habits}.
  */
 record SavedProgress(
         boolean hasHadMembers,
@@ -29,7 +30,10 @@ record SavedProgress(
         List<LearnedBaseline> habits,
         Optional<Job> job) {
 
-    /** More would not fit into a checkpoint. The brokers are asked about the others. */
+    /**
+     * More partitions would not fit into the saved state of an application. After a restart, the brokers are asked
+     * about the remaining partitions.
+     */
     private static final int MAX_PARTITIONS = 500;
 
     /** A {@link JobSchedule} on the wall clock. */

@@ -13,8 +13,8 @@ import java.util.Optional;
 
 /**
  * Decides whether the records of each partition wait longer than is normal, and whether their consumer is catching up.
- * An application is called healthy or raises an alarm by this result, which therefore does not depend on the state of a
- * partition or its member.
+ * This result determines whether an application counts as healthy or raises an alarm. For that reason, it is kept
+ * independent of the state of the partition and of its member.
  */
 final class TimelinessAssessment {
 
@@ -36,7 +36,10 @@ final class TimelinessAssessment {
                         .orElse(Duration.ZERO);
     }
 
-    /** Judges the partitions of one member. It may work off one after another, so they only catch up together. */
+    /**
+     * Assesses the partitions of one member. Whether the member is catching up is decided for all its partitions
+     * together, because it may work through them one after another.
+     */
     Map<PartitionFigures, Timeliness> of(List<PartitionFigures> ofMember) {
         Map<PartitionFigures, Timeliness> judged = new LinkedHashMap<>();
         ofMember.forEach(each -> judged.put(each, byWait(each)));
@@ -49,7 +52,7 @@ final class TimelinessAssessment {
                 .filter(Trend::shrinks)
                 .isPresent();
         boolean catchesUp = followWait(judged, gains);
-        // A declared delay is a limit, whatever the trend.
+        // A delay that the operator has declared is a hard limit, even if the member is catching up.
         for (PartitionFigures each :
                 group.application().declaredLimits().maxDelay().isEmpty() ? late : List.<PartitionFigures>of()) {
             if (awaitsAdvancingRestore(each)) {
@@ -65,7 +68,10 @@ final class TimelinessAssessment {
         return judged;
     }
 
-    /** Updates the {@link CatchUp} of each partition, and returns whether the member catches up over the whole wait. */
+    /**
+     * Updates the {@link CatchUp} of each partition, and returns whether the member has been catching up over the whole
+     * time in which records were late.
+     */
     private static boolean followWait(Map<PartitionFigures, Timeliness> ofMember, boolean gains) {
         if (ofMember.values().stream().allMatch(Timeliness.ON_TIME::equals)) {
             ofMember.keySet().forEach(each -> each.progress().catchUp(Optional.empty()));
@@ -97,20 +103,26 @@ final class TimelinessAssessment {
         }
         long behind = figures.behind(allowed);
         if (behind == 0) {
-            // It has fetched them. The first commits only show a part of a long interval.
+            // The consumer has fetched all due records. Allow a margin for a group that commits rarely, because its
+            // first commits only show a part of its long interval.
             Duration margin = rhythm.isRare() ? rhythm.interval().dividedBy(2) : Duration.ZERO;
             return figures.overdue(allowed.plus(margin)) == 0 ? Timeliness.ON_TIME : Timeliness.UNKNOWN;
         } else if (behind <= ProcessedOffset.LIKELY_MARKERS
                 && (figures.partition().isFetched(group)
                         ? figures.hasFetchedAll()
                         : group.application().hasRecentGap())) {
-            // Clients do not commit past a marker, and some commit one too low.
+            // So few offsets are not a backlog. Clients do not commit past a transaction marker, and some clients
+            // commit an offset that is one too low.
             return figures.memberCommits() ? Timeliness.ON_TIME : Timeliness.UNKNOWN;
         }
         return figures.mayBeNoRecords() || mayCommitLater(figures) ? Timeliness.UNKNOWN : Timeliness.LATE;
     }
 
-    /** Fetches go unseen in a gap, and those of a reader without a member are only recognized once it has committed. */
+    /**
+     * Returns whether the consumer may be fetching unseen, and may still commit in time. Fetches are missed during a
+     * gap in the observations. The fetches of a consumer that is not a group member are only recognized after its first
+     * commit.
+     */
     private boolean mayCommitLater(PartitionFigures figures) {
         boolean mayFetchUnseen = (group.application().hasRecentGap() && !figures.memberCommits())
                 || (!group.hasHadMembers()
@@ -118,7 +130,10 @@ final class TimelinessAssessment {
         return mayFetchUnseen && figures.stalled().compareTo(rhythm.blockedAfter(true)) < 0;
     }
 
-    /** A restore that nears its end is the first step of catching up. */
+    /**
+     * Returns whether the partition waits for a restore that is making progress. Such a restore counts as the first
+     * step of catching up.
+     */
     private boolean awaitsAdvancingRestore(PartitionFigures figures) {
         Restore.Role role = figures.isRestoring() ? Restore.Role.ACTIVE : Restore.Role.GLOBAL;
         return !DiagnosisTimeouts.BUSY.isOverAfter(figures.stalled())

@@ -13,29 +13,32 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Decides whether a group's lag still includes a topic that no member reads: its consumer may have died, or a new
- * version may have dropped the topic on purpose. The companions of a topic are the members that ran beside its last
- * reader. The topic counts until all companions have been replaced.
+ * Decides whether the lag of a group still includes a topic that no member reads. The topic's consumer may have died,
+ * which is a problem, or a new version may have dropped the topic on purpose. To tell these cases apart, this class
+ * tracks the topic's companions: the members that ran at the same time as the topic's last consumer. The topic counts
+ * until all its companions have been replaced.
  *
- * <p>For example, two listeners of one process share a {@code group.id}, and one of them ends. The other is its
- * companion until the process restarts. In a rolling deployment, the new members also run beside the last reader. They
- * are no companions, because they have started later, and only take over the work of others.
+ * <p>For example, two listeners in one process share a {@code group.id}, and the first listener dies. The second
+ * listener is a companion of the first one's topic until the process restarts. In a rolling deployment, the new members
+ * also run at the same time as the last consumer. They are not companions, because they started later and only take
+ * over the work of other members.
  *
- * @param byTopic the ids of the companions, which {@link #update} changes
+ * @param byTopic the member ids of each topic's companions, which {@link #update} changes
  */
 record TopicCompanions(Application application, Map<String, List<String>> byTopic) {
 
     /** Bounds the memory for a large group. */
     private static final int MAX_MEMBERS = 20;
 
-    /** Follows the companions of a topic, and returns whether it has any. */
+    /** Updates the companions of a topic, and returns whether the topic has any. */
     boolean update(String topic, List<ReadPartition> partitions, Instant readAt) {
         List<Member> readers = partitions.stream()
                 .flatMap(each -> each.provenMember().stream())
                 .distinct()
                 .toList();
         if (!readers.isEmpty()) {
-            // Older starts are forgotten, so nobody is known to have started long after a reader of that age.
+            // Starts before the retention period are forgotten. Treat such a consumer as having started at that limit,
+            // so that no member wrongly seems to have started long after it.
             Instant newest = readers.stream()
                     .map(this::start)
                     .reduce(
@@ -70,7 +73,10 @@ record TopicCompanions(Application application, Map<String, List<String>> byTopi
                 .reduce(Instant.EPOCH, (earlier, later) -> later);
     }
 
-    /** Returns whether a member has started after the readers of a topic, and is idle or may have taken over other topics. */
+    /**
+     * Returns whether a member started after the consumers of a topic, and either is idle or may have taken over other
+     * topics.
+     */
     private boolean isSuccessor(Member member, String topic, Instant newestReader) {
         Instant start = start(member);
         return DiagnosisTimeouts.SIMULTANEOUS.hasPassed(newestReader, start)
@@ -83,7 +89,10 @@ record TopicCompanions(Application application, Map<String, List<String>> byTopi
                                 .anyMatch(work -> !work.startsWith(topic + "-")));
     }
 
-    /** With the classic protocol, a client that has lost its membership returns under a new id. */
+    /**
+     * Returns whether a member is a client that already ran at the given time, and has rejoined since. With the classic
+     * protocol, a client that has lost its membership returns under a new member id.
+     */
     private boolean hasRejoined(Member member, Instant readAt) {
         return start(member).isBefore(readAt)
                 && application.memberHistory().rejoins().stream()

@@ -4,11 +4,11 @@ import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import java.time.Duration;
 
 /**
- * Learns the delay with which a group reads a topic on purpose, as with a retry topic. The shortest wait counts, so
- * that a backlog never becomes normal for an application that was once prompt. For example, if records always wait for
- * 60 s, up to 90 s are normal. Times are in milliseconds.
+ * Learns the delay with which a group reads a topic on purpose, as with a retry topic. The shortest observed wait is
+ * used, so that a backlog never becomes normal for an application that once kept up. For example, if records always
+ * wait for 60 s, a wait of up to 90 s is normal. Times are in milliseconds.
  *
- * @param latest the last wait. A short one only counts if the next is short, too.
+ * @param latest the last wait. A short wait only counts if the next wait is short, too.
  * @param confirmedAt when a record last waited no longer than is normal
  */
 record UsualDelay(long latest, long shortest, long confirmedAt) {
@@ -17,13 +17,13 @@ record UsualDelay(long latest, long shortest, long confirmedAt) {
         return new UsualDelay(waited, Long.MAX_VALUE, now);
     }
 
-    /** Returns the usual delay that has a {@link #normal} one. */
+    /** Returns the state for which {@link #normal} returns the given duration. */
     static UsualDelay withNormal(Duration normal, long confirmedAt) {
         long waited = normal.toMillis() * 2 / 3;
         return new UsualDelay(waited, waited, confirmedAt);
     }
 
-    /** Returns what is usual after a record was processed that had waited for some time. */
+    /** Returns the state after the group has processed a record that had waited for the given time. */
     UsualDelay after(long waited, long now) {
         boolean confirms =
                 waited <= DiagnosisTimeouts.OVERDUE.orLonger(normal()).toMillis();
@@ -31,8 +31,8 @@ record UsualDelay(long latest, long shortest, long confirmedAt) {
     }
 
     /**
-     * Returns how long records may wait, which is zero unless the delay looks intended. It is half as long again as the
-     * shortest wait, because the arrival of a record is only estimated.
+     * Returns how long records may wait, or zero if the delay does not look intended. The result is 1.5 times the
+     * shortest wait, because the arrival time of a record is only an estimate.
      */
     Duration normal() {
         Duration usual = Duration.ofMillis(shortest == Long.MAX_VALUE ? latest : shortest);

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
  * Learns how long something usually takes, such as the wait for a commit. Times are in milliseconds.
  *
  * @param recent the last durations, the latest first
- * @param excessive the durations after the recent ones, if all were long enough for an alarm
- * @param confirmedAt when the last of the recent ones ended
+ * @param excessive the durations measured since the recent ones, if all of them were long enough for an alarm
+ * @param confirmedAt when the latest of the recent durations ended
  */
 record UsualDuration(List<Long> recent, List<Long> excessive, long confirmedAt) {
 
@@ -29,7 +29,10 @@ record UsualDuration(List<Long> recent, List<Long> excessive, long confirmedAt) 
         return new UsualDuration(prepend(took, recent), List.of(), now);
     }
 
-    /** An incident teaches nothing. Only three long durations without a normal one between them are a new rhythm. */
+    /**
+     * Adds a duration that was long enough for an alarm. A single incident does not change the usual duration. Three
+     * long durations in a row become the new usual duration.
+     */
     UsualDuration afterIncident(long took, long now) {
         List<Long> inRow = prepend(took, excessive);
         return inRow.size() < ENOUGH

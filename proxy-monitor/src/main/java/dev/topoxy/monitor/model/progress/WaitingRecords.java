@@ -13,13 +13,14 @@ import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What is known about the records that waited in a partition before this proxy started. Checkpoints contain this record,
- * so the names of its components must stay.
+ * What is known about the records that waited in a partition before this proxy started. The monitor saves this record
+ * by its component names, so do not rename them.
  *
- * @param offset the first waiting record
+ * @param offset the offset of the first waiting record
  * @param stalledSince since when the group had not advanced, if that is known
  * @param ends the end of the log over time, the earliest first
- * @param lateFor the count of {@link LateTime}, which a proxy that keeps restarting would otherwise never complete
+ * @param lateFor how long the records had been late (see {@link LateTime}). Without this value, a proxy that keeps
+ *     restarting would never raise the alarm.
  */
 record WaitingRecords(
         String topic,
@@ -45,7 +46,10 @@ record WaitingRecords(
                 Optional.empty());
     }
 
-    /** Returns what a checkpoint must keep. Records that have only waited briefly would change it all the time. */
+    /**
+     * Returns the waiting records to save. Records that have only waited briefly are left out, because they would
+     * change the saved state all the time.
+     */
     static Optional<WaitingRecords> of(TopicPartition name, PartitionProgress progress, ClockReading now) {
         long waited = now.millis() - progress.ends().timeAbove(progress.offset(), now.millis());
         boolean isLate =
@@ -67,9 +71,13 @@ record WaitingRecords(
                 progress.catchUp()));
     }
 
-    /** Extends the progress of the partition to the time before the start, unless the group has passed these records. */
+    /**
+     * Extends the history of a partition back to the time before this proxy started, unless the group has already
+     * passed these records.
+     */
     void extend(PartitionProgress progress, GroupSituation group) {
-        // The brokers were asked about one record, which a slow group may have passed since.
+        // The brokers were only asked for the age of one record. A slow group may have passed that record since, so the
+        // age also applies to the other records that were there at first.
         if (!includes(progress.offset()) && !(progress.isDated() && progress.isAmongFirstRecords())) {
             return;
         }
@@ -92,7 +100,7 @@ record WaitingRecords(
         }
     }
 
-    /** Returns whether the record at an offset is one of these. */
+    /** Returns whether the record at an offset is one of these waiting records. */
     boolean includes(long other) {
         return offset <= other && ends.stream().anyMatch(end -> other < end.offset);
     }

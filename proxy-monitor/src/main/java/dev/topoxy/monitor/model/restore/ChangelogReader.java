@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
  * What a restore consumer or a global consumer has fetched on one connection. Proxies exchange and store this record by
  * its component names, so do not rename them.
  *
- * @param instance the name of its process, as far as this client shows it
- * @param gains how much closer to the ends of its partitions it has come, oldest first
+ * @param instance the name of the consumer's application instance, as far as this client reveals it
+ * @param gains samples of how much closer the consumer has come to the ends of its partitions, oldest first
  */
 public record ChangelogReader(
         Owner owner, String instance, List<Read> reads, List<Gain> gains, Optional<Instant> closedAt) {
@@ -24,12 +24,12 @@ public record ChangelogReader(
     }
 
     /**
-     * The thread that a reader works for.
+     * The Streams thread that the consumer belongs to.
      *
-     * @param process the client id of its process
+     * @param process the client id of the thread's process
      * @param thread the number of the stream thread, or 0 for the global thread
-     * @param blocksThread whether the thread itself restores, and so processes nothing meanwhile. From Kafka Streams 3.8
-     *     on, a state updater does.
+     * @param blocksThread whether the stream thread does the restore itself, and so processes nothing meanwhile. From
+     *     Kafka Streams 3.8 on, a separate state updater thread does the restore.
      */
     public record Owner(String process, int thread, boolean blocksThread, String address, String user) {
 
@@ -44,13 +44,15 @@ public record ChangelogReader(
     }
 
     /**
-     * The progress in one partition, since the reader last fell behind its end. Unknown offsets are negative.
+     * The consumer's progress in one partition, since it last fell behind the end of that partition. Unknown offsets
+     * are negative.
      *
      * @param start the first offset of the log
-     * @param from the offset at which the reader began
-     * @param position the offset of its last request. A consumer asks for more when it has passed on all that it had.
-     * @param delivered the offset up to which it has got records
-     * @param askedAt when it last asked for another offset
+     * @param from the offset at which the consumer began
+     * @param position the offset of the consumer's last fetch request. A consumer only fetches more after it has handed
+     *     all earlier records to its thread.
+     * @param delivered the offset up to which the broker has returned records
+     * @param askedAt when the consumer last fetched from a new offset
      */
     public record Read(
             String topic,
@@ -68,22 +70,25 @@ public record ChangelogReader(
             return Math.max(0, end - Math.max(0, position));
         }
 
-        /** Returns whether the broker has records that the reader has not got. */
+        /** Returns whether the broker has records that the consumer has not received yet. */
         public boolean isBehind() {
             return remaining() > 0 && delivered < end;
         }
 
-        /** Returns whether the store was empty. */
+        /** Returns whether the read began at the start of the log, which means that the state store was empty. */
         public boolean isFromStart() {
             return from >= 0 && from <= start;
         }
 
-        /** Returns whether this read repeats the progress of another one from the start, as after a restart. */
+        /**
+         * Returns whether this read goes back to the start of the log after an earlier read had made progress, as after
+         * a restart.
+         */
         public boolean startsOver(Read earlier) {
             return name().equals(earlier.name()) && isFromStart() && earlier.position > start;
         }
 
-        /** Returns whether this read begins where another one has ended, as after a lost connection. */
+        /** Returns whether this read begins where an earlier read has ended, as after a lost connection. */
         public boolean continues(Read earlier) {
             return name().equals(earlier.name())
                     && since.isAfter(earlier.askedAt)
@@ -93,10 +98,13 @@ public record ChangelogReader(
         }
     }
 
-    /** The offsets that a reader had passed at a time, less those by which its partitions had grown. */
+    /**
+     * A sample of the consumer's net progress: the offsets that it had read by that time, minus the growth of its
+     * partitions.
+     */
     public record Gain(Instant at, long offsets) {}
 
-    /** Returns the latest read of each partition on some connections, sorted. */
+    /** Returns the latest read of each partition across the given connections, sorted. */
     public static List<Read> latestReads(List<ChangelogReader> readers) {
         return readers.stream()
                 .flatMap(reader -> reader.reads.stream())
@@ -112,12 +120,12 @@ public record ChangelogReader(
         return closedAt.isEmpty();
     }
 
-    /** Returns the reads that have not reached their ends. */
+    /** Returns the reads that have not reached the end of their partition. */
     public List<Read> unfinished() {
         return reads.stream().filter(read -> read.remaining() > 0).toList();
     }
 
-    /** Returns what remains true when the reader's proxy is gone. */
+    /** Returns this connection as closed, for use when its proxy has gone. */
     ChangelogReader withoutProxy() {
         Optional<Instant> lastSeen = reads.stream().map(Read::askedAt).max(Comparator.naturalOrder());
         return new ChangelogReader(owner, instance, reads, gains, closedAt.or(() -> lastSeen));

@@ -28,8 +28,8 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Observes the Fetch and ListOffsets traffic on one connection of a restore consumer or a global consumer, and records
- * its positions and the ends of its partitions in a {@link TrackedChangelogReader}.
+ * Observes the Fetch and ListOffsets traffic on one connection of a restore consumer or a global consumer. It records
+ * the consumer's positions and the end offsets of the partitions in a {@link TrackedChangelogReader}.
  */
 final class ChangelogReaderObserver implements FieldObserver {
     private static final FieldSelection.Builder FETCH = FieldSelection.builder(ApiKeys.FETCH);
@@ -58,12 +58,12 @@ final class ChangelogReaderObserver implements FieldObserver {
 
     private String groupId = "";
 
-    /** Weak, because a connection must not keep what the heap share has evicted. */
+    /** The reference is weak, so that the connection does not keep an object alive that was evicted to free memory. */
     private @Nullable WeakReference<TrackedChangelogReader> tracked;
 
     private int measuredSize;
 
-    /** Whether a request has passed that could not be recorded, because its group or topic was not known yet. */
+    /** Whether the previous request could not be recorded, because its group or topic was not known yet. */
     private boolean missedLast;
 
     private boolean missesThis;
@@ -95,7 +95,7 @@ final class ChangelogReaderObserver implements FieldObserver {
         return !missesThis;
     }
 
-    /** Makes sure that the connection has a reader in its group. Returns false if the group is not known. */
+    /** Makes sure that the connection is tracked under its group. Returns false if the group is not known. */
     private boolean track() {
         String group = link.presumedGroupId();
         TrackedChangelogReader known = reader();
@@ -160,7 +160,8 @@ final class ChangelogReaderObserver implements FieldObserver {
         if (exchange.number(ERROR) != Errors.NONE.code()
                 || (exchange.has(OTHER_REPLICA) && exchange.number(OTHER_REPLICA) >= 0)) {
             reader.refused(topic, number);
-            // The consumer goes on at the same offset.
+            // After any error except an offset out of range, the consumer continues at the same offset. Its next
+            // request is then not the start of a restore.
             missesThis |= exchange.number(ERROR) != Errors.OFFSET_OUT_OF_RANGE.code();
         } else {
             reader.served(
@@ -188,7 +189,10 @@ final class ChangelogReaderObserver implements FieldObserver {
         }
     }
 
-    /** A global consumer asks for the ends of all partitions of a table, and then loads one after the other. */
+    /**
+     * Observes the ListOffsets requests of a global consumer. The consumer asks for the end offsets of all partitions
+     * of a table, and then loads the partitions one after another.
+     */
     private final class GlobalEnds implements MessageObserver<ListOffsetsRequestData, ListOffsetsResponseData> {
         @Override
         public ApiKeys apiKey() {

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * Tracks how far the restore consumers and global consumers of a cluster's Streams applications have read their
- * changelogs and global tables, and exchanges that with other proxies. Thread-safe.
+ * changelogs and global tables, and exchanges this progress with other proxies. Thread-safe.
  */
 public final class ChangelogReaders implements ObservingFeature {
 
@@ -39,9 +39,9 @@ public final class ChangelogReaders implements ObservingFeature {
     private final SharedSection<GroupReaders> elsewhere;
 
     /**
-     * Creates an object that knows no readers.
+     * Creates a tracker that knows no consumers yet.
      *
-     * @param share the share for groups, of which this object fills a part
+     * @param share the memory budget for groups, of which this object uses a part
      */
     public ChangelogReaders(
             TrafficTracker traffic, Fleet fleet, Checkpoints checkpoints, HeapShare share, ModelClock clock) {
@@ -79,15 +79,15 @@ public final class ChangelogReaders implements ObservingFeature {
                         Stream.concat(group.open.stream(), Stream.of(reader)).toList(), group.closed));
     }
 
-    /** Measures the readers of a group again, after one has got more partitions. */
+    /** Measures the memory of a group's entry again, after one of its consumers has got more partitions. */
     void grown(String groupId) {
         groups.compute(groupId, same -> same);
     }
 
     /**
-     * Ends a reader.
+     * Stops tracking a connection under a group.
      *
-     * @param isKept false if it has turned out to belong to another group
+     * @param isKept whether to keep the connection's progress; false if it has turned out to belong to another group
      */
     void closed(String groupId, TrackedChangelogReader reader, boolean isKept) {
         Instant now = clock.instant();

@@ -12,21 +12,22 @@ import java.util.stream.Stream;
  * The connections on which an application reads changelogs or global tables. Proxies exchange and store this record by
  * its component names, so do not rename them.
  *
- * @param readers those of the consumers that have not reached all ends, and the latest that were closed before they had
- * @param caughtUpAt when one of them last reached the end of a partition after being behind for a while
+ * @param readers the connections of the consumers that have not reached the end of all their partitions, and the latest
+ *     connections that were closed before they reached the end
+ * @param caughtUpAt when a consumer last reached the end of a partition after being behind for a while
  */
 public record GroupReaders(List<ChangelogReader> readers, Optional<Instant> caughtUpAt) {
 
     public static final GroupReaders NONE = new GroupReaders(List.of(), Optional.empty());
 
-    /** The number of partitions in all closed connections that are kept. */
+    /** The limit on the total number of partitions in the closed connections that are kept. */
     private static final int MAX_CLOSED_READS = 1_000;
 
     public GroupReaders {
         readers = List.copyOf(readers);
     }
 
-    /** Adds what was seen at another proxy or time. Repeats do not matter. */
+    /** Adds the connections that were seen at another proxy or at another time. Duplicates are dropped. */
     GroupReaders and(GroupReaders other) {
         return new GroupReaders(
                 Stream.concat(readers.stream(), other.readers.stream())
@@ -35,20 +36,23 @@ public record GroupReaders(List<ChangelogReader> readers, Optional<Instant> caug
                 Stream.concat(caughtUpAt.stream(), other.caughtUpAt.stream()).max(Comparator.naturalOrder()));
     }
 
-    /** Returns whether a consumer may have finished on a later connection. One that has finished is not listed. */
+    /**
+     * Returns whether a consumer with these connections may have finished its restore on a later connection. That
+     * connection would not be listed, because finished connections are dropped.
+     */
     public boolean mayHaveFinished(List<ChangelogReader> connections) {
         Instant caughtUp = caughtUpAt.orElse(Instant.MIN);
         return connections.stream()
                 .allMatch(each -> each.closedAt().filter(caughtUp::isAfter).isPresent());
     }
 
-    /** Returns what remains true when the proxy of these connections is gone. */
+    /** Returns these connections as closed, for use when their proxy has gone. */
     GroupReaders withoutProxy() {
         return new GroupReaders(
                 readers.stream().map(ChangelogReader::withoutProxy).toList(), caughtUpAt);
     }
 
-    /** Returns the latest connections that were closed before they had reached their ends. */
+    /** Returns only the latest connections that were closed before they had reached the end of their partitions. */
     GroupReaders closed(Instant now) {
         List<ChangelogReader> newestFirst = readers.stream()
                 .filter(reader -> reader.closedAt()

@@ -7,16 +7,17 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * The progress of one Streams thread in restoring the state stores of its active, standby or warm-up tasks, or its
- * global tables. Amounts are counted in offsets, so for a compacted topic they exceed the number of records.
+ * The progress of one Streams thread in restoring state stores. The stores belong to active, standby or warm-up tasks,
+ * or to global tables. Amounts are counted in offsets, so for a compacted topic they exceed the number of records.
  *
  * @param thread the number of the stream thread
- * @param member its id in the group. An instance only joins after it has loaded its global tables.
+ * @param member the thread's member id. It is empty for global tables, because an instance only joins after it has
+ *     loaded them.
  * @param blocksThread whether the thread processes none of its tasks meanwhile, as up to Kafka Streams 3.7
- * @param parts sorted by topic and partition, including those that are complete
- * @param movedAt when it last asked for further records
- * @param isStuck whether that is too long ago
- * @param timeLeft empty if it does not catch up, or if that cannot be measured yet
+ * @param parts the changelog partitions, sorted by topic and partition, including those that are complete
+ * @param movedAt when the restore last fetched from a new offset
+ * @param isStuck whether the last such fetch is too long ago
+ * @param timeLeft empty if the restore is not catching up, or if its speed cannot be measured yet
  */
 public record Restore(
         Role role,
@@ -34,9 +35,9 @@ public record Restore(
         parts = List.copyOf(parts);
     }
 
-    /** What the stores are for. */
+    /** What the state stores are restored for. */
     public enum Role {
-        /** Active tasks, which process nothing until then. */
+        /** Active tasks, which process nothing until the restore is complete. */
         ACTIVE,
         /** The global tables of an instance that is starting. */
         GLOBAL,
@@ -50,10 +51,10 @@ public record Restore(
         LOST_STATE("The local state was lost in a restart or after an error. A store in memory, a volume that does not"
                 + " last, or a crash with exactly-once does that."),
         NEW_TASK("The tasks are new on this instance, which has no local state for them."),
-        /** It is not known whether the instance has had the store before. */
+        /** The instance has no local state, and it is unknown whether it had the store before. */
         NO_STATE("The instance has no local state, and reads from the start."),
         OUTDATED_STATE("The instance has local state, and reads what was written since."),
-        /** No proxy has seen the beginning. */
+        /** No proxy has seen the restore begin. */
         UNKNOWN("");
 
         private final String sentences;
@@ -68,10 +69,10 @@ public record Restore(
     }
 
     /**
-     * One partition of a store.
+     * One partition of a state store.
      *
-     * @param store its name, or that of its topic if that is no changelog
-     * @param tasks the task that it belongs to, or all that it may belong to
+     * @param store the name of the store, or the name of its topic if that topic is not a changelog
+     * @param tasks the task that the partition belongs to, or all tasks that it may belong to
      * @param size the length of the log
      */
     public record Part(
@@ -94,7 +95,9 @@ public record Restore(
         return parts.stream().mapToLong(Part::remaining).sum();
     }
 
-    /** Returns how much of their logs some stores have, in percent. Rounds down, so that 100 means complete. */
+    /**
+     * Returns how much of the given partitions has been restored, in percent. Rounds down, so that 100 means complete.
+     */
     public static int percent(List<Part> parts) {
         double size = parts.stream().mapToDouble(Part::size).sum();
         return size == 0 ? 100 : (int) (100 * (size - remaining(parts)) / size);
@@ -113,7 +116,7 @@ public record Restore(
                 .toList();
     }
 
-    /** Returns the reason of the store that has most left to restore. */
+    /** Returns the reason for the partition that has the most offsets left to restore. */
     public Reason reason() {
         return parts.stream()
                 .reduce((one, other) -> other.remaining > one.remaining ? other : one)

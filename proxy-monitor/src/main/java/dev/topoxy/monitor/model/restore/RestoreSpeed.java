@@ -11,11 +11,14 @@ import java.util.stream.Stream;
 
 /**
  * Measures how fast a restore consumer or a global consumer catches up, over all its connections, and estimates when it
- * will finish. A consumer only shows its position when it has passed on a whole response and fetches again, so the
- * speed is measured up to its last request and not up to now.
+ * will finish. A consumer only reveals its position with its next fetch request, which it sends after it has worked
+ * through a whole response. So the speed is measured up to the last request, and not up to the present.
  */
 public final class RestoreSpeed {
-    /** Long enough to even out the responses, and short enough to follow a log whose start is compacted. */
+    /**
+     * The window over which the speed is averaged. It is long enough to smooth out single responses. It is short enough
+     * to follow the change of speed when the restore leaves the compacted part of a log.
+     */
     static final Duration WINDOW = Duration.ofMinutes(1);
 
     private static final Duration SHORTEST_WINDOW = Duration.ofSeconds(5);
@@ -24,7 +27,7 @@ public final class RestoreSpeed {
     private final Instant since;
     private final Instant movedAt;
 
-    /** Measures a restore that began at a time. */
+    /** Measures a restore that began at the given time. */
     public RestoreSpeed(List<ChangelogReader> connections, Instant since) {
         this.since = since;
         curves = connections.stream()
@@ -43,7 +46,7 @@ public final class RestoreSpeed {
         return movedAt;
     }
 
-    /** Returns the longest recent time between two measurements, in which it may have worked on one response. */
+    /** Returns the longest recent time between two samples. The consumer may need that long for a single response. */
     public Duration longestStep() {
         return curves.stream()
                 .flatMap(gains -> IntStream.range(1, gains.size())
@@ -54,7 +57,10 @@ public final class RestoreSpeed {
                 .orElse(Duration.ZERO);
     }
 
-    /** Returns when it will have gained some more offsets. Empty if it does not catch up, or has only just begun. */
+    /**
+     * Returns when the consumer will have caught up by the given number of offsets. Returns empty if it is not catching
+     * up, or has only just begun.
+     */
     public Optional<Instant> endOf(long remaining) {
         Instant measuredSince = curves.stream()
                 .map(gains -> gains.get(0).at())

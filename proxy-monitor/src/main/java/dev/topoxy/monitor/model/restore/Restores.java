@@ -14,10 +14,10 @@ import java.util.stream.Collectors;
 /**
  * The state restores of one Streams application: those that are under way, and earlier ones that did not finish.
  *
- * @param all those that are under way, sorted by role, instance and thread. A standby task is only listed while it is
- *     behind.
- * @param attempts the runs of instances that have not finished their restores, oldest first. They are left out as soon
- *     as the application has got past them.
+ * @param all the restores that are under way, sorted by role, instance and thread. A standby task is only listed while
+ *     it is behind.
+ * @param attempts the runs of instances that have not finished their restores, oldest first. A run is dropped as soon
+ *     as the application no longer waits for that restore.
  * @param caughtUpAt when a thread last reached the end of a changelog or a global table after being behind for a while
  */
 public record Restores(List<Restore> all, List<Attempt> attempts, Optional<Instant> caughtUpAt) {
@@ -30,11 +30,11 @@ public record Restores(List<Restore> all, List<Attempt> attempts, Optional<Insta
     }
 
     /**
-     * What one run of an instance has restored.
+     * The unfinished restore during one run of an instance.
      *
-     * @param replica what a restart of the instance does not change
-     * @param end empty while it runs
-     * @param needed how long the whole restore takes at its speed
+     * @param replica a key for the instance that stays the same when the instance restarts
+     * @param end empty while the instance runs
+     * @param needed how long the whole restore would take at the measured speed
      */
     public record Attempt(
             String instance,
@@ -54,7 +54,7 @@ public record Restores(List<Restore> all, List<Attempt> attempts, Optional<Insta
         return all.stream().filter(restore -> restore.role() == role).toList();
     }
 
-    /** Returns the parts of the active tasks' stores that are not complete, by task. */
+    /** Returns the store partitions of active tasks that are not completely restored, by task. */
     public Map<String, List<Restore.Part>> byTask() {
         Map<String, List<Restore.Part>> parts = new HashMap<>();
         for (Restore restore : of(Role.ACTIVE)) {

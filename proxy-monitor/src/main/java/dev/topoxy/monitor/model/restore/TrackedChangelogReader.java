@@ -11,9 +11,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the progress of a restore consumer or a global consumer on one connection, as its requests and responses pass.
- * {@link ChangelogReader} is the immutable snapshot. Times are milliseconds since the epoch. Thread-safe. It allocates
- * nothing for a partition that it knows.
+ * Tracks the progress of a restore consumer or a global consumer on one connection, from the consumer's requests and
+ * responses. {@link ChangelogReader} is the immutable snapshot of this state. Updating a partition that is already
+ * tracked allocates no memory. Times are milliseconds since the epoch. Thread-safe.
  */
 final class TrackedChangelogReader {
     private static final int MAX_PARTITIONS = 256;
@@ -31,7 +31,10 @@ final class TrackedChangelogReader {
         private long since;
         private long askedAt;
 
-        /** The place of its last records among all that the connection has delivered. */
+        /**
+         * The sequence number of the last delivery of records for this partition, among all deliveries on the
+         * connection.
+         */
         private long delivery;
 
         Partition(String topic, int number) {
@@ -48,7 +51,7 @@ final class TrackedChangelogReader {
     private final String instance;
     private final List<Partition> partitions = new ArrayList<>();
 
-    // The last sample is the present one. Each of the others is at least SAMPLE_MILLIS after the one before it.
+    // The last sample holds the latest value. Each earlier sample is at least SAMPLE_MILLIS after its predecessor.
     private final long[] sampleTimes = new long[SAMPLES];
     private final long[] sampleGains = new long[SAMPLES];
     private int samples;
@@ -99,7 +102,7 @@ final class TrackedChangelogReader {
     }
 
     /**
-     * Records a request.
+     * Records one partition of a fetch request.
      *
      * @param mayHaveBegun whether earlier requests of the connection were missed
      */
@@ -113,7 +116,7 @@ final class TrackedChangelogReader {
             advance(partition, offset, now);
             return;
         }
-        // The consumer has got the partition, or starts over.
+        // The consumer has just been assigned the partition, or starts over.
         partition.from = mayHaveBegun ? -1 : offset;
         partition.position = offset;
         partition.delivered = -1;
@@ -122,7 +125,8 @@ final class TrackedChangelogReader {
 
     private void advance(Partition partition, long offset, long now) {
         moveTo(partition, offset, now);
-        // A consumer passes on records in the order of their arrival, and may not ask again at the end of a partition.
+        // A consumer hands over records in the order of their arrival, and may not fetch again at the end of a
+        // partition. So a partition whose last records arrived before those of this partition is finished.
         for (int i = 0; i < partitions.size(); i++) {
             Partition other = partitions.get(i);
             if (other.delivery < partition.delivery && other.isUnfinished() && other.delivered >= other.end) {
@@ -141,9 +145,9 @@ final class TrackedChangelogReader {
     }
 
     /**
-     * Records a response.
+     * Records one partition of a fetch response.
      *
-     * @param delivered the offset after its last batch, or a negative number
+     * @param delivered the offset after the last batch in the response, or a negative number if there is no batch
      */
     synchronized void served(String topic, int number, long start, long end, long delivered, long now) {
         Partition partition = find(topic, number);
@@ -177,7 +181,9 @@ final class TrackedChangelogReader {
         }
     }
 
-    /** Forgets a partition that this broker does not serve to the reader. */
+    /**
+     * Forgets a partition for which the broker has returned an error, or has referred the consumer to another replica.
+     */
     synchronized void refused(String topic, int number) {
         partitions.remove(find(topic, number));
     }
@@ -207,7 +213,7 @@ final class TrackedChangelogReader {
         return owner;
     }
 
-    /** Returns when it last reached the end of a changelog after being behind for a while. */
+    /** Returns when the consumer last reached the end of a changelog after being behind for a while. */
     synchronized Optional<Instant> caughtUpAt() {
         return caughtUpAt == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(caughtUpAt));
     }

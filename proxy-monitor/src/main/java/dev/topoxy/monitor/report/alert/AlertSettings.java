@@ -9,8 +9,8 @@ import java.util.Optional;
  * The settings for alerts: which webhook is told about the problems of which applications, and the address of the web
  * page that the messages link to.
  *
- * @param page empty if the admin port is off
- * @param routes an application belongs to the first one that matches its name
+ * @param page builds the links to the web page; empty if the admin port is off
+ * @param routes the webhooks. An application belongs to the first route that matches its name.
  */
 public record AlertSettings(Optional<PageLinks> page, List<Route> routes) {
 
@@ -44,7 +44,8 @@ public record AlertSettings(Optional<PageLinks> page, List<Route> routes) {
 
     /** Returns whether one of the routes matches all the names that a pattern matches. */
     public static boolean covers(List<Route> routes, String pattern) {
-        // Only a star can match the star of the pattern.
+        // Match the pattern as if it were a name. An asterisk in it can then only be matched by an asterisk in the
+        // route.
         return routes.stream().anyMatch(route -> route.matches(pattern));
     }
 

@@ -10,7 +10,7 @@ import java.util.List;
  * The content of one webhook message: a problem has started, changed or ended, in one application or in several at
  * once.
  *
- * @param incidents the most urgent one first; empty only in a test
+ * @param incidents the affected applications, the most urgent first; empty only in a test message
  */
 public record Announcement(Event event, Instant time, List<Incident> incidents) {
 
@@ -21,19 +21,21 @@ public record Announcement(Event event, Instant time, List<Incident> incidents) 
     /** What has happened. Receivers get the names in lower case. */
     public enum Event {
         STARTED,
-        /** Another problem leads, or the application's status has become critical. */
+        /** Another problem has become the most important one, or the application's status has become critical. */
         CHANGED,
         /** The application is known to be healthy. */
         ENDED,
-        /** The problem began before Topoxy sent to this webhook, which may or may not know of it. */
+        /**
+         * The problem began before Topoxy started to send to this webhook. The receiver may or may not know about it.
+         */
         ONGOING,
         TEST
     }
 
     /**
-     * An application with its leading problem.
+     * An application with its most important problem.
      *
-     * @param severity that of its worst problem, which may be an effect of the leading one
+     * @param severity the severity of the application's worst problem, which may be an effect of the given problem
      */
     public record Incident(String application, Severity severity, Problem problem) {
 

@@ -27,16 +27,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides which messages one webhook gets, by comparing the current problems of the applications with those that the
- * webhook has already been told about. Not thread-safe.
+ * Decides which messages one webhook gets. It compares the current problems of the applications with the problems that
+ * the webhook has already been told about. Not thread-safe.
  *
  * <ol>
  *   <li>Only warnings and critical problems count. A problem has only ended when its application is known to be
  *       healthy.
- *   <li>A change is announced when it has lasted, together with the changes of the same kind in other applications.
- *   <li>If an outage or a delay of the brokers or of Topoxy hits several applications, they share one message for its
- *       start and one for its end.
- *   <li>A problem that began before this object was created is at most announced as ongoing, never as started.
+ *   <li>A change is only announced after it has lasted for some seconds. Changes of the same kind in other applications
+ *       go into the same message.
+ *   <li>If the brokers are down or slow, or Topoxy is slow, all affected applications share one message for the start
+ *       of the problem and one message for its end.
+ *   <li>A problem that began before this object was created is never announced as started. If it is announced, it is
+ *       called ongoing.
  * </ol>
  */
 public final class Announcer {
@@ -45,27 +47,29 @@ public final class Announcer {
     private static final Duration EXPIRY = Duration.ofDays(1);
 
     /**
-     * What the model says about an application.
+     * The current problems of an application, according to the diagnosis.
      *
-     * @param problems the leading one first, without ignored ones
+     * @param problems the reported problems, the most important one first, without the ignored problems
      * @param ignored the kinds of the problems that the configuration ignores
-     * @param inherited tests whether an earlier process has sent a problem to this receiver, or must be assumed to have
+     * @param inherited tests whether an earlier run of the proxy has sent a problem to this receiver, or must be
+     *     assumed to have sent it
      */
     public record ApplicationProblems(
             List<Problem> problems, Set<Kind> ignored, Predicate<Problem> inherited, boolean healthy) {}
 
     /**
-     * What the receiver knows.
+     * The problem that the receiver was last told about for an application.
      *
-     * @param nanos when it was told, which is the same for all applications of an outage
+     * @param nanos when the receiver was told. All applications of one outage have the same time.
      */
     private record Told(Incident incident, long nanos) {}
 
     /**
      * A message that is not due yet.
      *
-     * @param nanos since when there has been a reason for it
-     * @param incident reserves the memory to remember it, without which it would be sent again and again
+     * @param nanos since when the message has been waiting
+     * @param incident is kept here to reserve the memory for remembering the message after it is sent. A message that
+     *     could not be remembered would be sent again and again.
      */
     private record Waiting(Event event, long nanos, Incident incident) {}
 
@@ -78,10 +82,10 @@ public final class Announcer {
         }
     }
 
-    /** A difference between an application and what the receiver knows. */
+    /** A difference between the current state of an application and what the receiver was last told. */
     private record Change(Event event, Incident incident, Optional<Told> told, Duration lasted) {
 
-        /** Returns what the changes in one message have in common. */
+        /** Returns the key by which changes are grouped into one message. It has nothing to do with Kafka topics. */
         Object topic() {
             return event == Event.ONGOING ? event : List.of(event, incident.kind());
         }
@@ -97,15 +101,15 @@ public final class Announcer {
         this.clock = clock;
         states = new BoundedMap<>(share, EXPIRY, clock::nanoTime);
         startNanos = clock.nanoTime();
-        // The times of problems are rounded down as well.
+        // Round down, because the start times of problems are rounded down to seconds, too.
         start = clock.instant().truncatedTo(ChronoUnit.SECONDS);
     }
 
     /**
-     * Sends what is due. Call it every few seconds.
+     * Sends the messages that are due. Call this method every few seconds.
      *
      * @param suspects the applications that may have problems
-     * @param send returns false if it cannot take a message now
+     * @param send takes a message, or returns false if it cannot take one now
      */
     public void update(
             List<String> suspects, Function<String, ApplicationProblems> verdicts, Predicate<Announcement> send) {
@@ -121,8 +125,8 @@ public final class Announcer {
     }
 
     /**
-     * Makes the next update send all waiting problems without delay, before the proxy stops. After a restart, the proxy
-     * would assume that they have been sent.
+     * Makes the next update send all waiting problems without delay. Call this method before the proxy stops, because
+     * after a restart the proxy assumes that these problems have been sent.
      */
     void endSoon() {
         isEnding = true;
@@ -167,7 +171,11 @@ public final class Announcer {
                 .map(worst -> new Incident(name, worst, mostUrgent(alarms)));
     }
 
-    /** A receiver that knows of a stop must still hear that it is about to lose data. */
+    /**
+     * Returns the problem to announce. An imminent loss of data takes precedence over the first problem, unless that
+     * problem is already a loss or repeat of records. For example, a receiver that knows about a stop must still hear
+     * that data is about to be lost.
+     */
     private static Problem mostUrgent(List<Problem> alarms) {
         Problem leading = alarms.get(0);
         return leading.kind().leavesHarm()
@@ -184,7 +192,8 @@ public final class Announcer {
         }
         Incident known = told.get().incident;
         if (incident.isOutage()) {
-            // Its partitions and errors change while brokers come and go.
+            // Only compare the kind and the severity. The partitions and errors of an outage change while brokers come
+            // and go.
             return isCoveredBy(incident, known) ? Optional.empty() : Optional.of(Event.STARTED);
         }
         boolean isSame = incident.kind() == known.kind() && problems.stream().anyMatch(known.problem()::isSameAs);
@@ -199,7 +208,7 @@ public final class Announcer {
         return incident.severity().compareTo(known.severity()) < 0;
     }
 
-    /** Sends changes of one topic, if one of them is due. */
+    /** Sends one message for a group of similar changes, if any of them is due. */
     private void announce(List<Change> changes, Predicate<Announcement> send) {
         Change first = changes.get(0);
         if (first.event == Event.STARTED && first.incident.isOutage()) {
@@ -263,8 +272,9 @@ public final class Announcer {
     }
 
     /**
-     * Returns whether to announce a problem that began before this object was created. The previous process may have
-     * ended before it could do so. Groups that stopped long before are left out, because many of them are abandoned.
+     * Returns whether to announce a problem that began before this object was created. The previous run of the proxy
+     * may have ended before it could announce the problem. Groups that stopped long ago are left out, because many of
+     * them are abandoned.
      */
     private boolean isNews(Problem old, ApplicationProblems verdict) {
         boolean isAbandoned =

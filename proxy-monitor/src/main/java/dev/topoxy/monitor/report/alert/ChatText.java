@@ -5,14 +5,15 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Escapes untrusted text for Slack and Mattermost, so that it mentions nobody and contains no link. Slack reserves three
- * characters. Mattermost also reads Markdown, and has no way to turn off mentions and automatic links.
+ * Escapes untrusted text for Slack and Mattermost, so that the text cannot mention users or create links. For Slack, it
+ * is enough to escape three reserved characters. Mattermost also interprets Markdown, and has no option to turn off
+ * mentions and automatic links, so such markup is broken up with zero-width spaces.
  */
 public final class ChatText {
 
     private static final String ZERO_WIDTH_SPACE = "\u200b";
 
-    /** The beginnings of markup. Each loses its meaning if something comes between it and its next character. */
+    /** Matches the beginnings of markup. Each loses its special meaning if a character is inserted right after it. */
     private static final Pattern MARKUP = Pattern.compile(
             String.join(
                     "|",
@@ -25,12 +26,12 @@ public final class ChatText {
                     "\\.[a-z]{2,}+(?=/)"),
             Pattern.CASE_INSENSITIVE);
 
-    /** Both ignore markup in a code block, except for these characters. */
+    /** Matches what is unsafe even in a code block, where Slack and Mattermost ignore all other markup. */
     private static final Pattern UNSAFE_IN_CODE = Pattern.compile("[&<>`@]|://|[^ -~]");
 
     private ChatText() {}
 
-    /** Returns one line that shows at most about this many characters of a text. */
+    /** Returns the text as one escaped line, shortened to about the given number of characters. */
     public static String escape(String text, int maxChars) {
         String line = LogText.escape(shorten(text, maxChars));
         return MARKUP.matcher(line)
@@ -40,7 +41,10 @@ public final class ChatText {
                 .replace(">", "&gt;");
     }
 
-    /** Returns a command if a code block can show it as it is. An escaped one would do something else when it is pasted. */
+    /**
+     * Returns a command if a code block can show it unchanged, and otherwise empty. A command must not be escaped,
+     * because it would then do something else when it is pasted.
+     */
     public static Optional<String> verbatim(String command) {
         return Optional.of(command).filter(text -> !UNSAFE_IN_CODE.matcher(text).find());
     }

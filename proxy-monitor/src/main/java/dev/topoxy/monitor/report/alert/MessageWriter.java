@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Writes the JSON that a webhook gets. Chat servers show its {@code text}, and ignore the fields for programs. Those must
- * avoid the names that chat servers use, such as {@code type} and {@code channel}.
+ * Writes the JSON body of a webhook message. Chat servers show the field {@code text}, and ignore the other fields,
+ * which are meant for programs. Those other fields must avoid the names that chat servers interpret, such as
+ * {@code type} and {@code channel}.
  */
 record MessageWriter(String cluster, Optional<PageLinks> page) {
 
@@ -29,13 +30,13 @@ record MessageWriter(String cluster, Optional<PageLinks> page) {
     private static final int MAX_TITLE_CHARS = 300;
     private static final int MAX_TEXT_CHARS = 1_200;
 
-    /** The limit for {@code problems}. */
+    /** The maximum length of the JSON array {@code problems}. */
     private static final int MAX_LISTED = 50;
 
     byte[] write(Announcement announcement) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("text", text(announcement));
-        // Slack would turn names that look like hosts into links.
+        // Without this field, Slack would turn names that look like host names into links.
         json.put("parse", "none");
         json.put("event", word(announcement.event()));
         json.put("time", announcement.time().truncatedTo(ChronoUnit.SECONDS).toString());
@@ -115,7 +116,7 @@ record MessageWriter(String cluster, Optional<PageLinks> page) {
                 + (incidents.size() > MAX_NAMED ? " and " + (incidents.size() - MAX_NAMED) + " more" : "");
     }
 
-    /** Mattermost translates this form of Slack. */
+    /** Returns a link in Slack's syntax, which Mattermost also understands. */
     private static String link(Optional<String> url) {
         return url.map(address -> "\n<" + address + "|Open in Topoxy>").orElse("");
     }

@@ -11,7 +11,9 @@ import java.nio.charset.StandardCharsets;
  */
 public record PageLinks(URI base) {
 
-    /** As long as a topic's name may be. A longer link could push all else out of a message. */
+    /**
+     * The maximum length of a topic name. A link with a longer application name could crowd out the rest of a message.
+     */
     private static final int MAX_NAME_CHARS = 249;
 
     /** Returns the link to the list of all applications. */

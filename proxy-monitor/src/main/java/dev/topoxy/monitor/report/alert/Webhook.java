@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /**
- * Posts alert messages to one webhook URL, in order and on a separate thread. While the receiver is unavailable or
- * limits the rate, the latest messages wait in a queue. Thread-safe.
+ * Posts alert messages to one webhook URL, in order and on a separate thread. While the receiver is unavailable or is
+ * throttling requests, the latest messages wait in a queue. Thread-safe.
  */
 public final class Webhook implements AutoCloseable {
 
@@ -29,10 +29,16 @@ public final class Webhook implements AutoCloseable {
     private static final Logger log = FeatureLoggers.of(Webhook.class);
     private static final Map<String, String> HEADERS = Map.of("Content-Type", "application/json");
 
-    /** Longer queues only get half of the share, so that a receiver that is down leaves room for the others. */
+    /**
+     * A queue may only grow beyond this length while half of the memory budget is free. So a receiver that is down
+     * leaves room for the other receivers.
+     */
     private static final int SHORT_QUEUE = 5;
 
-    /** A receiver may also fail on one message for ever, which must not hold up the others. */
+    /**
+     * This status is only retried a limited number of times. A receiver may always fail on one particular message,
+     * which must not hold up the later messages.
+     */
     private static final int SERVER_ERROR = 500;
 
     private static final int MAX_SERVER_ERRORS = 10;
@@ -64,7 +70,7 @@ public final class Webhook implements AutoCloseable {
     /**
      * Sends a test message once, and waits for the response.
      *
-     * @throws IOException if the receiver has not accepted it; the message can be shown to the user
+     * @throws IOException if the receiver has not accepted the test. The exception's message can be shown to the user.
      */
     public static void test(HttpEndpoint endpoint, String cluster, Optional<PageLinks> page, Instant now)
             throws IOException, InterruptedException {
@@ -76,7 +82,10 @@ public final class Webhook implements AutoCloseable {
         }
     }
 
-    /** Queues a message, and drops the oldest ones if necessary. Does not block. Returns false if there is no memory. */
+    /**
+     * Queues a message, and drops the oldest messages if necessary. Does not block. Returns false if there is no
+     * memory.
+     */
     synchronized boolean offer(byte[] message) {
         while (isFull() && worker.poll().isPresent()) {
             deliveries.accept(DeliveryResult.DROPPED);
@@ -112,7 +121,10 @@ public final class Webhook implements AutoCloseable {
         }
     }
 
-    /** Includes an error code such as Slack's {@code channel_is_archived}. Other bodies may repeat the URL. */
+    /**
+     * Describes a failed response for a log or an error message. The body is only included if it is an error code, such
+     * as Slack's {@code channel_is_archived}. Any other body might repeat the webhook's URL.
+     */
     private static String describe(HttpReply reply, HttpEndpoint endpoint) {
         String body = new String(reply.body(), StandardCharsets.UTF_8).strip();
         boolean isCode =

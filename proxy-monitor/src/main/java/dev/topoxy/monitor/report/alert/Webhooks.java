@@ -20,15 +20,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Tells each webhook about the problems of its applications in one cluster. Thread-safe. */
+/**
+ * Sends alerts about the applications of one cluster to the configured webhooks. Each webhook gets the problems of the
+ * applications that are routed to it. Thread-safe.
+ */
 public final class Webhooks implements AutoCloseable {
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     /**
-     * A webhook and what it knows.
+     * A webhook, and the record of what it has been told.
      *
-     * @param isOriginal whether it was configured at the start, so that the previous process probably had it too
+     * @param isOriginal whether the webhook was already configured when the proxy started, so that the previous run of
+     *     the proxy probably sent to it, too
      */
     private record Receiver(Announcer announcer, Webhook webhook, boolean isOriginal) {}
 
@@ -42,13 +46,13 @@ public final class Webhooks implements AutoCloseable {
 
     private boolean isConfigured;
 
-    /** Empty while there are no receivers. */
+    /** The queue that runs the periodic updates; empty while there are no receivers. */
     private Optional<TaskQueue> updates = Optional.empty();
 
     /**
      * Creates an object that does nothing until it is configured.
      *
-     * @param share the heap share of the admin port
+     * @param share the memory budget of the admin port
      */
     public Webhooks(String cluster, Supplier<Optional<Applications>> applications, HeapShare share, TaskRunner runner) {
         this.cluster = cluster;
@@ -57,7 +61,7 @@ public final class Webhooks implements AutoCloseable {
         this.runner = runner;
     }
 
-    /** Applies settings. A receiver whose own settings are unchanged keeps its queue, and is told nothing again. */
+    /** Applies the settings. A receiver whose own settings are unchanged keeps its queue, and gets no message twice. */
     public synchronized void configure(AlertSettings next) {
         settings = next;
         List<HttpEndpoint> endpoints =
@@ -114,7 +118,8 @@ public final class Webhooks implements AutoCloseable {
 
     private static Announcer.ApplicationProblems verdict(Applications applications, String name, Receiver receiver) {
         Verdict verdict = applications.verdictOn(name);
-        // Such a group may belong to anybody. Its problem is only noted, so that its end is sent if it connects again.
+        // A group that is only known from the brokers' list may belong to anybody. Its problem is remembered but not
+        // sent, so that the recovery is sent if the group connects again.
         boolean isOnlyListed = verdict.visibility().isOnlyListed();
         return new Announcer.ApplicationProblems(
                 verdict.problems().stream()
@@ -127,12 +132,15 @@ public final class Webhooks implements AutoCloseable {
                 !isOnlyListed && verdict.status() == Applications.Status.HEALTHY);
     }
 
-    /** Returns the number of messages with a result. Does not block. */
+    /** Returns the number of messages that have had the given result. Does not block. */
     public long count(DeliveryResult delivery) {
         return deliveries.getOrDefault(delivery, 0L);
     }
 
-    /** Sends what is queued or waits. Blocks for a few seconds for each receiver that is unavailable. */
+    /**
+     * Sends the queued messages, and the problems that were not due yet. Blocks for a few seconds for each receiver
+     * that is unavailable.
+     */
     @Override
     public synchronized void close() {
         receivers.values().forEach(receiver -> receiver.announcer.endSoon());

@@ -1,6 +1,7 @@
 /**
- * Messages to webhooks when the leading problem of an application starts, changes or ends. {@link Webhooks} reads the
- * model like any other reader, so a receiver can delay neither clients nor the diagnosis.
+ * Sends messages to webhooks when the most important problem of an application starts, changes or ends.
+ * {@link Webhooks} only reads the published results of the diagnosis, so a slow receiver can delay neither the clients
+ * nor the diagnosis.
  */
 @NullMarked
 package dev.topoxy.monitor.report.alert;

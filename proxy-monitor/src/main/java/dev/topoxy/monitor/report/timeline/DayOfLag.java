@@ -26,7 +26,10 @@ public final class DayOfLag {
         this.values = values;
     }
 
-    /** Returns the values of the steps up to a time, oldest first. */
+    /**
+     * Creates a series from values that are given oldest first. The last value belongs to the step that contains the
+     * given time.
+     */
     static DayOfLag of(Instant end, List<Float> lags) {
         float[] values = new float[lags.size()];
         IntStream.range(0, values.length).forEach(i -> values[i] = lags.get(i));
@@ -37,10 +40,10 @@ public final class DayOfLag {
         return time.getEpochSecond() / STEP.toSeconds();
     }
 
-    /** Returns the higher values of both, for the day before a time. */
+    /** Merges two series by taking the higher value in each step. The result covers the day before the given time. */
     DayOfLag with(DayOfLag other, Instant now) {
         long last = step(now);
-        // Most diagnoses bring one value, which is no new peak.
+        // A shortcut for the common case: a diagnosis adds a single value, which is not a new peak.
         if (last == lastStep && last == other.lastStep && other.values.length == 1 && other.at(last) <= at(last)) {
             return this;
         }
@@ -63,7 +66,7 @@ public final class DayOfLag {
         return index >= 0 && index < values.length ? values[(int) index] : Float.NaN;
     }
 
-    /** Returns the values from the first known one to the step that contains a time. */
+    /** Returns the values from the first known step to the step that contains the given time. */
     public List<Float> until(Instant now) {
         float[] known = with(UNKNOWN, now).values;
         return IntStream.range(0, known.length).mapToObj(i -> known[i]).toList();

@@ -19,9 +19,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Creates the timeline events for jumps in an application's offsets that are not reported as problems, such as a reset
- * of its offsets or records that are read again after a crash. Jumps with the same cause at about the same time become
- * one event.
+ * Creates timeline events for the jumps in an application's offsets that are not reported as problems. Examples are a
+ * deliberate reset of the offsets, and records that are read again after a crash. Jumps with the same cause at about
+ * the same time become one event.
  */
 final class OffsetBreakEvents {
 
@@ -34,7 +34,8 @@ final class OffsetBreakEvents {
                 .positionHistory()
                 .settledBreaks(application.time())
                 .filter(each -> !each.isHarmful() && each.cause() != Cause.TRIMMED)
-                // A reset deletes the internal topics, and with them their offsets.
+                // Ignore the vanished offsets of internal topics. An application reset deletes these topics together
+                // with their offsets.
                 .filter(each -> each.effect() != Effect.NONE || !application.isInternal(each.topic()))
                 .sorted(Comparator.comparing(OffsetBreak::at))
                 .forEach(each -> {

@@ -27,10 +27,13 @@ public record Timeline(List<TimelineEvent> events, Instant omittedUntil) {
     /** A longer pause ends a series of repetitions. Kubernetes restarts a crashing container every five minutes. */
     private static final Duration SERIES_PAUSE = Duration.ofMinutes(10);
 
-    /** A series of up to this many events is listed one by one. A longer one is its first event, and one for the rest. */
+    /**
+     * A series of up to this many similar events is listed in full. A longer series is folded into two entries: its
+     * first event, and one entry for all the rest.
+     */
     private static final int MAX_UNFOLDED = 3;
 
-    /** An event that is further ahead comes from a wrong clock. */
+    /** An event that is further in the future than this comes from a wrong clock. */
     private static final Duration MAX_FUTURE = Duration.ofHours(1);
 
     public Timeline {
@@ -39,7 +42,7 @@ public record Timeline(List<TimelineEvent> events, Instant omittedUntil) {
                 .toList();
     }
 
-    /** Returns this timeline with more events, or with news about those that it has. */
+    /** Returns a copy with the given events added. An event that the timeline already has is updated. */
     Timeline with(List<TimelineEvent> more) {
         if (events.containsAll(more)) {
             return this;
@@ -49,7 +52,7 @@ public record Timeline(List<TimelineEvent> events, Instant omittedUntil) {
         return new Timeline(all, omittedUntil).folded().limitedTo(MAX_EVENTS);
     }
 
-    /** Returns what this timeline and that of another proxy have together. */
+    /** Merges this timeline with the timeline of another proxy. */
     Timeline with(Timeline other) {
         return new Timeline(events, Collections.max(List.of(omittedUntil, other.omittedUntil))).with(other.events);
     }
@@ -64,7 +67,10 @@ public record Timeline(List<TimelineEvent> events, Instant omittedUntil) {
                 .orElse(event));
     }
 
-    /** A problem that is found again after a restart of the proxy has not started again. */
+    /**
+     * Returns whether two events are the same occurrence. A problem that is found again after a restart of the proxy
+     * continues its earlier event.
+     */
     private static boolean continues(TimelineEvent one, TimelineEvent other) {
         TimelineEvent earlier = one.time().isBefore(other.time()) ? one : other;
         return one.overlaps(other)
@@ -98,7 +104,10 @@ public record Timeline(List<TimelineEvent> events, Instant omittedUntil) {
         return event.isLike(next) && event.isWithin(SERIES_PAUSE, next);
     }
 
-    /** Returns a timeline with at most so many entries. The most frequent kind gives way, but keeps its first event. */
+    /**
+     * Returns a timeline with at most the given number of entries. Entries of the most frequent kind are merged or
+     * dropped first, and the first event of that kind is kept for as long as possible.
+     */
     Timeline limitedTo(int size) {
         Timeline shorter = this;
         while (shorter.events.size() > size) {
@@ -124,7 +133,7 @@ public record Timeline(List<TimelineEvent> events, Instant omittedUntil) {
         return new Timeline(rest, Collections.max(List.of(omittedUntil, dropped.last())));
     }
 
-    /** Returns the events of the day before a time. */
+    /** Returns the events of the 24 hours before the given time. */
     Timeline at(Instant now) {
         Instant first = now.minus(LENGTH);
         Instant limit = now.plus(MAX_FUTURE);
@@ -136,7 +145,10 @@ public record Timeline(List<TimelineEvent> events, Instant omittedUntil) {
                 omittedUntil.isAfter(first) && omittedUntil.isBefore(limit) ? omittedUntil : Instant.EPOCH);
     }
 
-    /** Returns whether another timeline has a new event, the end of a problem, or about twice as many repetitions. */
+    /**
+     * Returns whether another timeline has significant news: a new event, the end of a problem, or about twice as many
+     * repetitions of an event.
+     */
     boolean lacks(Timeline other) {
         return !equals(other)
                 && other.events.stream()

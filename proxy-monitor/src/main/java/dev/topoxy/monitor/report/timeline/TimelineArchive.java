@@ -19,8 +19,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Saves the {@link Timelines} of applications in the description store, so that they survive a restart. A proxy merges
- * what other proxies have written there, and writes when the stored timeline lacks some of its events. Thread-safe.
+ * Saves the {@link Timelines} of applications in the store for topology descriptions, so that the timelines survive a
+ * restart. Several proxies may write the same timeline. Each proxy merges the stored timeline into its own, and only
+ * writes if the stored timeline lacks some of its events. Thread-safe.
  */
 final class TimelineArchive {
 
@@ -31,7 +32,9 @@ final class TimelineArchive {
     private static final RateLimitedLog log =
             new RateLimitedLog(FeatureLoggers.of(TimelineArchive.class), Duration.ofHours(1));
 
-    /** What the store has for an application. The component names are the stored format, so do not rename them. */
+    /**
+     * The stored timeline and lag of one application. The component names are the stored format, so do not rename them.
+     */
     record Document(Timeline timeline, Instant time, List<Float> lag) {
 
         private static final Document NONE = new Document(Timeline.EMPTY, Instant.EPOCH, List.of());
@@ -48,9 +51,9 @@ final class TimelineArchive {
     }
 
     /**
-     * How a timeline relates to the store.
+     * The state of the synchronization between a timeline in memory and its stored copy.
      *
-     * @param revision the revision that it includes
+     * @param revision the revision of the stored copy that has been merged into the timeline
      */
     record State(OptionalLong revision, WriteRateLimit writes) {
 
@@ -66,7 +69,10 @@ final class TimelineArchive {
     private volatile Instant failedAt = Instant.EPOCH;
     private volatile Instant nextSweep;
 
-    /** Clients can invent any number of groups, which must not fill the store. */
+    /**
+     * Limits the writes of all timelines together, because clients can invent any number of groups, which must not fill
+     * the store.
+     */
     private volatile WriteRateLimit allWrites = new WriteRateLimit(500, Duration.ofSeconds(10), Instant.EPOCH);
 
     TimelineArchive(Timelines timelines, GroupRecords store, InstantSource clock, TaskQueue queue) {
@@ -74,7 +80,7 @@ final class TimelineArchive {
         this.store = store;
         this.clock = clock;
         this.queue = queue;
-        // Proxies that start together must not all remove the same timelines.
+        // Choose a random time, so that proxies that start together do not all remove the same expired timelines.
         nextSweep = clock.instant().plusSeconds(ThreadLocalRandom.current().nextLong(60, SWEEP_INTERVAL.toSeconds()));
         timelines
                 .all()
@@ -85,7 +91,7 @@ final class TimelineArchive {
         return store == other;
     }
 
-    /** Reads and writes in the background what has changed. Does not block. */
+    /** Reads and writes the changed timelines in the background. Does not block. */
     synchronized void update() {
         Instant now = clock.instant();
         if (!queue.isIdle()
@@ -123,7 +129,7 @@ final class TimelineArchive {
 
     private void exchange(List<String> applications, boolean closing) {
         try {
-            // A proxy that may not write must still get to read.
+            // Read all timelines before the first write, so that a proxy without permission to write can still read.
             for (String application : applications) {
                 merge(application);
             }
@@ -176,14 +182,14 @@ final class TimelineArchive {
         allWrites = allWrites.used(now);
     }
 
-    /** A damaged document counts as empty, and is replaced by the next write. */
+    /** Reads a stored timeline. Damaged data counts as an empty timeline, and is replaced by the next write. */
     private Document read(String application) throws IOException {
         return store.read(application)
                 .flatMap(bytes -> RecordBytes.read(bytes, Document.class))
                 .orElse(Document.NONE);
     }
 
-    /** Returns an entry with what the store has beyond it, or empty if the store cannot be read now. May block. */
+    /** Returns an entry merged with the stored timeline, or empty if the store cannot be read now. May block. */
     Optional<Entry> complete(String application, Entry entry) {
         try {
             if (store.isLoaded()) {

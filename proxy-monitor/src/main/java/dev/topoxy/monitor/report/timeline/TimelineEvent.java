@@ -12,16 +12,16 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * One entry in the timeline of an application, such as a rebalance, an error or a problem, which has happened once or
- * repeatedly. The component names are the stored format, so do not rename them.
+ * One entry in the timeline of an application, such as a rebalance, an error or a problem. An entry stands for one
+ * occurrence, or for a series of repetitions. The component names are the stored format, so do not rename them.
  *
  * @param kind the kind of a problem, the name of an error, or the trigger of a rebalance; may be empty
- * @param subject distinguishes events of the same kind that are no repetitions of each other
+ * @param subject distinguishes events of the same kind that are not repetitions of each other
  * @param time start of the first occurrence
  * @param last time of the last occurrence; for a problem, the last time at which it is known to have lasted
  * @param end latest time at which a proxy has seen a problem end, see {@link #hasEnded}
  * @param instances some of the instances that were involved
- * @param account describes the last occurrence
+ * @param account the texts that describe the last occurrence
  */
 public record TimelineEvent(
         Category type,
@@ -48,20 +48,23 @@ public record TimelineEvent(
         JOINED,
         LEFT,
         TIMED_OUT,
-        /** Work has moved between members that stayed. */
+        /** Tasks or partitions have moved between members, although no member has joined or left. */
         REBALANCE,
         ERROR,
         /** A new version of the topology has started. */
         VERSION,
         /** A new version has waited, or was rejected. */
         DEPLOYMENT,
-        /** Offsets were set, or are gone. Releases that lack this type or the next skip such an event. */
+        /**
+         * Offsets were reset, or have vanished. Older releases that do not know this category or {@code REPEAT} skip
+         * such an event.
+         */
         RESET,
         /** Records that were not committed are read again. */
         REPEAT,
         PROBLEM;
 
-        /** Returns whether such an event has a start and an end. */
+        /** Returns whether an event of this category has a start and an end. */
         public boolean lasts() {
             return this == PROBLEM || this == DEPLOYMENT;
         }
@@ -72,10 +75,11 @@ public record TimelineEvent(
     }
 
     /**
-     * An event in words, which contain names that clients chose.
+     * The description of an event for the user. The texts contain untrusted names that clients have chosen.
      *
-     * @param effect whether it is a problem that follows from another one
-     * @param command a {@link ShellCommand}; any other text is dropped, because others can write to a store
+     * @param effect whether the event is a problem that is caused by another problem
+     * @param command a {@link ShellCommand}. Any other text is dropped, because anyone may have written a stored
+     *     timeline.
      */
     public record Account(
             Severity severity,
@@ -93,7 +97,10 @@ public record TimelineEvent(
             return new Account(severity, false, title, text, Optional.empty(), List.of());
         }
 
-        /** Returns this account for a reader who may only see some applications. */
+        /**
+         * Returns a copy for a user who may only see some applications. The names that belong to other applications are
+         * hidden.
+         */
         private Account restrictedTo(Predicate<String> visible) {
             List<MentionedName> hidden = mentions.stream()
                     .filter(mention -> mention.owner().filter(visible).isEmpty())
@@ -114,12 +121,15 @@ public record TimelineEvent(
         instances = instances.stream().distinct().limit(MAX_INSTANCES).toList();
     }
 
-    /** Returns whether a problem is known to be over. If not, it lasts, or no proxy was there to see its end. */
+    /**
+     * Returns whether a problem is known to be over. Otherwise the problem is still going on, or no proxy was running
+     * to see its end.
+     */
     public boolean hasEnded() {
         return end.filter(time -> !time.plus(SAME_END).isBefore(last)).isPresent();
     }
 
-    /** Returns whether one is a repetition of the other, or the same event. */
+    /** Returns whether the two events are the same, or are repetitions of each other. */
     boolean isLike(TimelineEvent other) {
         return type == other.type && kind.equals(other.kind) && subject.equals(other.subject);
     }
@@ -128,12 +138,14 @@ public record TimelineEvent(
         return !time.isAfter(other.last.plus(distance)) && !other.time.isAfter(last.plus(distance));
     }
 
-    /** Returns whether both are about the same occurrence, as two proxies or two diagnoses have seen it. */
+    /** Returns whether both events describe the same occurrence, as seen by two proxies or in two diagnoses. */
     boolean overlaps(TimelineEvent other) {
         return isLike(other) && isWithin(MARGIN, other);
     }
 
-    /** Returns one event for both, with the account of the later one. In a tie, that is the other one. */
+    /**
+     * Combines two events into one, with the description of the later event. In a tie, the argument counts as later.
+     */
     TimelineEvent and(TimelineEvent other, int total) {
         TimelineEvent later = last.isAfter(other.last) ? this : other;
         return new TimelineEvent(
@@ -152,7 +164,10 @@ public record TimelineEvent(
         return and(next, count + next.count);
     }
 
-    /** Returns this event without the part of a problem that lies before a time. */
+    /**
+     * Returns this event with its start moved forward to the given time, if it is a problem or a deployment that began
+     * earlier.
+     */
     TimelineEvent notBefore(Instant start) {
         return type.lasts() && time.isBefore(start)
                 ? new TimelineEvent(type, kind, subject, start, last, end, count, instances, account)

@@ -23,13 +23,13 @@ import java.util.stream.Stream;
 
 /**
  * Converts the rebalances, errors, aborted transactions, topology versions and problems of an application into timeline
- * events with a text for the user. Proxies that exchange their observations derive the same events.
+ * events with a text for the user. All proxies that exchange their observations derive the same events from them.
  */
 final class TimelineEvents {
 
     private TimelineEvents() {}
 
-    /** Returns the recent breaks of offsets, rebalances and errors. */
+    /** Returns the events for recent jumps of offsets, rebalances, errors and aborted transactions. */
     static List<TimelineEvent> of(Application application) {
         Instant first = application.time().minus(Timeline.LENGTH);
         return Stream.of(
@@ -45,13 +45,19 @@ final class TimelineEvents {
                 .toList();
     }
 
-    /** An error that clients have overcome is no event. One that was recorded stays in the timeline. */
+    /**
+     * Returns whether an error becomes an event. An error that clients have recovered from does not. An event that was
+     * already recorded stays in the timeline.
+     */
     private static boolean matters(Application application, Failure failure) {
         ErrorState state = ErrorState.of(application, failure);
         return state == ErrorState.RETRIED || state == ErrorState.HARMFUL;
     }
 
-    /** Leaves out the broker's message and the ids in the request, which may name other applications. */
+    /**
+     * Returns the event for an error. It omits the broker's message and the ids in the request, which may name other
+     * applications.
+     */
     private static TimelineEvent of(Application application, Failure failure) {
         String instance = application.instances().nameOf(failure.source().instance());
         OptionalInt partition = failure.target().partition();
@@ -143,7 +149,7 @@ final class TimelineEvents {
                 .orElse(work + " stopped.");
     }
 
-    /** Returns the start of a version of the topology. */
+    /** Returns the event for the start of a topology version. */
     static TimelineEvent version(int number, Instant storedAt) {
         String text = number == 1 ? "It is the first topology that Topoxy has seen." : "The topology has changed.";
         return once(
@@ -160,7 +166,7 @@ final class TimelineEvents {
         return new TimelineEvent(type, kind, subject, time, time, Optional.empty(), 1, instances, account);
     }
 
-    /** Returns the problems that are reported now, of which the first one leads. */
+    /** Returns an event for each problem that is reported now. The most important problem must be first in the list. */
     static List<TimelineEvent> open(List<Problem> problems, Instant now) {
         return problems.stream()
                 .map(problem ->

@@ -20,12 +20,16 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Adds the events and problems of each application to its timeline after every diagnosis, has the timelines saved, and
- * returns them for display. There is one recorder for each cluster. Thread-safe.
+ * Maintains the timeline of each application of a cluster. After every diagnosis, the recorder adds the application's
+ * events and problems to the timeline. It also triggers the saving of the timelines, and returns them for display.
+ * Thread-safe.
  */
 public final class TimelineRecorder {
 
-    /** The time of a snapshot is rounded down to seconds, so its newest events seem to be in its future. */
+    /**
+     * A negative minimum age, which includes even the newest events. The time of a snapshot is rounded down to seconds,
+     * so those events can be later than the snapshot.
+     */
     private static final Duration EVERYTHING = Duration.ofSeconds(-1);
 
     private final Timelines timelines;
@@ -37,7 +41,7 @@ public final class TimelineRecorder {
         this.runner = runner;
     }
 
-    /** Sets the store that keeps the timelines from now on. */
+    /** Sets where the timelines are saved from now on. */
     public void storeIn(Optional<GroupRecords> store) {
         archive = store.map(next -> archive.filter(current -> current.isFor(next))
                 .orElseGet(() -> new TimelineArchive(timelines, next, runner.clock(), runner.newQueue("timelines"))));
@@ -48,7 +52,10 @@ public final class TimelineRecorder {
         timelines.record(application, versionAnd(problems, application, groups), Timelines.UNSETTLED);
     }
 
-    /** Records an application for the last time, including the events that other proxies may still complete. */
+    /**
+     * Records an application for the last time. This includes the newest events, to which other proxies may still add
+     * details.
+     */
     public void recordLast(Application application, List<Problem> problems, GroupCatalog groups) {
         timelines.record(application, versionAnd(problems, application, groups), EVERYTHING);
     }
@@ -57,7 +64,7 @@ public final class TimelineRecorder {
         timelines.record(change);
     }
 
-    /** Stores the news in the background. */
+    /** Saves the changed timelines in the background. */
     public void save() {
         archive.ifPresent(TimelineArchive::update);
     }
@@ -66,7 +73,7 @@ public final class TimelineRecorder {
      * Stores all timelines. Blocks for a short time.
      *
      * @param here the applications that use this proxy, which may be too new to have a timeline
-     * @param update is first called with the name of each application
+     * @param update is called with the name of each application before the timelines are stored
      */
     public void close(Set<String> here, Consumer<String> update) {
         archive.ifPresent(open -> {
@@ -86,7 +93,10 @@ public final class TimelineRecorder {
         return events;
     }
 
-    /** Returns the timeline of an application up to its snapshot. May block to read the store. */
+    /**
+     * Returns the timeline of an application up to the time of the given snapshot. May block to read the saved
+     * timeline.
+     */
     public ApplicationTimeline of(Application application, List<Problem> problems, GroupCatalog groups) {
         Instant now = application.time();
         Optional<TimelineArchive> store = archive;

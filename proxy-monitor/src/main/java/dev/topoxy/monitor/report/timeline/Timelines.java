@@ -18,23 +18,32 @@ import java.util.function.UnaryOperator;
 /** The timelines of the applications of one cluster, in memory. {@link TimelineArchive} stores them. Thread-safe. */
 final class Timelines {
 
-    /** Other proxies may complete a rebalance or an error for this long, which can move its start. */
+    /**
+     * The minimum age of a rebalance or an error before it is recorded. Until then, other proxies may report further
+     * parts of the event, which can move its start.
+     */
     static final Duration UNSETTLED = Duration.ofSeconds(15);
 
-    /** When the summary of a proxy expires, the parts that others saw of its rebalances surface this close to them. */
+    /**
+     * Rebalance events this close together count as the same rebalance. When the observations of one proxy expire, the
+     * parts that other proxies saw of a rebalance reappear as an event of their own.
+     */
     private static final Duration SAME_REBALANCE = Duration.ofSeconds(30);
 
-    /** The timeline of an application that has been unknown for this long makes room for others. */
+    /**
+     * The timeline of an application that has not been diagnosed for this long may be dropped to make room for others.
+     */
     private static final Duration IDLE = Duration.ofMinutes(1);
 
     private static final int MIN_EVENTS = 10;
 
     /**
-     * What is kept of an application.
+     * The timeline and the lag of one application.
      *
-     * @param watchedSince time of the first snapshot; only the store knows which problems were shown before
+     * @param watchedSince time of the first snapshot. Only the saved timeline knows which problems were shown before
+     *     that time.
      * @param readUntil events up to this time have been taken from snapshots
-     * @param unsaved whether the timeline has news for the store
+     * @param unsaved whether the timeline has changes that should be saved
      */
     record Entry(
             Timeline timeline,
@@ -60,7 +69,10 @@ final class Timelines {
                     timeline.with(more).at(now), lag.with(moreLag, now), watchedSince, readUntil, unsaved, archived);
         }
 
-        /** Returns this entry with the events of a snapshot that had started at the given time. */
+        /**
+         * Returns a copy with the events of a snapshot added. Rebalances, errors and jumps of offsets are only added if
+         * they started by the given time.
+         */
         Entry after(Application application, List<TimelineEvent> others, Instant until) {
             Instant now = application.time();
             List<TimelineEvent> settled = TimelineEvents.of(application).stream()
@@ -83,7 +95,10 @@ final class Timelines {
                     archived);
         }
 
-        /** Returns whether an old event was dropped before, or is a part of a rebalance that is already there. */
+        /**
+         * Returns whether an old event must not be added again: it was dropped earlier for lack of room, or is part of
+         * a rebalance that the timeline already has.
+         */
         private boolean isEcho(TimelineEvent event) {
             return timeline.events().stream().noneMatch(event::overlaps)
                     && (!event.last().isAfter(timeline.omittedUntil())
@@ -100,17 +115,17 @@ final class Timelines {
     private final HeapShare share;
     private final BoundedMap<String, Entry> entries;
 
-    /** Creates timelines that take at most the given share. */
+    /** Creates empty timelines that stay within the given memory budget. */
     Timelines(HeapShare share, LongSupplier nanoTime) {
         this.share = share;
         this.entries = new BoundedMap<>(share, Timeline.LENGTH, nanoTime);
     }
 
     /**
-     * Records what a snapshot shows.
+     * Records the events and the lag in a snapshot of an application.
      *
-     * @param others its version and its open problems
-     * @param unsettled younger events are left for the next call
+     * @param others the events for the application's topology version and its open problems
+     * @param unsettled the minimum age of an event. Younger events are left for a later call.
      */
     synchronized void record(Application application, List<TimelineEvent> others, Duration unsettled) {
         Instant now = application.time();
@@ -148,7 +163,10 @@ final class Timelines {
         find(application).ifPresent(entry -> put(application, change.apply(entry)));
     }
 
-    /** Shortens a timeline to its part of the share, so that a restless application cannot displace the others. */
+    /**
+     * Keeps an entry, and shortens its timeline to an equal part of the memory budget, so that an application with many
+     * events cannot displace the others. Returns false if there is no room.
+     */
     private boolean put(String application, Entry entry) {
         long fair = share.capacity() / (entries.size() + 1);
         Entry fitting = entry;

@@ -1,4 +1,7 @@
-/** What has happened to each application during the last day. {@link TimelineRecorder} writes and returns it. */
+/**
+ * The timeline of each application, which lists the events of the last day. {@link TimelineRecorder} records and
+ * returns the timelines.
+ */
 @NullMarked
 package dev.topoxy.monitor.report.timeline;
 
