@@ -59,9 +59,10 @@ public interface StreamsGroupTopologyDescriptionPlugin extends Configurable, Aut
 
     /**
      * Stores a description that a member pushed. Several members may push the same description at the same time. Calls
-     * with the same group and ID normally have the same content, because the proxy first calls {@link #getTopology},
-     * and drops a push that differs from the stored description. The only exception is two versions of an application
-     * that push through different proxies at the same moment. Both descriptions may then reach this method.
+     * with the same group and ID normally have the same content, because the proxy first calls {@link #getTopology}.
+     * If the push differs from the stored description, this method gets the stored one again. The only exception is two
+     * versions of an application that push through different proxies at the same moment. Both descriptions may then
+     * reach this method.
      *
      * <p>This method may block for up to the configured timeout. It runs on a small pool of threads.
      *

@@ -150,7 +150,8 @@ public abstract class TopologyDescriptionStore
     /**
      * Checks whether a description is stored for a group under the given ID. Called when a group is first seen, when
      * its ID changes, and about once an hour. The default implementation calls {@link #load}. Override it if your store
-     * has a cheaper check.
+     * has a cheaper check. Also override it if your plugin only forwards descriptions and cannot load them, or members
+     * are asked for the description again every hour.
      */
     protected CompletableFuture<Boolean> has(String groupId, Uuid topologyDescriptionId) {
         return load(groupId, topologyDescriptionId).thenApply(Objects::nonNull);
