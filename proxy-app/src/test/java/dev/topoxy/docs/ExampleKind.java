@@ -32,8 +32,8 @@ public enum ExampleKind {
     /** Run by ManagedClusterIT. */
     MANAGED_CLUSTER("sh", "bin/topoxy (doctor )?--command-config .*"),
 
-    /** Steps with placeholders. PastedCommandsIT follows those that rebuild the state. */
-    PROCEDURE("sh", "kafka-\\S+ .* (INPUTS|FILE) .*--dry-run"),
+    /** Steps with placeholders. PastedCommandsIT follows them. */
+    PROCEDURE("sh", "kafka-\\S+ .* (INPUTS|FILE) .*--dry-run", "kafka-\\S+ --delete-offsets .* TOPIC"),
     /** Run by SingleSignOnIT. */
     SINGLE_SIGN_ON("sh", "oauth2-proxy .*"),
 

@@ -36,8 +36,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -406,9 +408,30 @@ class PastedCommandsIT {
         }
     }
 
+    @Test
+    void the_manual_retires_only_one_topic_of_a_group() throws Exception {
+        var kept = new TopicPartition(orders.input, 0);
+        var retired = new TopicPartition(orders.output, 0);
+        around.admin()
+                .alterConsumerGroupOffsets(
+                        "retiring", Map.of(kept, new OffsetAndMetadata(1), retired, new OffsetAndMetadata(1)))
+                .all()
+                .get();
+
+        shell.paste(fromManual("kafka-consumer-groups.sh --delete-offsets")
+                .replace("orders", "retiring")
+                .replace("TOPIC", retired.topic()));
+
+        assertThat(around.admin()
+                        .listConsumerGroupOffsets("retiring")
+                        .partitionsToOffsetAndMetadata()
+                        .get())
+                .containsOnlyKeys(kept);
+    }
+
     /** Returns the command of a procedure, with the options to connect instead of {@code --dry-run}. */
     private static String fromManual(String start) throws IOException {
-        Matcher command = Pattern.compile("`(" + start + " [^`]+) --dry-run`")
+        Matcher command = Pattern.compile("`(" + start + " [^`]+?)( --dry-run)?`")
                 .matcher(Files.readString(Workspace.module().resolveSibling("docs/problems.md")));
         assertThat(command.find()).as(start).isTrue();
         return command.group(1) + " --bootstrap-server \"$BOOTSTRAP_SERVERS\" --command-config \"$COMMAND_CONFIG\"";
