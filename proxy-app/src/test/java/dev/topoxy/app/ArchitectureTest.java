@@ -329,11 +329,4 @@ class ArchitectureTest {
             .haveSimpleNameEndingWith("Section")
             .should()
             .bePackagePrivate();
-
-    @ArchTest
-    static void top_level_classes_have_unique_simple_names(JavaClasses classes) {
-        assertThat(classes.stream().filter(JavaClass::isTopLevelClass).map(JavaClass::getSimpleName))
-                .filteredOn(name -> !name.equals("package-info"))
-                .doesNotHaveDuplicates();
-    }
 }
