@@ -97,7 +97,7 @@ final class Explanation {
         lines.add("");
         lines.add("Topology: "
                 + Optional.ofNullable(summary.version())
-                        .map(version -> "version %d, stored on %s at %s UTC"
+                        .map(version -> "version %d, first seen on %s at %s UTC"
                                 .formatted(
                                         version.number(),
                                         DAY.format(version.storedAt()),
