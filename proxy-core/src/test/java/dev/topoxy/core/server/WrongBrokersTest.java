@@ -135,9 +135,11 @@ class WrongBrokersTest {
         AtomicReference<Cluster> behindNode = new AtomicReference<>(new Cluster("new", new HostPort("127.0.0.1", 1)));
         try (ScriptedBroker node = brokerOf(behindNode);
                 ScriptedBroker bootstrap = brokerOf(known);
-                ProxyServer proxy = start(settings(bootstrap.address(), Feature.NONE))) {
+                ProxyServer proxy = start(settings(bootstrap.address(), Feature.NONE));
+                Wire running = Wire.to(ports.get(0))) {
             known.set(new Cluster("old", node.address()));
-            assertThat(responds(ports.get(0), METADATA)).isTrue();
+            // Without this open connection, the old cluster would be gone, because its only node leads to the new one.
+            running.send(METADATA).read();
 
             assertThat(responds(ports.get(1), FIND_COORDINATOR)).isFalse();
 
