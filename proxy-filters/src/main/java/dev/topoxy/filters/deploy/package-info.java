@@ -20,7 +20,7 @@
  * </ol>
  *
  * <p>The comparison only sends requests to the broker that coordinates the group. So it can only tell whether an
- * existing topic is empty if that broker has a replica, and only for a limited number of partitions.
+ * existing topic is empty if that broker has a replica of each partition, and only for a limited number of partitions.
  *
  * <p>All of this state is only in memory. After a restart of the proxy, the broker rejects the heartbeats of waiting
  * members, and the members join again.

@@ -6,12 +6,14 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
@@ -179,8 +181,9 @@ public final class GroupQueries {
     }
 
     /**
-     * Returns whether each topic is empty. The result omits topics of which this connection's broker has no replica. It
-     * also omits topics that would bring the request to more than {@value #MAX_OFFSETS} partitions.
+     * Returns whether each topic is empty. This connection's broker only knows the partitions of which it has a replica.
+     * So the result omits a topic if those partitions are empty, but the topic has others. It also omits topics that
+     * would bring the request to more than {@value #MAX_OFFSETS} partitions.
      *
      * @param topics the partition counts of the topics
      */
@@ -196,18 +199,31 @@ public final class GroupQueries {
         if (checked.isEmpty()) {
             return CompletableFuture.completedFuture(Map.of());
         }
-        return offsetSums(call, checked, ListOffsetsRequest.EARLIEST_TIMESTAMP)
-                .thenCombine(offsetSums(call, checked, ListOffsetsRequest.LATEST_TIMESTAMP), GroupQueries::empty);
+        return offsets(call, checked, ListOffsetsRequest.EARLIEST_TIMESTAMP)
+                .thenCombine(
+                        offsets(call, checked, ListOffsetsRequest.LATEST_TIMESTAMP),
+                        (earliest, latest) -> empty(checked, earliest, latest));
     }
 
-    private static Map<String, Boolean> empty(Map<String, Long> earliest, Map<String, Long> latest) {
+    private static Map<String, Boolean> empty(
+            Map<String, Integer> topics, Map<TopicPartition, Long> earliest, Map<TopicPartition, Long> latest) {
         Map<String, Boolean> empty = new HashMap<>();
-        earliest.forEach((topic, sum) -> empty.put(topic, sum.equals(latest.get(topic))));
+        topics.forEach((topic, partitions) -> {
+            List<TopicPartition> known = IntStream.range(0, partitions)
+                    .mapToObj(index -> new TopicPartition(topic, index))
+                    .filter(partition -> earliest.containsKey(partition) && latest.containsKey(partition))
+                    .toList();
+            boolean hasRecords = known.stream()
+                    .anyMatch(partition -> !Objects.equals(earliest.get(partition), latest.get(partition)));
+            if (hasRecords || known.size() == partitions) {
+                empty.put(topic, !hasRecords);
+            }
+        });
         return empty;
     }
 
-    /** Returns the sum of the offsets for each topic. */
-    private static CompletableFuture<Map<String, Long>> offsetSums(
+    /** Returns the offsets of the partitions for which the broker has no error. */
+    private static CompletableFuture<Map<TopicPartition, Long>> offsets(
             Call call, Map<String, Integer> topics, long timestamp) {
         ListOffsetsRequestData request = new ListOffsetsRequestData()
                 // The partition leaders may be other brokers, and followers only answer this replica id.
@@ -223,15 +239,17 @@ public final class GroupQueries {
                         .toList());
         return GroupQueries.<ListOffsetsResponseData>send(call, request, ApiKeys.LIST_OFFSETS.latestVersion())
                 .thenApply(response -> {
-                    Map<String, Long> sums = new HashMap<>();
+                    Map<TopicPartition, Long> offsets = new HashMap<>();
                     for (ListOffsetsTopicResponse topic : response.topics()) {
                         for (ListOffsetsPartitionResponse partition : topic.partitions()) {
                             if (partition.errorCode() == Errors.NONE.code()) {
-                                sums.merge(topic.name(), partition.offset(), Long::sum);
+                                offsets.put(
+                                        new TopicPartition(topic.name(), partition.partitionIndex()),
+                                        partition.offset());
                             }
                         }
                     }
-                    return sums;
+                    return offsets;
                 });
     }
 

@@ -145,6 +145,28 @@ class ChangeReviewTest extends DeploymentFixture {
     }
 
     @Test
+    void a_topic_is_not_taken_for_empty_if_the_broker_lacks_the_partition_with_its_records() {
+        coordinator.topics.put(RETURNS_CHANGELOG, 4);
+        coordinator.lastOffsets.put(RETURNS_CHANGELOG, 5L);
+        coordinator.partitionsElsewhere.add(0);
+        join(OLD, "old");
+        join(WITH_RETURNS, "new");
+
+        assertThat(beat("new").errorMessage()).contains("shop-returns-changelog (could not be checked)");
+    }
+
+    @Test
+    void one_partition_with_records_shows_that_a_topic_is_not_empty() {
+        coordinator.topics.put(RETURNS_CHANGELOG, 4);
+        coordinator.lastOffsets.put(RETURNS_CHANGELOG, 5L);
+        coordinator.partitionsElsewhere.add(1);
+        join(OLD, "old");
+        join(WITH_RETURNS, "new");
+
+        assertThat(beat("new").errorMessage()).contains("not empty: shop-returns-changelog. ");
+    }
+
+    @Test
     void clients_that_send_no_description_are_compared_by_their_topics() {
         sendAsOldClient(OLD.join("old"));
 

@@ -64,6 +64,9 @@ final class SimulatedCoordinator {
     /** Topics that have no replica on this broker. */
     final Set<String> topicsElsewhere = new HashSet<>();
 
+    /** Partitions, of any topic, that have no replica on this broker. */
+    final Set<Integer> partitionsElsewhere = new HashSet<>();
+
     /** The committed offsets of the partitions of {@code orders}. */
     final Map<Integer, Long> offsets = new HashMap<>();
 
@@ -178,7 +181,7 @@ final class SimulatedCoordinator {
     private ListOffsetsPartitionResponse offset(ListOffsetsTopic topic, ListOffsetsPartition partition) {
         ListOffsetsPartitionResponse response =
                 new ListOffsetsPartitionResponse().setPartitionIndex(partition.partitionIndex());
-        if (topicsElsewhere.contains(topic.name())) {
+        if (topicsElsewhere.contains(topic.name()) || partitionsElsewhere.contains(partition.partitionIndex())) {
             return response.setErrorCode(Errors.NOT_LEADER_OR_FOLLOWER.code());
         }
         boolean isLast = partition.timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP;
