@@ -133,7 +133,8 @@ final class Admission {
         boolean isChanged = candidate.isChanged();
         log.warn(
                 candidate.groupId() + isChanged,
-                "Cannot review a new instance of application {}, because the description store or plugin is unavailable. {}",
+                "Cannot review a new instance of application {}, because the description store or plugin is unavailable. {}"
+                        + " A plugin that never reads descriptions back must complete getTopology with null.",
                 LogText.quoted(candidate.groupId()),
                 isChanged
                         ? "Its topology has changed, so it waits."

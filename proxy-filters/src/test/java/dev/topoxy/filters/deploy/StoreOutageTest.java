@@ -79,6 +79,21 @@ class StoreOutageTest extends DeploymentFixture {
     }
 
     @Test
+    void the_log_says_how_a_plugin_that_can_never_read_lets_instances_join() {
+        isPlugin = true;
+        try (LogLines log = new LogLines(Admission.class)) {
+            join(CACHING, "new");
+            assertThat(log.warnings()).anyMatch(line -> line.contains("getTopology") && line.contains("null"));
+        }
+
+        CompletableFuture<Optional<?>> nothing = CompletableFuture.completedFuture(Optional.empty());
+        results = Map.of("getTopology", nothing, "storedDigest", nothing);
+        run(Duration.ofMinutes(1), CACHING, "new");
+
+        assertThat(coordinator.members).containsExactly("old", "new");
+    }
+
+    @Test
     void only_the_threads_of_one_instance_join_an_empty_group_unreviewed() {
         leave("old");
         join(CACHING, "first");
