@@ -101,7 +101,7 @@ final class TopScreen {
                 count(application, "recordsInPerSecond", application.recordsInPerSecond()),
                 lag(application),
                 tasks(application.tasks()),
-                description.state(),
+                state(description),
                 texts.isEmpty() ? note(application) : String.join(". ", texts));
     }
 
@@ -112,12 +112,17 @@ final class TopScreen {
                 description.failed() ? mark("warning") : " ",
                 column(application.application(), nameWidth),
                 version == null ? "-" : version.number(),
-                description.state(),
+                state(description),
                 description.reason());
     }
 
     private static DescriptionStatus description(ApplicationSummary application) {
         return Objects.requireNonNullElse(application.topologyDescription(), NO_DESCRIPTION);
+    }
+
+    /** Returns the state in a word. A stored description is outdated if a newer one was rejected. */
+    private static String state(DescriptionStatus description) {
+        return description.failed() && description.state().equals("stored") ? "outdated" : description.state();
     }
 
     private static String failure(DescriptionStatus description) {

@@ -96,6 +96,18 @@ class TopScreenTest {
     }
 
     @Test
+    void a_stored_description_is_outdated_if_a_newer_one_was_rejected() throws Exception {
+        for (boolean monitoringOff : List.of(false, true)) {
+            ApplicationList list = json(ApplicationList.class, """
+                {'monitoringOff':%s,'applications':[{'application':'shop','status':'healthy',
+                  'topologyDescription':{'state':'stored','reason':'Too large.','failed':true}}]}
+                """.formatted(monitoringOff));
+
+            assertThat(TopScreen.applications(list, 120)).last().asString().containsPattern(" outdated .*Too large");
+        }
+    }
+
+    @Test
     void a_stopped_application_is_called_so() throws Exception {
         ApplicationDetails job = json(ApplicationDetails.class, """
             {'application':'job','status':'unknown','stopped':true,'lag':0,'problems':[],'members':[],'rebalances':[]}
