@@ -120,8 +120,15 @@ final class ClusterLookup {
                                                 document.allVersions().size() + 1)
                                         .equals(id))
                                 .flatMap(Deployment::description))
-                        .orElseThrow(
-                                () -> HttpException.notFound("The group has no description with this id or number.")));
+                        .orElseThrow(() -> HttpException.notFound("The group has no description with this id or number."
+                                + historyHint(groups(request)))));
+    }
+
+    /** Returns why a cluster has no earlier versions, and the fix, after a space. Empty if the cluster keeps them. */
+    static String historyHint(GroupCatalog cluster) {
+        return cluster.keepsEarlierVersions()
+                ? ""
+                : " A plugin keeps no earlier versions. To keep them, add `kafka.copy: {}` to `topology.description`.";
     }
 
     /** Returns the number of a version that has run. The oldest version in the history has the number 1. */

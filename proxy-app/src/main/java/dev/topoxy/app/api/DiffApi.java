@@ -73,7 +73,7 @@ record DiffApi(ClusterLookup clusters, Drawings drawings) {
                     out -> out.append(
                             from.equals(to)
                                     ? "Nothing to compare: both are the version of " + to.storedAt() + ", " + to.id()
-                                            + ".\n"
+                                            + "." + ClusterLookup.historyHint(cluster) + "\n"
                                     : diff() + (isPartial() ? PARTIAL : ""))));
         }
 

@@ -249,7 +249,7 @@ export function Versions({cluster, app, params}) {
               : to.planned !== undefined && (from === undefined || !to.planned.described) ? html`<${PlannedComparison} version=${to} />`
               : from === undefined
                 ? html`<div class="card message"><h2>One version so far</h2>
-                  <p>When the topology changes, this page compares the versions.</p></div>`
+                  <p>When the topology changes, this page compares the versions. With a plugin, that needs <code>kafka.copy</code>.</p></div>`
                 : html`<${Comparison} group=${group} versions=${stored} from=${from} to=${to} app=${app} />`}
           </div>
         </div>`}

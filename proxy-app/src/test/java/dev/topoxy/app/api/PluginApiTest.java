@@ -55,6 +55,14 @@ class PluginApiTest extends AbstractApiTest {
     }
 
     @Test
+    void a_comparison_names_the_setting_that_keeps_earlier_versions() throws Exception {
+        plugin.stored.put(TOPOLOGY, Descriptions.withProcessor("enrich"));
+
+        assertThat(get(groupPath("g") + "/diff.txt").body()).contains("Nothing to compare", "kafka.copy");
+        assertThat(get(groupPath("g") + "/diff.txt?from=1&to=3").body()).contains("no description", "kafka.copy");
+    }
+
+    @Test
     void a_list_finds_the_groups_that_the_plugin_has() throws Exception {
         plugin.stored.put(TOPOLOGY, Descriptions.withProcessor("enrich"));
         streams.learn(new TopologyVersion("other", 0, new Uuid(8, 8)));

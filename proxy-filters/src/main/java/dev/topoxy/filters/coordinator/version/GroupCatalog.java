@@ -111,6 +111,11 @@ public final class GroupCatalog {
         return history.map(TopologyHistory::isLoaded).orElse(true);
     }
 
+    /** Returns false if the descriptions come from a plugin, which only has the current one of each group. */
+    public boolean keepsEarlierVersions() {
+        return history.map(TopologyHistory::keepsEarlierVersions).orElse(true);
+    }
+
     /** Returns whether background work, which no user has requested, may read descriptions. Does not block. */
     public boolean allowsBackgroundReads() {
         return history.map(TopologyHistory::allowsBackgroundReads).orElse(true);

@@ -131,6 +131,11 @@ public final class PluginHistory implements TopologyHistory {
         return service.remembers(groupId);
     }
 
+    @Override
+    public boolean keepsEarlierVersions() {
+        return false;
+    }
+
     /** Returns false, because a broker would not read from the plugin without a request either. */
     @Override
     public boolean allowsBackgroundReads() {

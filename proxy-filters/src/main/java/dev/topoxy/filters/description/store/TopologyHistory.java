@@ -43,6 +43,11 @@ public interface TopologyHistory {
         return Optional.empty();
     }
 
+    /** Returns false for a plugin, which only has the current description of each group. */
+    default boolean keepsEarlierVersions() {
+        return true;
+    }
+
     /** Returns whether the proxy may call {@link #document} in the background, without a request from a user. */
     default boolean allowsBackgroundReads() {
         return true;
