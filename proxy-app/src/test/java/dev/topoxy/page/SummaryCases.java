@@ -27,6 +27,21 @@ abstract class SummaryCases extends PageCases {
     }
 
     @Test
+    void an_alarming_state_has_the_colour_of_the_problem_beside_it() {
+        open("");
+
+        assertThat(classesOfState("{of: 'behind', severity: 'critical'}")).isEqualTo("chip state critical");
+        assertThat(classesOfState("{of: 'behind', severity: ''}")).isEqualTo("chip state warning");
+        assertThat(classesOfState("{of: 'restoring', severity: 'critical'}")).isEqualTo("chip state restoring");
+    }
+
+    private String classesOfState(String properties) {
+        return browser.evaluate("import(location.origin + '/components/state.js').then(({State}) => State(" + properties
+                        + ")[1].props.class)")
+                .textValue();
+    }
+
+    @Test
     void partitions_are_hidden_and_shown_with_the_keyboard() {
         open(application("ledger", ""));
         awaitCount(4, ".topics .partition");

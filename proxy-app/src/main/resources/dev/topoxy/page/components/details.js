@@ -70,7 +70,7 @@ function Problems({problems}) {
       <${Sentence} text=${problem.title} />.</b> <${Sentence} text=${problem.text} /></p>`);
 }
 
-function Partitions({partitions, troubled, app, cluster}) {
+function Partitions({partitions, troubled, tone, app, cluster}) {
   const most = Math.max(1, ...partitions.map(partition => partition.lag ?? 0));
   const average = partitions.reduce((sum, {lag = 0}) => sum + lag, 0) / partitions.length;
   return html`
@@ -83,8 +83,8 @@ function Partitions({partitions, troubled, app, cluster}) {
           const hot = troubled && lag > 1000 && lag > 2 * average;
           const owner = app.members.find(each => each.member === member);
           return html`
-            <tr key=${partition} class=${hot ? 'hot' : ''}>
-              <td>${partition}<${State} of=${state} why=${whyUnknown} /></td>
+            <tr key=${partition} class=${hot ? 'hot ' + tone : ''}>
+              <td>${partition}<${State} of=${state} why=${whyUnknown} severity=${tone} /></td>
               <td class="number">${lag === undefined ? '?' : amount(lag)}</td>
               <td class="bar"><i style=${{width: Math.max(2, (lag ?? 0) / most * 56) + 'px'}} /></td>
               <td>${owner && html`<a
@@ -150,7 +150,7 @@ function TopicDetails({shape, drawing, notes, app, cluster}) {
             text=${app.noMetrics ?? (reads.some(isGlobal) ? 'Kafka Streams measures neither for global stores.' : '')} /></p>`}
       <${Problems} problems=${problems} />
       ${topic.partitions?.length > 0 && html`<${Partitions} partitions=${topic.partitions} troubled=${problems.length > 0}
-          app=${app} cluster=${cluster} />`}
+          tone=${tone} app=${app} cluster=${cluster} />`}
       <${Facts} of=${{
         Read: topic.inPerSecond === undefined ? undefined : tilde(topic, 'inPerSecond') + rate(topic.inPerSecond),
         Written: topic.outPerSecond === undefined ? undefined : tilde(topic, 'outPerSecond') + rate(topic.outPerSecond),

@@ -20,16 +20,24 @@ export function isUnusual({state}) {
   return STATES.has(state);
 }
 
-/** The state of a member or partition, after a space. Its tooltip explains it. */
-export function State({of, count, why}) {
-  const {tone, meaning} = STATES.get(of) ?? {};
+function isAlarming(tone) {
+  return tone === 'critical' || tone === 'warning';
+}
+
+/**
+ * The state of a member or partition, after a space. Its tooltip explains it. If a problem colours the lag beside it,
+ * pass that colour as `severity`. An alarming state then has the same colour.
+ */
+export function State({of, count, why, severity}) {
+  const {tone: own, meaning} = STATES.get(of) ?? {};
+  const tone = isAlarming(own) && isAlarming(severity) ? severity : own;
   return meaning !== undefined && html`${' '}<span class="chip state ${tone}"
       title=${readable([meaning, why].filter(Boolean).join(' ').replaceAll('`', ''), 2000)}>${count && count + ' '}${of}</span>`;
 }
 
 /** The most urgent state of some partitions, with the number of those that have it. */
-export function WorstState({partitions}) {
+export function WorstState({partitions, severity}) {
   const worst = [...STATES.keys()].find(name => partitions.some(({state}) => state === name));
   const matching = partitions.filter(({state}) => state === worst);
-  return html`<${State} of=${worst} count=${matching.length} why=${matching[0]?.whyUnknown} />`;
+  return html`<${State} of=${worst} count=${matching.length} why=${matching[0]?.whyUnknown} severity=${severity} />`;
 }

@@ -42,10 +42,11 @@ function Owner({partition, app, cluster}) {
         <bdi>${threadName(member)}</bdi></a>`;
 }
 
-function Partition({partition, topic, scale, tone, app, cluster}) {
+function Partition({partition, topic, scale, tone, topicTone, app, cluster}) {
   return html`
     <tr class="partition ${tone}">
-      <th scope="row">Partition ${partition.partition}<${State} of=${partition.state} why=${partition.whyUnknown} /></th>
+      <th scope="row">Partition ${partition.partition}<${State} of=${partition.state} why=${partition.whyUnknown}
+          severity=${tone || topicTone} /></th>
       <${Lag} of=${partition} topic=${topic} since=${partition.unknownSince}>
         <i style=${{width: 100 * partition.lag / scale + '%'}} />
       </${Lag}>
@@ -62,6 +63,7 @@ function Topic({topic, startsOpen, scale, app, cluster}) {
   const open = toggled ?? startsOpen;
   const partitions = partitionsOf(topic);
   const problems = app.problems.filter(problem => problem.topic === topic.topic && problem.severity !== 'info');
+  const topicTone = problems[0]?.severity ?? '';
   const toneOf = number => problems.find(({partition}) => partition === number)?.severity ?? '';
   const urgent = partitions.toSorted((a, b) => toneOf(b.partition).length - toneOf(a.partition).length
     || isUnusual(b) - isUnusual(a) || (b.lag ?? 0) - (a.lag ?? 0));
@@ -69,12 +71,12 @@ function Topic({topic, startsOpen, scale, app, cluster}) {
   const name = html`<${Name} of=${topic.topic.replace(topic.kind === 'internal' ? app.application + '-' : '', '')} />`;
   return html`
     <tbody>
-      <tr class="topic ${problems[0]?.severity ?? ''}">
+      <tr class="topic ${topicTone}">
         <th scope="rowgroup">
           ${partitions.length === 0 ? html`<span>${name}</span>` : html`
             <button type="button" aria-expanded=${String(open)} onClick=${() => setOpen(!open)}>
               <${Icon} name=${open ? 'chevronDown' : 'chevronRight'} />${name}
-              ${!open && html`<${WorstState} partitions=${partitions} />`}</button>`}
+              ${!open && html`<${WorstState} partitions=${partitions} severity=${topicTone} />`}</button>`}
         </th>
         <${Lag} of=${topic} topic=${topic} since=${topic.unknownPartitions?.find(each => each.unknownSince)?.unknownSince}>
           ${!open && html`<span class="bars">${partitions.slice(0, MAX_BARS).map(({lag}) => html`
@@ -89,7 +91,7 @@ function Topic({topic, startsOpen, scale, app, cluster}) {
       </tr>
       ${open && shown.map(partition => html`
         <${Partition} key=${partition.partition} partition=${partition} topic=${topic} scale=${scale}
-            tone=${toneOf(partition.partition)} app=${app} cluster=${cluster} />`)}
+            tone=${toneOf(partition.partition)} topicTone=${topicTone} app=${app} cluster=${cluster} />`)}
       ${open && shown.length < partitions.length && html`
         <tr class="partition"><td colspan="8"><button class="link" type="button" onClick=${() => setAll(true)}>
           Show ${partitions.length - shown.length} more</button></td></tr>`}
