@@ -216,7 +216,7 @@ public enum Metric {
     PLUGIN_FAILURES(
             "topoxy_plugin_failures",
             Kind.COUNTER,
-            "Calls to the plugin that failed, timed out or were rejected.",
+            "Calls to the plugin that failed, timed out or found its queue full. A rejected description is no failure.",
             "cluster",
             "operation"),
     GROUPS(

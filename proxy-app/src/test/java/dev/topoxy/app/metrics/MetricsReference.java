@@ -47,8 +47,8 @@ final class MetricsReference {
 
         | broker metric, each with `-rate` and `-count` | Topoxy metric |
         |---|---|
-        | `streams-group-topology-description-set-success` | `topoxy_plugin_seconds_count{operation="set"}` minus the failures |
-        | `streams-group-topology-description-set-error` | `topoxy_plugin_failures_total{operation="set"}` |
+        | `streams-group-topology-description-set-success` | `topoxy_pushes_taken_total` |
+        | `streams-group-topology-description-set-error` | `topoxy_push_failures_total`, which includes descriptions above Topoxy's size limit |
         | `streams-group-topology-description-get-success` | `topoxy_plugin_seconds_count{operation="get"}` minus the failures |
         | `streams-group-topology-description-get-error` | `topoxy_plugin_failures_total{operation="get"}` |
         | `streams-group-topology-description-delete-success` | `topoxy_plugin_seconds_count{operation="delete"}` minus the failures |

@@ -2,6 +2,8 @@ package dev.topoxy.filters.description.plugin;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.log.LogText;
+import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.description.MemberContext;
 import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.description.store.TopologyHistory;
@@ -14,6 +16,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Wraps a custom plugin and copies its topology descriptions to a built-in description store, because a plugin keeps no
@@ -26,6 +30,9 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
  * or after the writes of two proxies arrived in the wrong order. Thread-safe; no method blocks.
  */
 final class CopyingDescriptionService extends ForwardingService {
+
+    private static final RateLimitedLog log =
+            new RateLimitedLog(LoggerFactory.getLogger(CopyingDescriptionService.class), Duration.ofMinutes(1));
 
     private static final Duration RETRY = Duration.ofSeconds(30);
 
@@ -98,16 +105,28 @@ final class CopyingDescriptionService extends ForwardingService {
     }
 
     /**
-     * Copies the plugin's description to the description store, and completes with the description's digest. Failures
-     * are not logged here, because the two underlying services log them.
+     * Copies the plugin's description to the description store, and completes with the description's digest. The two
+     * underlying services log their failures, but not the rejection of a description.
      */
     private CompletableFuture<Optional<String>> copy(AuthorizableRequestContext context, TopologyVersion topology) {
         lastRead.remove(topology);
         triedRecently.put(topology, true);
         return getTopology(context, topology).thenApply(found -> {
-            found.ifPresent(description -> store.refreshTopology(context, topology, description));
+            found.ifPresent(description -> store.refreshTopology(context, topology, description)
+                    .exceptionally(failure -> logIfRejected(topology, failure)));
             return found.map(DescriptionDigest::of);
         });
+    }
+
+    private static @Nullable Void logIfRejected(TopologyVersion topology, Throwable failure) {
+        if (PushFailedException.isPermanent(failure)) {
+            log.warn(
+                    topology.groupId(),
+                    "The store of kafka.copy has rejected the description of group {}, so only the plugin has it: {}",
+                    LogText.quoted(topology.groupId()),
+                    LogText.quoted(String.valueOf(PluginFailures.cause(failure).getMessage())));
+        }
+        return null;
     }
 
     @Override

@@ -95,7 +95,7 @@ final class KafkaPluginService extends AbstractDescriptionService {
         Push lastStored = before != null && before.digest().isPresent() ? before : null;
         var running = new Push(topology.id(), Optional.empty());
         pushes.put(groupId, running);
-        return calls.call(PluginOperation.SET, context, groupId, () -> set(topology, description))
+        return calls.set(context, groupId, KafkaPluginService::isRejection, () -> set(topology, description))
                 .exceptionallyCompose(failure -> {
                     pushes.compute(groupId, last -> running.equals(last) ? lastStored : last);
                     return CompletableFuture.failedFuture(toClientError(failure));
@@ -110,13 +110,17 @@ final class KafkaPluginService extends AbstractDescriptionService {
         return future == null ? null : future.thenRun(() -> pushes.put(topology.groupId(), stored));
     }
 
+    private static boolean isRejection(Throwable failure) {
+        return Errors.maybeUnwrapException(failure) instanceof StreamsTopologyDescriptionPermanentFailureException;
+    }
+
     /**
      * Returns the error for the client. As in a broker, the error has the plugin's message. If the plugin threw an
      * exception or returned null instead of a future, the failure is permanent.
      */
     private static PushFailedException toClientError(Throwable failure) {
         Throwable cause = Errors.maybeUnwrapException(failure);
-        if (cause instanceof StreamsTopologyDescriptionPermanentFailureException) {
+        if (isRejection(failure)) {
             return new PushFailedException(PushFailedException.Reason.INVALID, cause.getMessage());
         }
         boolean misused = cause instanceof PluginCallException call

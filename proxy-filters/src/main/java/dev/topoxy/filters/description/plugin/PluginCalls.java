@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
@@ -173,6 +174,20 @@ final class PluginCalls implements AutoCloseable {
     }
 
     /**
+     * Like {@link #call}, for a call that stores a description. A plugin that rejects the description works as it
+     * should, so a rejection is neither logged nor counted as a failure. The caller reports it.
+     *
+     * @param isRejection whether an exception is the plugin's way to reject a description
+     */
+    CompletableFuture<Void> set(
+            AuthorizableRequestContext context,
+            String groupId,
+            Predicate<Throwable> isRejection,
+            Supplier<@Nullable CompletableFuture<Void>> call) {
+        return call(PluginOperation.SET, context, groupId, isRejection, call);
+    }
+
+    /**
      * Starts a call on the thread pool, and logs a failure of the call. Never blocks or throws.
      *
      * @param context the context of the request that caused the call, for the log
@@ -184,6 +199,15 @@ final class PluginCalls implements AutoCloseable {
             AuthorizableRequestContext context,
             String groupId,
             Supplier<@Nullable CompletableFuture<T>> call) {
+        return call(operation, context, groupId, failure -> false, call);
+    }
+
+    private <T extends @Nullable Object> CompletableFuture<T> call(
+            PluginOperation operation,
+            AuthorizableRequestContext context,
+            String groupId,
+            Predicate<Throwable> isRejection,
+            Supplier<@Nullable CompletableFuture<T>> call) {
         var promise = new CompletableFuture<T>();
         long start = nanoTime.getAsLong();
         var timer = new CompletableFuture<Boolean>();
@@ -192,8 +216,9 @@ final class PluginCalls implements AutoCloseable {
         CompletableFuture<T> result = promise.whenComplete((value, failure) -> {
             aborts.remove(abort);
             timer.cancel(false);
-            listener.called(operation, nanoTime.getAsLong() - start, failure != null);
-            if (failure != null) {
+            boolean failed = failure != null && !isRejection.test(failure);
+            listener.called(operation, nanoTime.getAsLong() - start, failed);
+            if (failed) {
                 logFailure(operation, context, groupId, PluginFailures.cause(failure));
             }
         });

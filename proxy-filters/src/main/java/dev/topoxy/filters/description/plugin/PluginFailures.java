@@ -47,6 +47,12 @@ final class PluginFailures {
                 && (call.reason() == Reason.REFUSED || call.reason() == Reason.CLOSED);
     }
 
+    /** Returns whether a built-in store, or a plugin with the interface of KIP-1331, has rejected a description. */
+    static boolean isRejection(Throwable failure) {
+        Throwable cause = cause(failure);
+        return cause instanceof InvalidRequestException || cause instanceof TopologyDescriptionTooLargeException;
+    }
+
     /**
      * Returns a future that has failed with the error for the client. An {@code InvalidRequestException} of the plugin
      * is kept. Any other failure becomes STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED, with the plugin's exception as the

@@ -14,7 +14,8 @@ public interface PluginListener {
      * Called when a call has completed or timed out.
      *
      * @param nanos the time from the call to its result in nanoseconds, including the wait for a thread
-     * @param failed whether the call threw, failed, timed out or was rejected
+     * @param failed whether the call threw, failed, timed out or found the queue full. False if the plugin has
+     *     rejected a description.
      */
     void called(PluginOperation operation, long nanos, boolean failed);
 }

@@ -130,10 +130,10 @@ final class PluginService extends AbstractDescriptionService {
             // because it must see the result of the earlier push.
             return earlier.ended.thenCompose(ended -> store(context, topology, description, refresh));
         }
-        return calls.call(
-                        PluginOperation.SET,
+        return calls.set(
                         context,
                         groupId,
+                        PluginFailures::isRejection,
                         () -> set(context, topology, description, push.digest, refresh))
                 .whenComplete((stored, failure) -> {
                     pending.remove(groupId, push);

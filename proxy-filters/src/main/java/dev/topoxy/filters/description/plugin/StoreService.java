@@ -58,10 +58,10 @@ final class StoreService extends AbstractDescriptionService {
             StreamsGroupTopologyDescription description,
             boolean refresh) {
         String groupId = topology.groupId();
-        return calls.call(
-                        PluginOperation.SET,
+        return calls.set(
                         context,
                         groupId,
+                        PluginFailures::isRejection,
                         () -> store.add(context, groupId, idOf(topology, description), description))
                 .exceptionallyCompose(PluginFailures::toClientError);
     }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.testkit.Descriptions;
+import dev.topoxy.filters.testkit.LogLines;
 import dev.topoxy.filters.testkit.ScriptedService;
 import dev.topoxy.filters.testkit.TestClient;
 import dev.topoxy.filters.testkit.TestServices;
@@ -71,6 +72,22 @@ class CopyingDescriptionServiceTest {
 
         assertThat(copy.remembers("g")).isTrue();
         assertThat(copy.storedDigest(TestClient.ALICE, VERSION).join()).contains(DescriptionDigest.of(DESCRIPTION));
+    }
+
+    @Test
+    void a_description_that_is_too_large_for_the_copy_is_logged() {
+        var small = new ScriptedService();
+        small.set = topology -> CompletableFuture.failedFuture(
+                new PushFailedException(PushFailedException.Reason.TOO_LARGE, "9 bytes"));
+        plugin.get = topology -> CompletableFuture.completedFuture(Optional.of(DESCRIPTION));
+
+        try (var log = new LogLines(CopyingDescriptionService.class);
+                var copying = new CopyingDescriptionService(
+                        copy.setup(), small, () -> plugin, HeapShare.unlimited(), now::get)) {
+            copying.setTopology(TestClient.ALICE, VERSION, DESCRIPTION).join();
+
+            assertThat(log.warnings()).singleElement().asString().contains("kafka.copy", "'g'", "9 bytes");
+        }
     }
 
     private void awaitCopy() {

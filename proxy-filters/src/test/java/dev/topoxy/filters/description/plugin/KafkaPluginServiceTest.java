@@ -230,7 +230,10 @@ class KafkaPluginServiceTest {
             Throwable response = failure(push(VERSION));
             assertThat(Errors.forException(response)).isEqualTo(Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED);
             assertThat(response.getMessage()).isEqualTo(message);
-            assertThat(log.warnings()).singleElement().asString().contains("kafka-plugin", "'g'", "alice");
+            boolean isRejection = name.endsWith("permanent");
+            assertThat(log.warnings())
+                    .hasSize(isRejection ? 0 : 1)
+                    .allSatisfy(line -> assertThat(line).contains("kafka-plugin", "'g'", "alice"));
         }
         clock.advance(47_999);
         assertThat(pushRequested(VERSION)).isFalse();

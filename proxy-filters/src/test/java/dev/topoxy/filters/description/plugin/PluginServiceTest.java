@@ -158,8 +158,9 @@ class PluginServiceTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("failures")
-    void thrown_and_returned_failures_are_mapped_to_error_codes(
+    void thrown_and_returned_exceptions_are_mapped_to_error_codes_and_a_rejection_is_no_failure(
             String name, Throwable failure, Errors error, String message) {
+        boolean isRejection = List.of("invalid", "wrapped", "too large").contains(name);
         List<Callable<CompletableFuture<Void>>> failureModes =
                 List.of(() -> CompletableFuture.failedFuture(failure), () -> {
                     if (failure instanceof Error e) {
@@ -170,14 +171,16 @@ class PluginServiceTest {
         for (var failureMode : failureModes) {
             plugin.set = failureMode;
             var service = service(LONG, 1, 1);
+            events.clear();
             try (var log = new LogLines(PluginCalls.class)) {
                 Throwable response = failure(set(service));
                 assertThat(response).isInstanceOf(ApiException.class).hasMessage(message);
                 assertThat(Errors.forException(response)).isEqualTo(error);
+                assertThat(events).containsExactly(isRejection ? "SET" : "SET failed");
                 assertThat(log.warnings())
-                        .singleElement()
-                        .asString()
-                        .contains("scripted", "'g'", "'app-1'", "'User:alice'", "127.0.0.1");
+                        .hasSize(isRejection ? 0 : 1)
+                        .allSatisfy(line ->
+                                assertThat(line).contains("scripted", "'g'", "'app-1'", "'User:alice'", "127.0.0.1"));
             }
         }
     }
@@ -454,7 +457,7 @@ class PluginServiceTest {
     void text_from_clients_is_escaped_in_log_messages() {
         var mallory = new TestClient("a\nWARN fake", new KafkaPrincipal("User", "\u202Emallory"));
         var version = new TopologyVersion("g\r\n\"x\"" + "y".repeat(1_000), 0, new Uuid(1, 1));
-        plugin.set = () -> CompletableFuture.failedFuture(new InvalidRequestException("bad\u0007 name"));
+        plugin.set = () -> CompletableFuture.failedFuture(new IllegalStateException("bad\u0007 name"));
         try (var log = new LogLines(PluginCalls.class)) {
             assertThatThrownBy(service(LONG, 1, 1).setTopology(mallory, version, DESCRIPTION)::join)
                     .isInstanceOf(CompletionException.class);
