@@ -31,7 +31,8 @@ final class ProducerProcess implements AutoCloseable {
             from confluent_kafka import Producer
 
             def produce(topic, settings, stopped):
-                producer = Producer(settings)
+                # Each lookup shuffles the addresses of a name, so the same broken one could be tried again and again.
+                producer = Producer({**settings, 'broker.address.ttl': 3600000})
                 key = 0
                 while not stopped.wait(0.25):
                     key += 1
