@@ -191,11 +191,11 @@ final class Stage implements AutoCloseable {
     }
 
     /** Returns the size of the topic's smallest partition. Reading it from the disk costs the brokers nothing. */
-    private static long bytesIn(KafkaCluster cluster, String topic) {
+    private long bytesIn(KafkaCluster cluster, String topic) {
         return cluster.brokers().stream()
+                .filter(broker -> broker.nodeId() == Setup.NODE || fault.twoNodes)
                 .map(broker -> broker.data().resolve(topic + "-" + (broker.nodeId() == Setup.NODE ? 0 : 1)))
                 .map(partition -> partition.resolve("00000000000000000000.log").toFile())
-                .filter(File::exists)
                 .mapToLong(File::length)
                 .min()
                 .orElse(0);
