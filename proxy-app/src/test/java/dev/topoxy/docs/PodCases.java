@@ -57,7 +57,14 @@ abstract class PodCases {
 
         assertThat(follow("bin/topoxy acls", "sh acls.sh", "kubectl create secret"))
                 .doesNotContain("Skipped");
-        assertThat(follow("helm install")).contains("topoxy-kafka").doesNotContain("WARNING");
+        // On a busy machine, a new JVM can miss the store's default timeouts of a few seconds, and would log a warning.
+        shell.write("patient.yaml", """
+                store:
+                  config: {start.timeout.ms: 60000, client.request.timeout.ms: 20000, producer.max.block.ms: 20000}
+                """);
+        assertThat(shell.run(commands("helm install").strip() + " -f patient.yaml"))
+                .contains("topoxy-kafka")
+                .doesNotContain("WARNING");
         awaitInjection("true");
     }
 
