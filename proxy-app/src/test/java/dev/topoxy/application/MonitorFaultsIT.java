@@ -204,12 +204,13 @@ class MonitorFaultsIT {
     @Order(8)
     void a_full_heap_share_of_the_monitor_takes_no_room_from_descriptions() throws Exception {
         try (var fault = new Debugger(DEBUG_PORT, "ApplicationSnapshots", "advance", MonitorFaultsIT::fillShare)) {
-            await(() -> assertThat(metric("topoxy_heap_share_rejections_total", "owner=\"groups\""))
-                    .isPositive());
+            await(() -> assertThat(metric("topoxy_heap_share_used_bytes", "owner=\"groups\""))
+                    .isGreaterThan(1L << 39));
         }
 
-        awaitUnknown(SHOP, "The heap share for groups is full");
         assertClientsAreServed("heap");
+        await(() -> assertThat(metric("topoxy_heap_share_rejections_total", "owner=\"groups\""))
+                .isPositive());
     }
 
     /** Charges the share with so much that no eviction makes room, until the proxy stops. */

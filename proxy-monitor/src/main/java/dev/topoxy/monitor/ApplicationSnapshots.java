@@ -1,7 +1,6 @@
 package dev.topoxy.monitor;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.model.application.ActivityLog;
@@ -25,6 +24,7 @@ import dev.topoxy.monitor.share.fleet.Fleet;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -159,19 +159,14 @@ final class ApplicationSnapshots {
 
     /** Returns why data about an application may have been dropped for lack of memory, and how to fix that. */
     Optional<String> shortage(String name) {
-        return share.shortage().or(() -> offsets.shortage(name));
+        return share.shortage(name, anyPart -> true, clock.nanoTime());
     }
 
     /** Returns why members of a group may have been forgotten for lack of memory, and how to fix that. */
     Optional<String> whyMembersUnknown(String name) {
-        if (share.isFull()) {
-            return share.shortage();
-        }
-        return share.part(MonitorHeapParts.SUMMARIES)
-                .shortage()
-                .or(() -> fleet.groups()
-                        .shortage(name)
-                        .filter(any -> !fleet.membership(name).kind().equals(Optional.of(GroupKind.STREAMS))));
+        List<HeapShare> withMembers =
+                List.of(share, share.part(MonitorHeapParts.PLAIN_CONSUMERS), share.part(MonitorHeapParts.SUMMARIES));
+        return share.shortage(name, withMembers::contains, clock.nanoTime());
     }
 
     /** Takes a snapshot of an application, and adds the current values to the application's history. */

@@ -187,7 +187,7 @@ final class Diagnostician {
                 application,
                 Optional.of(application.time()),
                 // If the monitor has run out of memory, it may have dropped the evidence of a problem.
-                snapshots.shortage(name).or(() -> whyMembersUnknown).or(() -> whyNotKnownToWork(application)),
+                snapshots.shortage(name).or(() -> whyNotKnownToWork(application)),
                 true,
                 whyMembersUnknown.isEmpty() && Diagnosis.isStopped(application),
                 findings(application, reported),

@@ -142,7 +142,10 @@ class ApplicationsTest {
 
         groupsShare.reject(1);
         Applications withoutRoom = applications(groups);
-        diagnoseFor(120, model::diagnose);
+        diagnoseFor(120, () -> {
+            groupsShare.lost(SHOP, modelNanos);
+            model.diagnose();
+        });
 
         assertThat(withoutRoom.verdictOn(SHOP).problems()).isEmpty();
         assertThat(withoutRoom.verdictOn(SHOP).visibility().whyNoMetrics()).isEqualTo(groupsShare.shortage());

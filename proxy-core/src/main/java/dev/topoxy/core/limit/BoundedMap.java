@@ -5,14 +5,12 @@ import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.LongPredicate;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -24,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * use the same share. When the share is full, the least recently used entry among all these maps is evicted.
  *
  * <p>This kind of eviction suits a cache. It does not suit a map whose entries are all used in turn, because each entry
- * would be evicted just before it is needed again. For such a map, use {@link #firstCome}, which keeps its older
- * entries and rejects new ones.
+ * would be evicted just before it is needed again. For such a map, use {@link #firstCome}, which keeps the entries
+ * that it has, and rejects what does not fit.
  *
  * <p>An entry is measured when it is put or computed. A mutable value may therefore only grow inside {@link #compute}.
  * For a change that keeps the size, such as a new timestamp, it is cheaper to get the value with {@link #use} and
@@ -47,17 +45,10 @@ public final class BoundedMap<K, V> {
     private static final class Entry<V> {
         private final V value;
         private final long bytes;
-        private final long addedNanos;
-
-        /** Orders the entries by when their keys were added. */
-        private final long rank;
-
         private long usedNanos;
         private long use;
 
-        private Entry(V value, long bytes, long addedNanos, long rank) {
-            this.addedNanos = addedNanos;
-            this.rank = rank;
+        private Entry(V value, long bytes) {
             this.value = value;
             this.bytes = bytes;
         }
@@ -90,7 +81,9 @@ public final class BoundedMap<K, V> {
     private final MapReference member;
     private final long expiryNanos;
     private final LongSupplier nanoTime;
-    private final boolean isFirstCome;
+
+    /** Returns whose data an entry holds. Null if the map is a cache. */
+    private final @Nullable BiFunction<K, V, List<String>> owners;
 
     /** Entries in the order of their last use. */
     private final LinkedHashMap<K, Entry<V>> entries = new LinkedHashMap<>();
@@ -107,20 +100,36 @@ public final class BoundedMap<K, V> {
      * @param nanoTime clock like {@link System#nanoTime}
      */
     public BoundedMap(HeapShare share, Duration expiry, LongSupplier nanoTime) {
-        this(share, expiry, nanoTime, false);
+        this(share, expiry, nanoTime, null);
     }
 
     /**
-     * Creates a map that prefers its older entries when the share is full. To make room for an entry, the map only
-     * evicts two kinds of entries: those that have not been used for 15 minutes, and those that are both newer than the
-     * entry and less than a minute old. If that frees too little memory, the entry is not kept.
+     * Creates a map for data that belongs to owners, such as Kafka groups. What does not fit displaces nobody:
+     *
+     * <ul>
+     *   <li>An entry is only evicted after it has not been used for 15 minutes.
+     *   <li>If a new or grown entry does not fit, it is not kept. {@link HeapShare#shortage(String, Predicate, long)}
+     *       reports that for the entry's owners, and for no other owner that is being watched.
+     *   <li>The last sixteenth of the share is a reserve for established owners: those that have been watched for a
+     *       minute without a loss. So a group can still record an incident after newcomers have filled the share.
+     * </ul>
+     *
+     * @param owners returns whose data an entry holds; runs under the lock
      */
-    public static <K, V> BoundedMap<K, V> firstCome(HeapShare share, Duration expiry, LongSupplier nanoTime) {
-        return new BoundedMap<>(share, expiry, nanoTime, true);
+    public static <K, V> BoundedMap<K, V> firstCome(
+            HeapShare share, Duration expiry, LongSupplier nanoTime, BiFunction<K, V, List<String>> owners) {
+        share.keepReserve();
+        return new BoundedMap<>(share, expiry, nanoTime, owners);
     }
 
-    private BoundedMap(HeapShare share, Duration expiry, LongSupplier nanoTime, boolean isFirstCome) {
-        this.isFirstCome = isFirstCome;
+    /** Like {@link #firstCome(HeapShare, Duration, LongSupplier, BiFunction)}, for a map whose keys are the owners. */
+    public static <V> BoundedMap<String, V> firstCome(HeapShare share, Duration expiry, LongSupplier nanoTime) {
+        return firstCome(share, expiry, nanoTime, (key, value) -> List.of(key));
+    }
+
+    private BoundedMap(
+            HeapShare share, Duration expiry, LongSupplier nanoTime, @Nullable BiFunction<K, V, List<String>> owners) {
+        this.owners = owners;
         this.share = share;
         this.evictionGroup = share.evictionGroup();
         this.member = new MapReference(this, evictionGroup);
@@ -163,11 +172,13 @@ public final class BoundedMap<K, V> {
             releaseCollected();
             Entry<V> known = entries.get(key);
             V changed = change.apply(known == null ? null : known.value);
-            remove(key);
-            if (changed != null) {
-                Entry<V> entry = newEntry(changed, sizeOf(key, changed), known);
-                if (share.tryAcquireQuietly(entry.bytes) || makeRoom(entry)) {
-                    add(key, entry);
+            if (changed == null) {
+                remove(key);
+            } else {
+                long bytes = sizeOf(key, changed);
+                if (!tryStore(key, changed, bytes)) {
+                    remove(key);
+                    storeByEvicting(key, changed, bytes);
                 }
             }
             return changed;
@@ -184,28 +195,24 @@ public final class BoundedMap<K, V> {
      * and returns false, without changing the map.
      */
     public boolean tryPut(K key, V value) {
-        return tryPut(key, value, share::tryAcquire);
+        return tryPut(key, value, true);
     }
 
     /** Like {@link #tryPut}, but does not report a rejection. For callers that free memory and retry. */
     public boolean tryPutQuietly(K key, V value) {
-        return tryPut(key, value, share::tryAcquireQuietly);
+        return tryPut(key, value, false);
     }
 
-    private boolean tryPut(K key, V value, LongPredicate acquire) {
+    private boolean tryPut(K key, V value, boolean reportsRejection) {
         long bytes = sizeOf(key, value);
         synchronized (evictionGroup) {
             dropExpired();
             releaseCollected();
-            Entry<V> known = entries.get(key);
-            long more = bytes - (known == null ? 0 : known.bytes);
-            if (!acquire.test(more)) {
-                return false;
+            boolean fits = tryStore(key, value, bytes);
+            if (!fits && reportsRejection) {
+                reject(key, value, bytes);
             }
-            entries.remove(key);
-            member.bytes -= bytes - more;
-            add(key, newEntry(value, bytes, known));
-            return true;
+            return fits;
         }
     }
 
@@ -213,16 +220,34 @@ public final class BoundedMap<K, V> {
         return BYTES_PER_ENTRY + HeapSize.of(Map.entry(key, value));
     }
 
-    private Entry<V> newEntry(V value, long bytes, @Nullable Entry<V> replaced) {
-        return replaced == null
-                ? new Entry<>(value, bytes, nanoTime.getAsLong(), evictionGroup.uses)
-                : new Entry<>(value, bytes, replaced.addedNanos, replaced.rank);
+    /** Adds or replaces an entry if it fits. An entry that has not grown always fits. */
+    private boolean tryStore(K key, V value, long bytes) {
+        Entry<V> known = entries.get(key);
+        long more = bytes - (known == null ? 0 : known.bytes);
+        if (more <= 0) {
+            share.release(-more);
+        } else if (!share.tryAcquireOutsideReserve(more)
+                && !(mayUseReserve(key, value) && share.tryAcquireQuietly(more))) {
+            return false;
+        }
+        entries.remove(key);
+        putLast(key, new Entry<>(value, bytes));
+        member.bytes += more;
+        evictionGroup.members.add(member);
+        return true;
     }
 
-    private void add(K key, Entry<V> entry) {
-        putLast(key, entry);
-        member.bytes += entry.bytes;
-        evictionGroup.members.add(member);
+    private boolean mayUseReserve(K key, V value) {
+        return ownersOf(key, value).stream().anyMatch(owner -> share.isEstablished(owner, nanoTime.getAsLong()));
+    }
+
+    private void reject(K key, V value, long bytes) {
+        share.reject(bytes);
+        ownersOf(key, value).forEach(owner -> share.lost(owner, nanoTime.getAsLong()));
+    }
+
+    private List<String> ownersOf(K key, V value) {
+        return owners == null ? List.of() : owners.apply(key, value);
     }
 
     private void putLast(K key, Entry<V> entry) {
@@ -232,76 +257,45 @@ public final class BoundedMap<K, V> {
     }
 
     /**
-     * Evicts entries until the memory can be acquired. Returns false if that is impossible. Reports one rejection to
-     * the share if the new entry does not fit, or if an entry that is not stale is evicted.
+     * Evicts entries until a new one fits. Reports one rejection to the share if it does not fit, or if an entry that is
+     * not stale is evicted.
      */
-    private boolean makeRoom(Entry<V> entry) {
-        long bytes = entry.bytes;
+    private void storeByEvicting(K key, V value, long bytes) {
         boolean isLoss = false;
         boolean fits = false;
         while (!fits && bytes <= share.capacity()) {
-            BoundedMap<?, ?> next = this;
-            for (MapReference other : evictionGroup.members) {
-                BoundedMap<?, ?> each = other.get();
-                if (each != null && (next.entries.isEmpty() || each.eldest().use < next.eldest().use)) {
-                    next = each;
-                }
-            }
-            if (next.entries.isEmpty()) {
+            BoundedMap<?, ?> next = nextToEvict();
+            if (next == null) {
                 break;
             }
-            boolean isStale = next.nanoTime.getAsLong() - next.eldest().usedNanos >= STALE_NANOS;
-            if (isStale || !isFirstCome) {
-                next.removeEldest();
-            } else if (!removeNewcomerAfter(entry)) {
-                break;
-            }
-            if (!isLoss && !isStale) {
-                isLoss = true;
-                share.reject(bytes);
-            }
-            fits = share.tryAcquireQuietly(bytes);
+            isLoss |= !next.isEldestStale();
+            next.removeEldest();
+            fits = tryStore(key, value, bytes);
         }
-        if (!fits && !isLoss) {
-            share.reject(bytes);
+        if (isLoss || !fits) {
+            reject(key, value, bytes);
         }
-        return fits;
     }
 
     /**
-     * Removes the newest entry, provided that it was added after the given entry and less than a minute ago. Returns
-     * whether an entry was removed.
+     * Returns the map of the least recently used entry that this map may evict, or null if there is none. Any map may
+     * evict a stale entry, and a cache may evict the entries of caches.
      */
-    private boolean removeNewcomerAfter(Entry<V> earlier) {
-        if (earlier.rank == evictionGroup.uses) {
-            // The given entry has a new key, so no entry is newer. Returning early avoids a search of the map for each
-            // key in a flood of new keys.
-            return false;
-        }
-        Optional<K> newest = entries.entrySet().stream()
-                .filter(each -> each.getValue().rank > earlier.rank && !isEstablished(each.getValue()))
-                .max(Comparator.comparingLong(each -> each.getValue().rank))
-                .map(Map.Entry::getKey);
-        newest.ifPresent(this::remove);
-        return newest.isPresent();
-    }
-
-    private boolean isEstablished(Entry<V> entry) {
-        return nanoTime.getAsLong() - entry.addedNanos >= HeapShare.FULL_NANOS;
-    }
-
-    /**
-     * Returns the {@linkplain HeapShare#shortage message that the share is full}, if the key's entry may have been
-     * affected. Returns empty if the entry has been in the map for at least a minute, because the message only covers
-     * rejections in the last minute.
-     */
-    public Optional<String> shortage(K key) {
-        return share.shortage().filter(any -> {
-            synchronized (evictionGroup) {
-                Entry<V> entry = entries.get(key);
-                return entry == null || !isEstablished(entry);
+    private @Nullable BoundedMap<?, ?> nextToEvict() {
+        BoundedMap<?, ?> next = null;
+        for (MapReference other : evictionGroup.members) {
+            BoundedMap<?, ?> each = other.get();
+            if (each != null
+                    && ((owners == null && each.owners == null) || each.isEldestStale())
+                    && (next == null || each.eldest().use < next.eldest().use)) {
+                next = each;
             }
-        });
+        }
+        return next;
+    }
+
+    private boolean isEldestStale() {
+        return nanoTime.getAsLong() - eldest().usedNanos >= STALE_NANOS;
     }
 
     private void releaseCollected() {

@@ -22,14 +22,14 @@ public record HeapPart(String name, String whole, int percent, Loss loss, String
         HARMLESS,
 
         /**
-         * The loss is counted and logged. It only affects the Kafka groups whose data is kept in this part, so
-         * {@link HeapShare#shortage} of the enclosing share does not report it.
+         * The loss is counted and logged. It is only shown with the Kafka groups that it affects, so
+         * {@link HeapShare#shortage()} of the enclosing share does not report it.
          */
         OWN_GROUPS,
 
         /**
-         * The loss is counted and logged, and {@link HeapShare#shortage} of the enclosing share reports it. Without the
-         * dropped data, a problem of any application may go unnoticed.
+         * The loss is counted and logged, and {@link HeapShare#shortage()} of the enclosing share reports it, so that the
+         * proxy as a whole shows a warning.
          */
         EVIDENCE
     }

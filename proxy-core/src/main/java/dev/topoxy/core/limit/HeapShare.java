@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +28,9 @@ public final class HeapShare {
     /** The time for which a share counts as full after a rejection. */
     static final long FULL_NANOS = Duration.ofMinutes(1).toNanos();
 
+    /** The reserve for established owners is the capacity divided by this number. */
+    private static final int RESERVE_DIVISOR = 16;
+
     private final String name;
     private final String effect;
     private final long capacity;
@@ -36,6 +40,13 @@ public final class HeapShare {
     private final AtomicLong used = new AtomicLong();
     private final LongAdder rejections = new LongAdder();
     private final BoundedMap.EvictionGroup evictionGroup = new BoundedMap.EvictionGroup();
+
+    /** The same object for a share and all its parts. */
+    private final Losses losses;
+
+    /** The bytes that maps keep free, so that the data of established owners can grow. */
+    private volatile long reserve;
+
     private volatile long rejectedAt = System.nanoTime() - FULL_NANOS;
 
     /**
@@ -55,6 +66,7 @@ public final class HeapShare {
         this.capacity = capacity;
         this.effect = effect;
         this.whole = whole;
+        this.losses = whole == null ? new Losses() : whole.losses;
     }
 
     /** Returns a share of the given size in bytes that is independent of the program's shares. For tests. */
@@ -100,18 +112,35 @@ public final class HeapShare {
      * @param rest the number of bytes that must remain free for others
      */
     public boolean tryAcquireQuietly(long bytes, long rest) {
+        return tryAcquireQuietly(bytes, rest, false);
+    }
+
+    /** Acquires memory if that leaves the reserves of this share and of the shares around it free. */
+    boolean tryAcquireOutsideReserve(long bytes) {
+        return tryAcquireQuietly(bytes, 0, true);
+    }
+
+    private boolean tryAcquireQuietly(long bytes, long rest, boolean sparesReserve) {
+        long limit = capacity - (sparesReserve ? reserve : rest);
         long before;
         do {
             before = used.get();
-            if (bytes > capacity - rest - before) {
+            if (bytes > limit - before) {
                 return false;
             }
         } while (!used.compareAndSet(before, before + bytes));
-        if (whole != null && !whole.tryAcquireQuietly(bytes)) {
+        if (whole != null && !whole.tryAcquireQuietly(bytes, 0, sparesReserve)) {
             used.addAndGet(-bytes);
             return false;
         }
         return true;
+    }
+
+    /** Starts to keep a reserve in this share and in the shares around it. See {@link BoundedMap#firstCome}. */
+    void keepReserve() {
+        for (HeapShare each = this; each != null; each = each.whole) {
+            each.reserve = each.capacity / RESERVE_DIVISOR;
+        }
     }
 
     /** Releases memory that was acquired. */
@@ -153,12 +182,12 @@ public final class HeapShare {
     }
 
     /**
-     * Returns a message with the effect and the fix if this share is full. Also returns such a message if a part with
-     * the loss {@code EVIDENCE} is full, because a problem of any application may then go unnoticed.
+     * Returns a message with the effect and the fix if this share is full, or a part with the loss {@code EVIDENCE}. The
+     * message is about the whole proxy, and does not say who is affected.
      */
     public Optional<String> shortage() {
         if (isFull()) {
-            return Optional.of("The heap share for " + name + " is full. " + effect + ". Raise -Xmx.");
+            return Optional.of(message());
         }
         for (HeapShare part : parts.values()) {
             Optional<String> shortage = part.loss == Loss.EVIDENCE ? part.shortage() : Optional.empty();
@@ -167,6 +196,32 @@ public final class HeapShare {
             }
         }
         return Optional.empty();
+    }
+
+    /**
+     * Returns a message with the effect and the fix if data of one owner has been lost during the last minute. Ask at
+     * least once a minute for each owner that is being watched. Other owners cannot be told apart, so the first answer
+     * may report the loss of another new owner.
+     *
+     * @param where selects among the outermost share and all its parts
+     * @param nowNanos the time on the clock of the maps that hold the owner's data
+     */
+    public Optional<String> shortage(String owner, Predicate<HeapShare> where, long nowNanos) {
+        return losses.of(owner, nowNanos).stream().filter(where).findFirst().map(HeapShare::message);
+    }
+
+    /** Notes that data of an owner is missing because this share is full. A {@link BoundedMap} does so itself. */
+    public void lost(String owner, long nowNanos) {
+        losses.add(owner, this, nowNanos);
+    }
+
+    /** Returns whether an owner has been watched for a minute, in which this share has kept all its data. */
+    boolean isEstablished(String owner, long nowNanos) {
+        return losses.isEstablished(owner, this, nowNanos);
+    }
+
+    private String message() {
+        return "The heap share for " + name + " is full. " + effect + ". Raise -Xmx.";
     }
 
     /** Returns the state that all maps on this share have in common. */

@@ -56,33 +56,63 @@ class BoundedMapTest {
 
     private BoundedMap<String, byte[]> firstCome(String... keys) {
         BoundedMap<String, byte[]> map = BoundedMap.firstCome(share, Duration.ofDays(1), now::get);
-        List.of(keys).forEach(key -> map.put(key, new byte[3_000]));
+        List.of(keys).forEach(key -> map.put(key, new byte[2_800]));
         return map;
+    }
+
+    private boolean hasLost(String owner) {
+        return share.shortage(owner, any -> true, now.get()).isPresent();
+    }
+
+    /** Asks for the losses of the owners for a minute, as a diagnosis does. */
+    private void watch(String... owners) {
+        for (int second = 0; second <= 60; second += 5) {
+            now.addAndGet(Duration.ofSeconds(5).toNanos());
+            List.of(owners).forEach(this::hasLost);
+        }
     }
 
     @Test
     void entries_that_are_used_in_turn_keep_their_places_if_they_came_first() {
         BoundedMap<String, byte[]> map = firstCome();
         for (int round = 0; round < 3; round++) {
-            now.addAndGet(Duration.ofMinutes(1).toNanos());
-            List.of("a", "b", "c", "d").forEach(key -> map.put(key, new byte[3_000]));
+            watch("a", "b", "c", "d");
+            List.of("a", "b", "c", "d").forEach(key -> map.put(key, new byte[2_800]));
 
             assertThat(map.keys()).containsExactly("a", "b", "c");
         }
-        assertThat(map.shortage("a")).isEmpty();
-        assertThat(map.shortage("d")).isPresent();
+        assertThat(List.of("a", "b", "c", "d")).filteredOn(this::hasLost).containsExactly("d");
     }
 
     @Test
-    void an_entry_that_grows_only_displaces_later_ones_that_are_not_established() {
+    void an_entry_that_outgrows_the_share_displaces_nobody() {
         BoundedMap<String, byte[]> map = firstCome("a", "b", "c");
+        watch("a", "b", "c");
 
-        map.put("a", new byte[4_000]);
-        assertThat(map.keys()).containsExactlyInAnyOrder("a", "b");
-
-        now.addAndGet(Duration.ofMinutes(1).toNanos());
         map.put("a", new byte[8_000]);
-        assertThat(map.keys()).containsExactly("b");
+
+        assertThat(map.keys()).containsExactly("b", "c");
+        assertThat(List.of("a", "b", "c")).filteredOn(this::hasLost).containsExactly("a");
+        watch("a");
+        assertThat(hasLost("a")).isFalse();
+    }
+
+    @Test
+    void a_flood_of_owners_leaves_room_for_those_that_are_watched() {
+        BoundedMap<String, byte[]> map = firstCome("a");
+        BoundedMap<String, byte[]> incidents = firstCome();
+        BoundedMap<Integer, byte[]> cache = new BoundedMap<>(share);
+        watch("a");
+
+        for (int each = 0; each < 10_000; each++) {
+            cache.put(each, new byte[10]);
+            map.put("new-" + each, new byte[10]);
+        }
+        incidents.put("a", new byte[300]);
+
+        assertThat(map.get("a")).isNotNull();
+        assertThat(incidents.get("a")).isNotNull();
+        assertThat(List.of("a", "new-9999")).filteredOn(this::hasLost).containsExactly("new-9999");
     }
 
     @Test
@@ -91,7 +121,7 @@ class BoundedMapTest {
         now.addAndGet(Duration.ofMinutes(16).toNanos());
         map.use("a");
 
-        map.put("d", new byte[3_000]);
+        map.put("d", new byte[2_800]);
 
         assertThat(map.keys()).containsExactlyInAnyOrder("a", "c", "d");
         assertThat(share.shortage()).isEmpty();

@@ -54,9 +54,9 @@ public final class ProblemTracker {
     private final List<Consumer<ProblemEvent>> listeners = new CopyOnWriteArrayList<>();
 
     public ProblemTracker(String cluster, HeapShare share, LongSupplier nanoTime) {
-        histories = new BoundedMap<>(share, RetentionPeriods.RECENT, nanoTime);
-        lastVerdicts = new BoundedMap<>(share, RetentionPeriods.RECENT, nanoTime);
-        workingSince = new BoundedMap<>(share, RetentionPeriods.RECENT, nanoTime);
+        histories = BoundedMap.firstCome(share, RetentionPeriods.RECENT, nanoTime);
+        lastVerdicts = BoundedMap.firstCome(share, RetentionPeriods.RECENT, nanoTime);
+        workingSince = BoundedMap.firstCome(share, RetentionPeriods.RECENT, nanoTime);
         this.nanoTime = nanoTime;
         startNanos = nanoTime.getAsLong();
         subscribe(new ProblemLog(cluster));
@@ -116,7 +116,7 @@ public final class ProblemTracker {
                 application.declaredLimits(),
                 application.time());
         if (!before.reported().isEmpty() || !after.reported().isEmpty() || Diagnosis.isWorking(application)) {
-            lastVerdicts.tryPut(name, application.time());
+            lastVerdicts.put(name, application.time());
         }
         if (after.isEmpty()) {
             histories.remove(name);

@@ -21,6 +21,7 @@ import dev.topoxy.monitor.model.discovery.DiscoveredGroup;
 import dev.topoxy.monitor.model.discovery.DiscoveredGroups;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
 import dev.topoxy.monitor.observe.group.Membership;
+import dev.topoxy.monitor.observe.group.RetentionPeriods;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics;
 import dev.topoxy.monitor.observe.telemetry.LiveMetrics;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
@@ -99,7 +100,7 @@ public final class TopologyWatcher implements RunningTopologies {
         this.withOffsets = withOffsets;
         this.committedTopics = committedTopics;
         this.clock = clock;
-        this.runs = new BoundedMap<>(share);
+        this.runs = BoundedMap.firstCome(share, RetentionPeriods.GROUP, registry::nanoTime);
         this.rejections = new RejectedPushes(fleet, streams, clock);
         this.elsewhere = fleet.share("topology", SeenTopology.class, new SharedSection.Source<>(this::here));
     }

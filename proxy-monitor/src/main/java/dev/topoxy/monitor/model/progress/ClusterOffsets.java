@@ -93,11 +93,6 @@ public final class ClusterOffsets {
         exported = offsets;
     }
 
-    /** Returns a message if a group is only partly monitored for lack of memory. */
-    public Optional<String> shortage(String group) {
-        return tracker.shortage(group).or(() -> progress.shortage(group));
-    }
-
     public PositionHistory positionHistory(String group) {
         return positionHistories.find(group).orElse(PositionHistory.EMPTY);
     }

@@ -43,11 +43,12 @@ public final class GroupRegistry implements ObservingFeature {
 
     /**
      * Limits the size of a {@code ClassicLayout}, the part of a topology that classic assignments reveal, to the memory
-     * budget divided by this divisor. A larger layout would evict too many groups.
+     * budget divided by this divisor. A larger layout would leave too little for other groups.
      */
     private static final int PARTIAL_TOPOLOGY_SHARE_DIVISOR = 64;
 
     private final AcceptedMembers accepted;
+    private final HeapShare share;
     private final long maxPartialTopologyBytes;
     private final LongSupplier nanoTime;
     private final InstantSource clock;
@@ -65,9 +66,10 @@ public final class GroupRegistry implements ObservingFeature {
      */
     public GroupRegistry(HeapShare share, LongSupplier nanoTime, InstantSource clock) {
         this.pauses = new ProcessPauseDetector(clock);
-        this.gaps = new ObservationGaps(share);
+        this.gaps = new ObservationGaps(share, nanoTime);
         this.memberships = new Memberships(share, nanoTime, clock, pauses);
         this.accepted = new AcceptedMembers(share, nanoTime);
+        this.share = share;
         this.maxPartialTopologyBytes = share.capacity() / PARTIAL_TOPOLOGY_SHARE_DIVISOR;
         this.nanoTime = nanoTime;
         this.clock = clock;
@@ -91,6 +93,9 @@ public final class GroupRegistry implements ObservingFeature {
     public void record(MemberEvent event) {
         if (event.origin().protocol() != Protocol.STREAMS || accepted.record(event)) {
             memberships.record(event, now());
+        } else if (share.isFull()) {
+            // The rejection may be genuine, because the full share may have dropped the proof that the member exists.
+            share.lost(event.origin().groupId(), nanoTime());
         }
         if (memberships.isFromConsumer(event)) {
             listeners.forEach(listener -> listener.accept(event));
@@ -259,10 +264,5 @@ public final class GroupRegistry implements ObservingFeature {
     /** Returns the time for members and rebalances. */
     public Instant now() {
         return clock.instant().truncatedTo(ChronoUnit.MILLIS);
-    }
-
-    /** Returns why the members of a plain consumer group may have been dropped. */
-    public Optional<String> shortage(String groupId) {
-        return memberships.shortage(groupId);
     }
 }

@@ -116,14 +116,15 @@ final class Memberships {
 
     private final BoundedMap<String, Entry> applications;
     private final BoundedMap<String, Entry> others;
+    private final HeapShare plainShare;
     private final LongSupplier nanoTime;
     private final InstantSource clock;
     private final ProcessPauseDetector pauses;
 
     Memberships(HeapShare share, LongSupplier nanoTime, InstantSource clock, ProcessPauseDetector pauses) {
         this.applications = BoundedMap.firstCome(share, RetentionPeriods.GROUP, nanoTime);
-        this.others =
-                BoundedMap.firstCome(share.part(MonitorHeapParts.PLAIN_CONSUMERS), RetentionPeriods.GROUP, nanoTime);
+        this.plainShare = share.part(MonitorHeapParts.PLAIN_CONSUMERS);
+        this.others = BoundedMap.firstCome(plainShare, RetentionPeriods.GROUP, nanoTime);
         this.nanoTime = nanoTime;
         this.clock = clock;
         this.pauses = pauses;
@@ -233,7 +234,9 @@ final class Memberships {
         change.accept(entry);
         boolean isApplication = entry.isApplication();
         // If memory is short, evict a single-use group, such as that of a console consumer, in favor of lasting groups.
-        shortage(groupId).ifPresent(full -> others.removeEldestIf(eldest -> eldest.isSingleUse));
+        if (plainShare.isFull() && others.get(groupId) == null) {
+            others.removeEldestIf(eldest -> eldest.isSingleUse);
+        }
         (isApplication ? applications : others).put(groupId, entry);
         (isApplication ? others : applications).remove(groupId);
     }
@@ -241,11 +244,6 @@ final class Memberships {
     synchronized void remove(String groupId) {
         applications.remove(groupId);
         others.remove(groupId);
-    }
-
-    /** Returns why a group that is not a Streams application may have been dropped. */
-    Optional<String> shortage(String groupId) {
-        return others.shortage(groupId);
     }
 
     /** Returns the ids of the groups whose members are known to be consumers or stream threads. */

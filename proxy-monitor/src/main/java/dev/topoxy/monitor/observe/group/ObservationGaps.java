@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
@@ -45,8 +46,8 @@ public final class ObservationGaps {
     private final BoundedMap<String, Gap> lastByGroup;
     private volatile Gap lastForAll = new Gap(Instant.MIN, "");
 
-    ObservationGaps(HeapShare share) {
-        lastByGroup = new BoundedMap<>(share);
+    ObservationGaps(HeapShare share, LongSupplier nanoTime) {
+        lastByGroup = BoundedMap.firstCome(share, RetentionPeriods.GROUP, nanoTime);
     }
 
     public void add(List<String> groupIds, Gap gap) {

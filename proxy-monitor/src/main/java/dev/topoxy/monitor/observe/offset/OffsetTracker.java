@@ -2,7 +2,6 @@ package dev.topoxy.monitor.observe.offset;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.observe.group.RetentionPeriods;
 import java.time.Duration;
 import java.time.Instant;
@@ -79,11 +78,6 @@ public final class OffsetTracker {
     /** Returns the groups with offsets. */
     public List<String> groupIds() {
         return groups.keys().stream().filter(this::hasOffsets).toList();
-    }
-
-    /** Returns why offsets of a group may have been dropped. */
-    public Optional<String> shortage(String groupId) {
-        return share.part(MonitorHeapParts.PENDING_COMMITS).shortage().or(() -> groups.shortage(groupId));
     }
 
     public boolean hasOffsets(String groupId) {

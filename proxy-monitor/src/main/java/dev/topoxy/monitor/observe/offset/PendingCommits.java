@@ -29,7 +29,13 @@ final class PendingCommits {
     private final BoundedMap<String, Pending> transactions;
 
     PendingCommits(HeapShare share, LongSupplier nanoTime) {
-        transactions = new BoundedMap<>(share, EXPIRY, nanoTime);
+        transactions = BoundedMap.firstCome(
+                share,
+                EXPIRY,
+                nanoTime,
+                (id, pending) -> pending.offsets.keySet().stream()
+                        .map(Committer::groupId)
+                        .toList());
     }
 
     /** Adds offsets that the broker has accepted. */

@@ -76,7 +76,7 @@ public final class ClientAttribution {
     private final AtomicInteger version = new AtomicInteger();
 
     public ClientAttribution(HeapShare share, LongSupplier nanoTime) {
-        this.claims = new BoundedMap<>(share, EXPIRY, nanoTime);
+        this.claims = BoundedMap.firstCome(share, EXPIRY, nanoTime, (key, known) -> groupIds(known));
         this.nanoTime = nanoTime;
     }
 
@@ -123,7 +123,11 @@ public final class ClientAttribution {
     /** Returns the groups that have had a member with this key. */
     List<String> groups(Key key) {
         List<Claim> known = claims.get(key);
-        return known == null ? List.of() : known.stream().map(Claim::groupId).toList();
+        return known == null ? List.of() : groupIds(known);
+    }
+
+    private static List<String> groupIds(List<Claim> claims) {
+        return claims.stream().map(Claim::groupId).toList();
     }
 
     /** Returns the only group that has had a member with this key. */

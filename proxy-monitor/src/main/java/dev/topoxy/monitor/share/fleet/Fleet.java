@@ -1,7 +1,6 @@
 package dev.topoxy.monitor.share.fleet;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
@@ -57,6 +56,7 @@ public final class Fleet {
 
     private final GroupRegistry groups;
     private final SummarySections sections = new SummarySections();
+
     private final HeapShare share;
     private final LongSupplier nanoTime;
     private final Summaries summaries;
@@ -85,8 +85,9 @@ public final class Fleet {
     public Fleet(GroupRegistry groups, Duration interval, HeapShare share, LongSupplier nanoTime) {
         this.groups = groups;
         this.interval = interval;
-        this.share = share.part(MonitorHeapParts.SUMMARIES);
+
         this.nanoTime = nanoTime;
+        this.share = share.part(MonitorHeapParts.SUMMARIES);
         summaries = new Summaries(this.share, nanoTime);
         lastReceivedNanos = longAgo();
         lastIgnoredNanos = longAgo();
@@ -407,18 +408,13 @@ public final class Fleet {
     }
 
     /**
-     * Replaces the summary that another proxy has sent about a group. If memory is short, old summaries are evicted.
-     * Current summaries are only evicted for a group that has had members at this proxy.
+     * Replaces the summary that another proxy has sent about a group. If memory is short, only old summaries are evicted.
      */
     void replace(String groupId, Uuid proxy, Membership membership, Map<String, Record> snapshots) {
         Source source = new Source(groupId, proxy);
         Summary summary = new Summary(proxy, membership, Map.copyOf(snapshots), nanoTime.getAsLong(), false);
         if (!summaries.tryPut(source, summary, known -> !isCurrent(known))) {
-            share.reject(HeapSize.of(summary));
             summaryIgnored();
-            if (groups.hasAcceptedMembers(groupId)) {
-                summaries.put(source, summary);
-            }
         }
         groups.seenElsewhere(groupId, membership.members());
     }
@@ -447,5 +443,11 @@ public final class Fleet {
 
     void summaryIgnored() {
         lastIgnoredNanos = nanoTime.getAsLong();
+    }
+
+    /** Notes that a summary was too large to be read, so that its group is not shown as healthy without it. */
+    void summaryTooLarge(String groupId) {
+        share.lost(groupId, nanoTime.getAsLong());
+        summaryIgnored();
     }
 }

@@ -278,7 +278,7 @@ public final class FleetExchange implements FleetTransport.Receiver, AutoCloseab
                 readSummary(groupId, proxy, new MessageInput(deflated, maxSummaryBytes));
             }
         } catch (MessageInput.TooLargeException e) {
-            fleet.summaryIgnored();
+            fleet.summaryTooLarge(groupId);
             metrics.ifPresent(exchange -> exchange.table().markSharedMissing(groupId, maxSummaryBytes));
             log.warn(
                     "size",

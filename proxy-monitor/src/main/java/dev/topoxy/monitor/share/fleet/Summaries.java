@@ -42,8 +42,9 @@ final class Summaries {
     private final BoundedMap<String, List<Uuid>> proxiesByGroup;
 
     Summaries(HeapShare share, LongSupplier nanoTime) {
-        summaries = new BoundedMap<>(share, RetentionPeriods.RECENT, nanoTime);
-        proxiesByGroup = new BoundedMap<>(share, RetentionPeriods.RECENT, nanoTime);
+        summaries = BoundedMap.firstCome(
+                share, RetentionPeriods.RECENT, nanoTime, (source, summary) -> List.of(source.groupId));
+        proxiesByGroup = BoundedMap.firstCome(share, RetentionPeriods.RECENT, nanoTime);
     }
 
     Set<String> groupIds() {
@@ -66,7 +67,7 @@ final class Summaries {
     }
 
     /**
-     * Replaces a summary if there is room. Returns false otherwise.
+     * Replaces a summary if there is room. Otherwise, reports the loss for the group and returns false.
      *
      * @param isOld selects the summaries that may be evicted to make room, oldest first
      */
@@ -77,7 +78,9 @@ final class Summaries {
         }
         while (!tryPut(source, summary)) {
             if (!summaries.removeEldestIf(isOld)) {
-                return false;
+                // This attempt fails like the last one, but reports it.
+                return summaries.tryPut(source, summary)
+                        && proxiesByGroup.tryPut(source.groupId(), proxiesWith(source));
             }
         }
         return true;
@@ -93,12 +96,6 @@ final class Summaries {
         if (summaries.get(source) == null) {
             tryPut(source, summary);
         }
-    }
-
-    /** Replaces a summary, and evicts any others if necessary. */
-    synchronized void put(Source source, Summary summary) {
-        summaries.put(source, summary);
-        proxiesByGroup.put(source.groupId(), proxiesWith(source));
     }
 
     private List<Uuid> proxiesWith(Source source) {

@@ -361,21 +361,21 @@ class FleetTest {
 
     @Test
     @Tag("long")
-    void hostile_messages_use_little_memory_and_do_not_displace_groups_with_clients_here() throws IOException {
+    void hostile_messages_use_little_memory_and_displace_no_group() throws IOException {
         one.heartbeat("a", 0, 0);
         byte[] valid = one.messages.summary(GROUP).orElseThrow();
+        other.messages.receive(GROUP, valid);
         Random random = new Random(7);
         for (int i = 0; i < 20_000; i++) {
             byte[] damaged = valid.clone();
             damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();
-            other.messages.receive(GROUP, damaged);
+            other.messages.receive("damaged", damaged);
             other.messages.receive("group-" + i, valid);
         }
         other.messages.receive(GROUP, bomb());
 
         assertThat(other.share.used()).isLessThanOrEqualTo(other.share.capacity() / 2);
         other.heartbeat("b", 0, 1);
-        other.messages.receive(GROUP, valid);
         assertThat(other.active()).containsKeys("a", "b");
         pass(3_601);
         assertThat(other.active()).isEmpty();

@@ -201,6 +201,7 @@ class SummaryFormatTest {
             exchange.receive("shop", large.toByteArray());
             assertThat(telemetry.metrics().current("shop")).isEmpty();
             assertThat(share.shortage()).isPresent();
+            assertThat(groups.shortage("shop", anyPart -> true, 0)).isPresent();
         }
     }
 
