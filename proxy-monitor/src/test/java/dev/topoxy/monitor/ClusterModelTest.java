@@ -19,8 +19,10 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
@@ -29,6 +31,8 @@ import org.apache.kafka.common.message.LeaveGroupResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterModelTest {
 
@@ -166,20 +170,33 @@ class ClusterModelTest {
         assertThatCode(failing::close).doesNotThrowAnyException();
     }
 
-    @Test
-    void a_stuck_event_loop_is_not_blamed_on_the_broker() {
+    /** Without the reports of the stall, the same silence is the broker's fault. */
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true"})
+    void a_stuck_event_loop_is_not_blamed_on_the_broker(boolean isStuck, boolean isAnsweredLater) {
         join("shop");
         var connection = new ScriptedConnection(StubBroker.kafka43(), model);
         var unanswered = connection.relay(
                 new OffsetCommitRequestData().setGroupId("shop").setMemberId("member"), 8);
+        Set<Problem.Kind> shown = EnumSet.noneOf(Problem.Kind.class);
 
-        for (int second = 1; second <= 120; second++) {
+        for (int second = 1; second <= 300; second++) {
             time.advance(Duration.ofSeconds(1));
-            model.relayStalled(Duration.ofSeconds(second));
-            assertThat(applications().verdictOn("shop").problems()).isEmpty();
+            if (second <= 120 && isStuck) {
+                model.relayStalled(Duration.ofSeconds(second));
+            } else if (second == 121 && isAnsweredLater) {
+                unanswered.accept(new OffsetCommitResponseData());
+            } else if (second == 121) {
+                connection.disconnect();
+            }
+            applications().verdictOn("shop").problems().forEach(problem -> shown.add(problem.kind()));
+            assertThat(isStuck && second <= 150 && !shown.isEmpty())
+                    .as("%s after %d s", shown, second)
+                    .isFalse();
         }
-        unanswered.accept(new OffsetCommitResponseData());
-        time.advance(Duration.ofSeconds(30));
-        assertThat(applications().verdictOn("shop").problems()).isEmpty();
+
+        assertThat(shown.contains(Problem.Kind.BROKER_UNAVAILABLE))
+                .as("%s", shown)
+                .isEqualTo(!isStuck);
     }
 }

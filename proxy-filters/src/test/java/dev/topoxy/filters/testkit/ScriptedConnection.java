@@ -55,6 +55,11 @@ public final class ScriptedConnection extends TestConnection {
         this.filters = FilterChain.of(attached, watching);
     }
 
+    /** Tells the observers that the connection has ended. */
+    public void disconnect() {
+        watching.connectionClosed();
+    }
+
     public void clientId(String name) {
         this.clientId = name;
     }

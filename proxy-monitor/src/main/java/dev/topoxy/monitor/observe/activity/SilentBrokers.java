@@ -17,7 +17,8 @@ import java.util.Set;
  *
  * <p>Every few seconds, {@code ActivityTracker} passes in a sample with the response times of the measured connections.
  * A broker is reported as unreachable if one of its responses is 15 seconds overdue, and the broker has not responded
- * on any connection since the previous sample. Only the thread that takes the samples uses this class.
+ * on any connection since the previous sample. Time in which an event loop of this proxy was stuck does not count,
+ * because the response may have waited here. Only the thread that takes the samples uses this class.
  */
 final class SilentBrokers {
 
@@ -39,7 +40,8 @@ final class SilentBrokers {
     void add(Optional<Broker> broker, String groupId, Reading reading) {
         if (reading.wasAnswered()) {
             answering.add(broker);
-        } else if (reading.overdue().compareTo(NO_RESPONSE) >= 0) {
+        } else if (!reading.overdue().isZero()
+                && tracker.withoutStalls(reading.overdue()).compareTo(NO_RESPONSE) >= 0) {
             waitingGroups.computeIfAbsent(broker, first -> new HashSet<>()).add(groupId);
         }
     }

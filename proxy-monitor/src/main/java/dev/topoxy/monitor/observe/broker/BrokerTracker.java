@@ -81,7 +81,7 @@ public final class BrokerTracker implements ObservingFeature {
         this.traffic = traffic;
         this.clock = clock;
         stalls = new StallLog(clock::nanoTime);
-        referrals = new BoundedMap<>(share, REMOVAL, clock::nanoTime);
+        referrals = BoundedMap.firstCome(share, REMOVAL, clock::nanoTime, (key, time) -> List.of(key.groupId));
     }
 
     /**
@@ -153,6 +153,11 @@ public final class BrokerTracker implements ObservingFeature {
         stalls.add(length);
     }
 
+    /** Returns how much of a wait for a response remains if this proxy's own stalls are deducted. At most a minute. */
+    public Duration withoutStalls(Duration wait) {
+        return stalls.unexplained(wait);
+    }
+
     /**
      * Learns which brokers the cluster lists.
      *
@@ -206,7 +211,7 @@ public final class BrokerTracker implements ObservingFeature {
     /** Notes that a client of an application was told to use a broker, or waits for it. */
     public void referred(String groupId, int broker) {
         if (unreachable.contains(broker)) {
-            referrals.tryPutQuietly(new Referral(groupId, broker), clock.instant());
+            referrals.put(new Referral(groupId, broker), clock.instant());
         }
     }
 

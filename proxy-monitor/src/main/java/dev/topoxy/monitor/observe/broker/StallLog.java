@@ -34,6 +34,12 @@ final class StallLog {
         stalls.add(new Stall(from, now));
     }
 
+    /** Returns how much of a wait that has lasted until now cannot be due to the stalls. At most a minute. */
+    Duration unexplained(Duration wait) {
+        return Duration.ofNanos(Math.min(wait.toNanos(), WINDOW_NANOS))
+                .minus(lastMinute().total());
+    }
+
     synchronized ProxyStalls lastMinute() {
         long start = nanoTime.getAsLong() - WINDOW_NANOS;
         LongSummaryStatistics lengths = stalls.stream()
