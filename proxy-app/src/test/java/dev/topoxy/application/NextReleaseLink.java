@@ -1,9 +1,9 @@
 package dev.topoxy.application;
 
+import dev.topoxy.testkit.Acceptor;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -31,7 +31,7 @@ final class NextReleaseLink implements AutoCloseable {
     private static final int CLIENT_ID = 8;
     private static final byte[] NO_ID = {-1, -1};
 
-    private final ServerSocket listener;
+    private final Acceptor listener;
     private final int targetPort;
     private final boolean playsBroker;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
@@ -40,8 +40,7 @@ final class NextReleaseLink implements AutoCloseable {
     private NextReleaseLink(int port, int targetPort, boolean playsBroker) throws IOException {
         this.targetPort = targetPort;
         this.playsBroker = playsBroker;
-        listener = new ServerSocket(port, 0, InetAddress.getLoopbackAddress());
-        threads.execute(this::accept);
+        listener = Acceptor.onLoopback(port, this::connect);
     }
 
     /** Offers the new versions, and turns such requests into those that the broker at the target port knows. */
@@ -54,19 +53,16 @@ final class NextReleaseLink implements AutoCloseable {
         return new NextReleaseLink(port, targetPort, false);
     }
 
-    private void accept() {
-        while (!listener.isClosed()) {
-            try {
-                Socket client = listener.accept();
-                sockets.add(client);
-                var server = new Socket(InetAddress.getLoopbackAddress(), targetPort);
-                sockets.add(server);
-                var connection = new Connection();
-                threads.execute(() -> forward(client, server, connection::request));
-                threads.execute(() -> forward(server, client, connection::response));
-            } catch (IOException e) {
-                // The link or its target was closed.
-            }
+    private void connect(Socket client) {
+        sockets.add(client);
+        try {
+            var server = new Socket(InetAddress.getLoopbackAddress(), targetPort);
+            sockets.add(server);
+            var connection = new Connection();
+            threads.execute(() -> forward(client, server, connection::request));
+            threads.execute(() -> forward(server, client, connection::response));
+        } catch (IOException e) {
+            // The target was closed.
         }
     }
 

@@ -6,7 +6,6 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -63,7 +62,7 @@ public final class BreakpointLink implements AutoCloseable {
     private record Delay(String clientId, ApiKeys api, Duration time) {}
 
     private final int targetPort;
-    private final ServerSocket listener;
+    private final Acceptor listener;
     private final List<Breakpoint> breakpoints = new CopyOnWriteArrayList<>();
     private final List<Cut> cuts = new CopyOnWriteArrayList<>();
     private final List<Delay> delays = new CopyOnWriteArrayList<>();
@@ -78,8 +77,7 @@ public final class BreakpointLink implements AutoCloseable {
 
     private BreakpointLink(int port, int targetPort) throws IOException {
         this.targetPort = targetPort;
-        listener = new ServerSocket(port, 0, InetAddress.getLoopbackAddress());
-        threads.execute(this::accept);
+        listener = Acceptor.onLoopback(port, client -> threads.execute(() -> connect(client)));
     }
 
     /** Forwards to the {@link KafkaBroker#LINKED} listener of a broker. */
@@ -88,7 +86,7 @@ public final class BreakpointLink implements AutoCloseable {
     }
 
     public String address() {
-        return "127.0.0.1:" + listener.getLocalPort();
+        return listener.address();
     }
 
     /**
@@ -139,17 +137,6 @@ public final class BreakpointLink implements AutoCloseable {
     private Breakpoint add(Breakpoint breakpoint) {
         breakpoints.add(breakpoint);
         return breakpoint;
-    }
-
-    private void accept() {
-        while (!listener.isClosed()) {
-            try {
-                Socket client = listener.accept();
-                threads.execute(() -> connect(client));
-            } catch (IOException e) {
-                // The link was closed.
-            }
-        }
     }
 
     private void connect(Socket client) {

@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -45,7 +44,7 @@ public final class FaultyLink implements AutoCloseable {
     private record Pair(Socket client, Socket server) {}
 
     private final int targetPort;
-    private final ServerSocket listener;
+    private final Acceptor listener;
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "faulty-link");
         thread.setDaemon(true);
@@ -59,10 +58,7 @@ public final class FaultyLink implements AutoCloseable {
 
     private FaultyLink(InetSocketAddress address, int targetPort) throws IOException {
         this.targetPort = targetPort;
-        listener = new ServerSocket();
-        listener.setReuseAddress(true);
-        listener.bind(address);
-        threads.execute(this::accept);
+        listener = Acceptor.at(address, client -> threads.execute(() -> connect(client)));
     }
 
     /** Forwards from one loopback port to another. */
@@ -81,7 +77,7 @@ public final class FaultyLink implements AutoCloseable {
     }
 
     public String address() {
-        return listener.getInetAddress().getHostAddress() + ":" + listener.getLocalPort();
+        return listener.address();
     }
 
     /** Sets the treatment of bytes in both directions from now on. */
@@ -132,17 +128,6 @@ public final class FaultyLink implements AutoCloseable {
     /** Returns the number of bytes that have passed in both directions. */
     public long bytes() {
         return forwarded.sum();
-    }
-
-    private void accept() {
-        while (!listener.isClosed()) {
-            try {
-                Socket client = listener.accept();
-                threads.execute(() -> connect(client));
-            } catch (IOException e) {
-                // The link was closed.
-            }
-        }
     }
 
     private void connect(Socket client) {

@@ -1,5 +1,7 @@
 package dev.topoxy.relay.parity;
 
+import dev.topoxy.testkit.Acceptor;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -25,26 +27,28 @@ final class Front implements AutoCloseable {
 
     private static final int MAX_BACKLOG = 8;
 
-    private final ServerSocket listener;
     private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
+    private final Closeable listener;
     private volatile Behavior behavior = CLOSES;
 
-    private Front(ServerSocket listener, InetSocketAddress address, int backlog) throws IOException {
-        this.listener = listener;
-        listener.setReuseAddress(true);
-        listener.bind(address, backlog);
+    private Front(ServerSocket bound, Behavior behavior) {
+        this.behavior = behavior;
+        listener = new Acceptor(bound, this::serve);
+    }
+
+    /** Creates a front that accepts no connections. */
+    private Front(ServerSocket bound) {
+        listener = bound;
     }
 
     static Front open(ServerSocket unbound, InetSocketAddress address, Behavior behavior) throws IOException {
-        Front front = new Front(unbound, address, 0);
-        front.switchTo(behavior);
-        inBackground(front::accept);
-        return front;
+        unbound.bind(address);
+        return new Front(unbound, behavior);
     }
 
     /** Opens a port that answers no SYN, because its backlog is full. */
     static Front withoutSynAck(InetSocketAddress address) throws IOException {
-        Front front = new Front(new ServerSocket(), address, 1);
+        Front front = new Front(new ServerSocket(address.getPort(), 1, address.getAddress()));
         try {
             while (front.connections.size() < MAX_BACKLOG) {
                 Socket waiting = new Socket();
@@ -83,18 +87,15 @@ final class Front implements AutoCloseable {
         }
     }
 
-    private void accept() throws IOException {
-        while (true) {
-            Socket client = listener.accept();
-            connections.add(client);
-            inBackground(() -> {
-                try (client) {
-                    behavior.serve(client);
-                } finally {
-                    connections.remove(client);
-                }
-            });
-        }
+    private void serve(Socket client) {
+        connections.add(client);
+        inBackground(() -> {
+            try (client) {
+                behavior.serve(client);
+            } finally {
+                connections.remove(client);
+            }
+        });
     }
 
     private interface Task {
