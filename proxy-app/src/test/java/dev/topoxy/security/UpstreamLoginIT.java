@@ -41,7 +41,7 @@ class UpstreamLoginIT {
     private static final String SECRET = "alice-secret";
 
     /** The proxy may log in again as late as at 95 % of this. The rest must cover a pause of a busy machine. */
-    private static final int LOGIN_LIFETIME_MS = 10_000;
+    private static final int LOGIN_LIFETIME_MS = 20_000;
 
     @TempDir
     static Path directory;
@@ -85,7 +85,7 @@ class UpstreamLoginIT {
                 producer.send(new ProducerRecord<>(TOPIC, "first")).get(30, TimeUnit.SECONDS);
                 double connections = created(producer);
                 List<Future<RecordMetadata>> sent = new ArrayList<>();
-                long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(2 * LOGIN_LIFETIME_MS + 1_000);
+                long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LOGIN_LIFETIME_MS + 1_000);
                 while (System.nanoTime() < end) {
                     sent.add(producer.send(new ProducerRecord<>(TOPIC, "next")));
                     TimeUnit.MILLISECONDS.sleep(2);

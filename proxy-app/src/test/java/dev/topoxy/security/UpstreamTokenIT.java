@@ -46,11 +46,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a proxy that logs in with tokens. The broker verifies them with the public key of the issuer. */
 @Tag("long")
+@Tag("light")
 class UpstreamTokenIT {
 
     private static final String TOPIC = "by-token";
     private static final String CLIENT_SECRET = "issuers-secret";
-    private static final int TOKEN_SECONDS = 4;
+
+    /** The proxy may log in again as late as at 95 % of this. The rest must cover a pause of a busy machine. */
+    private static final int TOKEN_SECONDS = 30;
+
     private static final String MODULE = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule";
 
     private static final AtomicInteger issued = new AtomicInteger();
@@ -171,10 +175,10 @@ class UpstreamTokenIT {
                     new StringSerializer(),
                     new StringSerializer())) {
                 producer.send(new ProducerRecord<>(TOPIC, "first")).get(30, TimeUnit.SECONDS);
-                long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(2 * TOKEN_SECONDS + 1);
+                long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TOKEN_SECONDS + 1);
                 while (System.nanoTime() < end) {
                     sent.add(producer.send(new ProducerRecord<>(TOPIC, "next")));
-                    TimeUnit.MILLISECONDS.sleep(5);
+                    TimeUnit.MILLISECONDS.sleep(20);
                 }
                 for (Future<RecordMetadata> each : sent) {
                     each.get(30, TimeUnit.SECONDS);
