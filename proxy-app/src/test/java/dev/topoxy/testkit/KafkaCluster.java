@@ -147,6 +147,7 @@ public final class KafkaCluster implements AutoCloseable {
                     List.of(names).stream()
                             .map(name -> new NewTopic(name, partitions, replicas))
                             .toList());
+            NewTopics.awaitLogs(admin, List.of(names), partitions);
         }
     }
 

@@ -2,12 +2,16 @@ package dev.topoxy.testkit;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.awaitility.Awaitility;
 
@@ -36,6 +40,25 @@ public final class NewTopics {
                 .atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> haveLeaders(admin, names));
+    }
+
+    /**
+     * Waits until the leaders serve all partitions. A broker's metadata shows a topic before the broker has created its
+     * logs, and the group coordinator only learns of the topic after that. A Streams application fails if the coordinator
+     * misses an input topic for two heartbeat intervals.
+     */
+    static void awaitLogs(Admin admin, List<String> names, int partitions) {
+        Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
+        for (String name : names) {
+            for (int partition = 0; partition < partitions; partition++) {
+                ends.put(new TopicPartition(name, partition), OffsetSpec.latest());
+            }
+        }
+        Awaitility.await("topics " + names + " to have logs")
+                .atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .ignoreExceptions()
+                .until(() -> admin.listOffsets(ends).all().get().size() == ends.size());
     }
 
     private static boolean haveLeaders(Admin admin, List<String> names) throws Exception {

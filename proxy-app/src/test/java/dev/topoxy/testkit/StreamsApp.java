@@ -150,7 +150,7 @@ public final class StreamsApp implements AutoCloseable {
             boolean reached = running.await(RUNNING_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             Throwable cause = failure.get();
             if (cause != null) {
-                throw new IllegalStateException(setup.applicationId() + " failed", cause);
+                throw new IllegalStateException(setup.applicationId() + " failed: " + cause, cause);
             }
             if (!reached) {
                 throw new IllegalStateException(setup.applicationId() + " is " + streams.state() + " after "
