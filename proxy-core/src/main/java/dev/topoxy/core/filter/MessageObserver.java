@@ -1,6 +1,7 @@
 package dev.topoxy.core.filter;
 
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
@@ -24,8 +25,20 @@ public non-sealed interface MessageObserver<Q extends ApiMessage, R extends ApiM
      */
     void observe(Q request, R response, AuthorizableRequestContext client);
 
+    /** The method {@link #observe} alone, for use as a lambda. */
+    @FunctionalInterface
+    interface Action<Q, R> {
+        void observe(Q request, R response, AuthorizableRequestContext client);
+    }
+
     /** Returns an observer that passes each request of an API and its response to an action. */
     static <Q extends ApiMessage, R extends ApiMessage> MessageObserver<Q, R> of(ApiKeys api, BiConsumer<Q, R> action) {
+        return of(api, () -> true, (request, response, client) -> action.accept(request, response));
+    }
+
+    /** Returns an observer for the requests of an API that start while a condition holds. */
+    static <Q extends ApiMessage, R extends ApiMessage> MessageObserver<Q, R> of(
+            ApiKeys api, BooleanSupplier isInterested, Action<Q, R> action) {
         return new MessageObserver<>() {
             @Override
             public ApiKeys apiKey() {
@@ -33,9 +46,19 @@ public non-sealed interface MessageObserver<Q extends ApiMessage, R extends ApiM
             }
 
             @Override
+            public boolean isInterested() {
+                return isInterested.getAsBoolean();
+            }
+
+            @Override
             public void observe(Q request, R response, AuthorizableRequestContext client) {
-                action.accept(request, response);
+                action.observe(request, response, client);
             }
         };
+    }
+
+    /** Like {@link #of(ApiKeys, BiConsumer)}, for an action that also needs the sender. */
+    static <Q extends ApiMessage, R extends ApiMessage> MessageObserver<Q, R> of(ApiKeys api, Action<Q, R> action) {
+        return of(api, () -> true, action);
     }
 }

@@ -1,6 +1,7 @@
 package dev.topoxy.monitor.judge.risk;
 
 import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.MessageObserver;
 import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.filter.ObservingFeature;
 import dev.topoxy.core.limit.BoundedMap;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Learns the {@link ClientSettings} of applications from their traffic, and exchanges these settings with other
@@ -88,7 +90,7 @@ public final class ClientSettingsTracker implements ObservingFeature {
         return List.of(
                 new SettingsObservers.Writes(this, link),
                 new SettingsObservers.Reads(this, link, traffic.names()),
-                new SettingsObservers.Creations(this, link));
+                MessageObserver.of(ApiKeys.CREATE_TOPICS, new SettingsObservers.Creations(this, link)::observe));
     }
 
     ModelClock clock() {

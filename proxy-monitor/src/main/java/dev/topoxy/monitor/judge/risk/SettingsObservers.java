@@ -2,7 +2,6 @@ package dev.topoxy.monitor.judge.risk;
 
 import dev.topoxy.core.filter.Exchange;
 import dev.topoxy.core.filter.FieldObserver;
-import dev.topoxy.core.filter.MessageObserver;
 import dev.topoxy.core.wire.Field;
 import dev.topoxy.core.wire.FieldSelection;
 import dev.topoxy.filters.topology.InternalTopics;
@@ -19,7 +18,6 @@ import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -167,17 +165,9 @@ final class SettingsObservers {
      * Notes the settings with which the leader of a classic group creates changelogs. These settings show the kind of
      * state store.
      */
-    record Creations(ClientSettingsTracker tracker, ClientAttribution.Link link)
-            implements MessageObserver<CreateTopicsRequestData, CreateTopicsResponseData> {
+    record Creations(ClientSettingsTracker tracker, ClientAttribution.Link link) {
 
-        @Override
-        public ApiKeys apiKey() {
-            return ApiKeys.CREATE_TOPICS;
-        }
-
-        @Override
-        public void observe(
-                CreateTopicsRequestData request, CreateTopicsResponseData response, AuthorizableRequestContext client) {
+        void observe(CreateTopicsRequestData request, CreateTopicsResponseData response) {
             String groupId = link.groupId();
             if (groupId == null || link.role() != ClientRole.ADMIN || request.validateOnly()) {
                 return;

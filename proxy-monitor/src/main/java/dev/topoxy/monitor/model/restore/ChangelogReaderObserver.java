@@ -17,6 +17,7 @@ import dev.topoxy.monitor.observe.traffic.ClientRole;
 import dev.topoxy.monitor.observe.traffic.TopicNames;
 import java.lang.ref.WeakReference;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
@@ -77,7 +78,8 @@ final class ChangelogReaderObserver implements FieldObserver {
     }
 
     List<Observer> all() {
-        return List.of(this, new GlobalEnds());
+        BooleanSupplier isGlobal = () -> link.role() == ClientRole.GLOBAL_CONSUMER;
+        return List.of(this, MessageObserver.of(ApiKeys.LIST_OFFSETS, isGlobal, this::listed));
     }
 
     @Override
@@ -139,12 +141,8 @@ final class ChangelogReaderObserver implements FieldObserver {
             String topic = names.nameIn(exchange, ASKED_NAME, ASKED_ID);
             missesThis |= topic == null;
             if (reader != null && topic != null) {
-                reader.asked(
-                        topic,
-                        (int) exchange.number(ASKED_NUMBER),
-                        exchange.number(POSITION),
-                        missedLast,
-                        readers.now());
+                int number = (int) exchange.number(ASKED_NUMBER);
+                reader.asked(topic, number, exchange.number(POSITION), missedLast, readers.now());
                 measure(reader);
             }
         } else if (array == SERVED) {
@@ -164,13 +162,8 @@ final class ChangelogReaderObserver implements FieldObserver {
             // request is then not the start of a restore.
             missesThis |= exchange.number(ERROR) != Errors.OFFSET_OUT_OF_RANGE.code();
         } else {
-            reader.served(
-                    topic,
-                    number,
-                    exchange.number(START),
-                    exchange.number(END),
-                    exchange.batches().to(),
-                    readers.now());
+            long delivered = exchange.batches().to();
+            reader.served(topic, number, exchange.number(START), exchange.number(END), delivered, readers.now());
         }
     }
 
@@ -193,34 +186,20 @@ final class ChangelogReaderObserver implements FieldObserver {
      * Observes the ListOffsets requests of a global consumer. The consumer asks for the end offsets of all partitions
      * of a table, and then loads the partitions one after another.
      */
-    private final class GlobalEnds implements MessageObserver<ListOffsetsRequestData, ListOffsetsResponseData> {
-        @Override
-        public ApiKeys apiKey() {
-            return ApiKeys.LIST_OFFSETS;
+    private void listed(
+            ListOffsetsRequestData request, ListOffsetsResponseData response, AuthorizableRequestContext client) {
+        boolean asksForEnds = request.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .allMatch(each -> each.timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP);
+        TrackedChangelogReader reader = asksForEnds && track() ? reader() : null;
+        if (reader == null) {
+            return;
         }
-
-        @Override
-        public boolean isInterested() {
-            return link.role() == ClientRole.GLOBAL_CONSUMER;
+        for (var topic : response.topics()) {
+            topic.partitions().stream()
+                    .filter(each -> each.errorCode() == Errors.NONE.code() && LegalTopicNames.isLegal(topic.name()))
+                    .forEach(each -> reader.listed(topic.name(), each.partitionIndex(), each.offset(), readers.now()));
         }
-
-        @Override
-        public void observe(
-                ListOffsetsRequestData request, ListOffsetsResponseData response, AuthorizableRequestContext client) {
-            boolean asksForEnds = request.topics().stream()
-                    .flatMap(topic -> topic.partitions().stream())
-                    .allMatch(each -> each.timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP);
-            TrackedChangelogReader reader = asksForEnds && track() ? reader() : null;
-            if (reader == null) {
-                return;
-            }
-            for (var topic : response.topics()) {
-                topic.partitions().stream()
-                        .filter(each -> each.errorCode() == Errors.NONE.code() && LegalTopicNames.isLegal(topic.name()))
-                        .forEach(each ->
-                                reader.listed(topic.name(), each.partitionIndex(), each.offset(), readers.now()));
-            }
-            measure(reader);
-        }
+        measure(reader);
     }
 }

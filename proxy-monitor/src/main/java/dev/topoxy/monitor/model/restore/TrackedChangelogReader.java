@@ -45,6 +45,11 @@ final class TrackedChangelogReader {
         boolean isUnfinished() {
             return Math.max(0, position) < end;
         }
+
+        Read snapshot() {
+            Instant begun = Instant.ofEpochMilli(since);
+            return new Read(topic, number, start, from, position, delivered, end, begun, Instant.ofEpochMilli(askedAt));
+        }
     }
 
     private final Owner owner;
@@ -219,29 +224,13 @@ final class TrackedChangelogReader {
     }
 
     synchronized ChangelogReader snapshot(Optional<Instant> closedAt) {
-        return new ChangelogReader(
-                owner,
-                instance,
-                partitions.stream()
-                        .filter(each -> each.end >= 0)
-                        .map(TrackedChangelogReader::snapshot)
-                        .toList(),
-                IntStream.range(0, samples)
-                        .mapToObj(index -> new Gain(Instant.ofEpochMilli(sampleTimes[index]), sampleGains[index]))
-                        .toList(),
-                closedAt);
-    }
-
-    private static Read snapshot(Partition partition) {
-        return new Read(
-                partition.topic,
-                partition.number,
-                partition.start,
-                partition.from,
-                partition.position,
-                partition.delivered,
-                partition.end,
-                Instant.ofEpochMilli(partition.since),
-                Instant.ofEpochMilli(partition.askedAt));
+        List<Read> reads = partitions.stream()
+                .filter(each -> each.end >= 0)
+                .map(Partition::snapshot)
+                .toList();
+        List<Gain> gains = IntStream.range(0, samples)
+                .mapToObj(index -> new Gain(Instant.ofEpochMilli(sampleTimes[index]), sampleGains[index]))
+                .toList();
+        return new ChangelogReader(owner, instance, reads, gains, closedAt);
     }
 }

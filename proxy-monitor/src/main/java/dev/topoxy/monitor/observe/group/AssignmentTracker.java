@@ -24,20 +24,10 @@ import java.util.function.Supplier;
  * {@link RebalanceLog} which members come and go, and when the processing of each moved task or partition stopped.
  * "Work" means tasks for a Streams application, and partitions for plain consumers. Not thread-safe.
  */
-final class AssignmentTracker {
+record AssignmentTracker(MemberTable table, RebalanceLog rebalances, Supplier<GroupKind> kind) {
 
     /** Longer than the usual heartbeat interval of the classic protocol, and shorter than its session timeouts. */
     private static final Duration MISSED_HEARTBEAT = Duration.ofSeconds(5);
-
-    private final MemberTable table;
-    private final RebalanceLog rebalances;
-    private final Supplier<GroupKind> kind;
-
-    AssignmentTracker(MemberTable table, RebalanceLog rebalances, Supplier<GroupKind> kind) {
-        this.table = table;
-        this.rebalances = rebalances;
-        this.kind = kind;
-    }
 
     /** Records a new member. */
     void arrived(TrackedMember tracked, Protocol protocol, RebalanceTrigger trigger, Instant now) {
@@ -117,12 +107,8 @@ final class AssignmentTracker {
     }
 
     void timedOut(TrackedMember tracked, Instant now) {
-        remove(
-                tracked,
-                Cause.TIMED_OUT,
-                RebalanceTrigger.UNKNOWN,
-                tracked.session().lastSeen(),
-                now);
+        Instant lastSeen = tracked.session().lastSeen();
+        remove(tracked, Cause.TIMED_OUT, RebalanceTrigger.UNKNOWN, lastSeen, now);
     }
 
     void remove(TrackedMember tracked, Cause cause, RebalanceTrigger trigger, Instant workedUntil, Instant now) {

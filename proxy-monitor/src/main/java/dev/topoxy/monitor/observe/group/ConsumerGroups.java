@@ -6,7 +6,6 @@ import dev.topoxy.core.filter.MessageObserver;
 import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.filter.ObservingFeature;
 import dev.topoxy.filters.group.GroupKind;
-import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.MemberEvent.Accepted;
 import dev.topoxy.filters.group.MemberEvent.Assignment;
 import dev.topoxy.filters.group.MemberEvent.Join;
@@ -18,26 +17,18 @@ import dev.topoxy.filters.group.MemberEvent.Work;
 import dev.topoxy.filters.group.Partitions;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.RebalanceTrigger;
-import dev.topoxy.filters.group.Roster;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
-import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
-import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
-import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
@@ -51,160 +42,102 @@ import org.jspecify.annotations.Nullable;
 public record ConsumerGroups(GroupRegistry groups, Function<Uuid, Optional<String>> topicNames)
         implements ObservingFeature {
 
-    private static final int DESCRIBE_VERSION = 1;
-
     @Override
     public List<Observer> observers(ClientConnection connection) {
-        return List.of(new ConsumerHeartbeats(connection), new ShareHeartbeats(connection));
+        Heartbeats heartbeats = new Heartbeats(connection);
+        return List.of(
+                MessageObserver.of(ApiKeys.CONSUMER_GROUP_HEARTBEAT, heartbeats::ofConsumer),
+                MessageObserver.of(ApiKeys.SHARE_GROUP_HEARTBEAT, heartbeats::ofShareConsumer));
     }
 
     /** Turns the heartbeats on one connection into events. */
-    private abstract class Heartbeats<Q extends ApiMessage, R extends ApiMessage> implements MessageObserver<Q, R> {
-        final ClientConnection connection;
-        private final ApiKeys api;
-        private final RosterQuery roster = new RosterQuery(groups);
+    private final class Heartbeats {
+        private final ClientConnection connection;
+        private final RosterQuery roster;
 
-        Heartbeats(ApiKeys api, ClientConnection connection) {
-            this.api = api;
+        Heartbeats(ClientConnection connection) {
             this.connection = connection;
+            roster = new RosterQuery(groups, connection);
         }
 
-        abstract MemberEvent event(Q request, R response, Client client);
-
-        abstract CompletableFuture<Void> describe(String groupId);
-
-        @Override
-        public ApiKeys apiKey() {
-            return api;
-        }
-
-        @Override
-        public void observe(Q request, R response, AuthorizableRequestContext client) {
-            MemberEvent event = event(request, response, Client.of(client));
-            groups.record(event);
-            if (event instanceof Accepted) {
-                String groupId = event.origin().groupId();
-                roster.askIfDue(groupId, epoch -> describe(groupId));
-            }
-        }
-    }
-
-    private final class ConsumerHeartbeats
-            extends Heartbeats<ConsumerGroupHeartbeatRequestData, ConsumerGroupHeartbeatResponseData> {
-
-        ConsumerHeartbeats(ClientConnection connection) {
-            super(ApiKeys.CONSUMER_GROUP_HEARTBEAT, connection);
-        }
-
-        @Override
-        MemberEvent event(
-                ConsumerGroupHeartbeatRequestData request, ConsumerGroupHeartbeatResponseData response, Client client) {
+        void ofConsumer(
+                ConsumerGroupHeartbeatRequestData request,
+                ConsumerGroupHeartbeatResponseData response,
+                AuthorizableRequestContext client) {
             // In version 0, the broker chooses the id of a new member.
             String memberId = request.memberId().isEmpty() && response.memberId() != null
                     ? response.memberId()
                     : request.memberId();
-            Origin origin = new Origin(request.groupId(), memberId, Protocol.CONSUMER, connection.id(), client);
-            return unlessAccepted(origin, request.memberEpoch(), response.errorCode())
-                    .orElseGet(() -> new Accepted(
-                            origin,
-                            response.memberEpoch(),
-                            request.memberEpoch() == 0
-                                    ? Optional.of(join(
-                                            request.instanceId(),
-                                            request.subscribedTopicNames(),
-                                            Optional.of(Duration.ofMillis(request.rebalanceTimeoutMs()))))
-                                    : Optional.empty(),
-                            Optional.ofNullable(response.assignment())
-                                    .map(assigned -> assignment(
-                                            partitions(
-                                                    assigned.topicPartitions(),
-                                                    each -> Map.entry(each.topicId(), each.partitions())),
-                                            response.heartbeatIntervalMs())),
-                            Optional.ofNullable(request.topicPartitions())
-                                    .flatMap(owned ->
-                                            partitions(owned, each -> Map.entry(each.topicId(), each.partitions())))
-                                    .map(Work::of),
-                            Optional.empty(),
-                            false));
+            Origin origin =
+                    new Origin(request.groupId(), memberId, Protocol.CONSUMER, connection.id(), Client.of(client));
+            if (recordsEnd(origin, request.memberEpoch(), response.errorCode())) {
+                return;
+            }
+            Optional<Duration> timeout = Optional.of(Duration.ofMillis(request.rebalanceTimeoutMs()));
+            var join = join(request.memberEpoch(), request.instanceId(), request.subscribedTopicNames(), timeout);
+            Optional<Assignment> assignment = Optional.ofNullable(response.assignment())
+                    .map(all -> partitions(all.topicPartitions(), each -> Map.entry(each.topicId(), each.partitions())))
+                    .map(partitions -> assignment(partitions, response.heartbeatIntervalMs()));
+            Optional<Work> owned = Optional.ofNullable(request.topicPartitions())
+                    .flatMap(all -> partitions(all, each -> Map.entry(each.topicId(), each.partitions())))
+                    .map(Work::of);
+            record(new Accepted(origin, response.memberEpoch(), join, assignment, owned, Optional.empty(), false));
         }
 
-        @Override
-        CompletableFuture<Void> describe(String groupId) {
-            ApiMessage request = new ConsumerGroupDescribeRequestData().setGroupIds(List.of(groupId));
-            return connection
-                    .<ConsumerGroupDescribeResponseData>ask(request, DESCRIBE_VERSION)
-                    .thenAccept(response -> response.groups().stream()
-                            .filter(group -> group.errorCode() == Errors.NONE.code())
-                            .forEach(group -> groups.described(groupId, Roster.of(group))));
-        }
-    }
-
-    private final class ShareHeartbeats
-            extends Heartbeats<ShareGroupHeartbeatRequestData, ShareGroupHeartbeatResponseData> {
-
-        ShareHeartbeats(ClientConnection connection) {
-            super(ApiKeys.SHARE_GROUP_HEARTBEAT, connection);
-        }
-
-        @Override
-        MemberEvent event(
-                ShareGroupHeartbeatRequestData request, ShareGroupHeartbeatResponseData response, Client client) {
-            Origin origin = new Origin(request.groupId(), request.memberId(), Protocol.SHARE, connection.id(), client);
-            return unlessAccepted(origin, request.memberEpoch(), response.errorCode())
-                    .orElseGet(() -> new Accepted(
-                            origin,
-                            response.memberEpoch(),
-                            request.memberEpoch() == 0
-                                    ? Optional.of(join(null, request.subscribedTopicNames(), Optional.empty()))
-                                    : Optional.empty(),
-                            Optional.ofNullable(response.assignment())
-                                    .map(assigned -> assignment(
-                                            partitions(
-                                                            assigned.topicPartitions(),
-                                                            each -> Map.entry(each.topicId(), each.partitions()))
-                                                    .map(Partitions::asShared),
-                                            response.heartbeatIntervalMs())),
-                            Optional.empty(),
-                            Optional.empty(),
-                            false));
+        void ofShareConsumer(
+                ShareGroupHeartbeatRequestData request,
+                ShareGroupHeartbeatResponseData response,
+                AuthorizableRequestContext client) {
+            Origin origin = new Origin(
+                    request.groupId(), request.memberId(), Protocol.SHARE, connection.id(), Client.of(client));
+            if (recordsEnd(origin, request.memberEpoch(), response.errorCode())) {
+                return;
+            }
+            var join = join(request.memberEpoch(), null, request.subscribedTopicNames(), Optional.empty());
+            Optional<Assignment> assignment = Optional.ofNullable(response.assignment())
+                    .map(all -> partitions(all.topicPartitions(), each -> Map.entry(each.topicId(), each.partitions())))
+                    .map(partitions ->
+                            assignment(partitions.map(Partitions::asShared), response.heartbeatIntervalMs()));
+            record(new Accepted(
+                    origin, response.memberEpoch(), join, assignment, Optional.empty(), Optional.empty(), false));
         }
 
-        @Override
-        CompletableFuture<Void> describe(String groupId) {
-            ApiMessage request = new ShareGroupDescribeRequestData().setGroupIds(List.of(groupId));
-            return connection
-                    .<ShareGroupDescribeResponseData>ask(request, DESCRIBE_VERSION)
-                    .thenAccept(response -> response.groups().stream()
-                            .filter(group -> group.errorCode() == Errors.NONE.code())
-                            .forEach(group -> groups.described(groupId, Roster.of(group))));
+        /** Records a heartbeat that was rejected or that leaves the group. Returns false for any other heartbeat. */
+        private boolean recordsEnd(Origin origin, int sentEpoch, short error) {
+            if (error != Errors.NONE.code()) {
+                groups.record(new Rejected(origin, Errors.forCode(error)));
+            } else if (sentEpoch < 0) {
+                groups.record(new Left(origin, RebalanceTrigger.UNKNOWN));
+            }
+            return error != Errors.NONE.code() || sentEpoch < 0;
         }
-    }
 
-    /** Returns the event for a heartbeat that was rejected or that leaves the group; empty for any other heartbeat. */
-    private static Optional<MemberEvent> unlessAccepted(Origin origin, int sentEpoch, short error) {
-        if (error != Errors.NONE.code()) {
-            return Optional.of(new Rejected(origin, Errors.forCode(error)));
+        private void record(Accepted event) {
+            groups.record(event);
+            roster.askIfDue(event.origin());
         }
-        return sentEpoch < 0 ? Optional.of(new Left(origin, RebalanceTrigger.UNKNOWN)) : Optional.empty();
-    }
-
-    private static Join join(
-            @Nullable String instanceId, @Nullable List<String> topics, Optional<Duration> rebalanceTimeout) {
-        return new Join(
-                GroupKind.CONSUMER,
-                RebalanceTrigger.STARTED,
-                Profile.ofConsumer(Optional.ofNullable(instanceId), Objects.requireNonNullElse(topics, List.of())),
-                Optional.empty(),
-                Optional.empty(),
-                rebalanceTimeout,
-                false);
     }
 
     private static Assignment assignment(Optional<Partitions> partitions, int heartbeatIntervalMs) {
-        return new Assignment(
-                new Work(Optional.empty(), partitions),
-                Optional.of(Duration.ofMillis(heartbeatIntervalMs)),
-                Optional.empty());
+        Optional<Duration> interval = Optional.of(Duration.ofMillis(heartbeatIntervalMs));
+        return new Assignment(new Work(Optional.empty(), partitions), interval, Optional.empty());
+    }
+
+    /** Returns what a heartbeat says about a member that joins, or empty if the member has joined before. */
+    private static Optional<Join> join(
+            int sentEpoch, @Nullable String instanceId, @Nullable List<String> topics, Optional<Duration> timeout) {
+        if (sentEpoch != 0) {
+            return Optional.empty();
+        }
+        var profile = Profile.ofConsumer(Optional.ofNullable(instanceId), topics == null ? List.of() : topics);
+        return Optional.of(new Join(
+                GroupKind.CONSUMER,
+                RebalanceTrigger.STARTED,
+                profile,
+                Optional.empty(),
+                Optional.empty(),
+                timeout,
+                false));
     }
 
     /** Returns the partitions in a message, or empty if the name of one of their topics is unknown. */

@@ -140,16 +140,17 @@ public final class GroupMembers {
             return null;
         }
         sweepIfDue(SWEEP_INTERVAL_IN_REBALANCE, now);
-        TrackedMember added = table.add(Member.of(
-                origin.memberId(),
-                origin.client().id(),
-                origin.client().address().getHostAddress(),
-                event.join().map(Join::profile).orElse(Profile.UNKNOWN),
-                now));
+        TrackedMember added =
+                table.add(newMember(origin, event.join().map(Join::profile).orElse(Profile.UNKNOWN), now));
         if (arrives) {
             assignments.arrived(added, origin.protocol(), event.join().get().trigger(), now);
         }
         return event.join().isPresent() ? added : withUnknownWork(added, now);
+    }
+
+    private static Member newMember(Origin origin, Profile profile, Instant now) {
+        String address = origin.client().address().getHostAddress();
+        return Member.of(origin.memberId(), origin.client().id(), address, profile, now);
     }
 
     private TrackedMember withUnknownWork(TrackedMember tracked, Instant now) {
@@ -167,7 +168,7 @@ public final class GroupMembers {
             protocol = origin.protocol();
         }
         if (!contains(origin.memberId()) && origin.memberId().length() <= MAX_ID_CHARS) {
-            pending.add(origin, join, now);
+            pending.add(newMember(origin, join.profile(), now), join, now);
         }
     }
 
@@ -247,12 +248,9 @@ public final class GroupMembers {
         pending.remove(memberId);
         TrackedMember tracked = table.get(memberId);
         if (tracked != null) {
-            assignments.remove(
-                    tracked,
-                    Cause.LEFT,
-                    trigger,
-                    trigger == RebalanceTrigger.REMOVED ? tracked.session().lastSeen() : now,
-                    now);
+            Instant workedUntil =
+                    trigger == RebalanceTrigger.REMOVED ? tracked.session().lastSeen() : now;
+            assignments.remove(tracked, Cause.LEFT, trigger, workedUntil, now);
         }
     }
 

@@ -222,4 +222,9 @@ public record Membership(
                 .max(Comparator.naturalOrder())
                 .orElse(Instant.EPOCH);
     }
+
+    /** Returns whether the members are known to use a protocol. */
+    public boolean uses(Protocol wanted) {
+        return protocol.equals(Optional.of(wanted));
+    }
 }

@@ -3,7 +3,6 @@ package dev.topoxy.monitor.observe.group;
 import dev.topoxy.core.limit.MeasuredMap;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.MemberEvent.Join;
-import dev.topoxy.filters.group.MemberEvent.Origin;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -20,21 +19,13 @@ final class PendingJoins {
 
     private final MeasuredMap<String, Member> members = new MeasuredMap<>();
 
-    void add(Origin origin, Join join, Instant now) {
+    void add(Member member, Join join, Instant now) {
+        Member.Builder waiting = member.toBuilder()
+                .sessionTimeout(join.sessionTimeout())
+                .rebalanceTimeout(join.rebalanceTimeout())
+                .joiningSince(Optional.of(now));
         if (members.size() < MAX_MEMBERS) {
-            Member member = Member.of(
-                    origin.memberId(),
-                    origin.client().id(),
-                    origin.client().address().getHostAddress(),
-                    join.profile(),
-                    now);
-            members.replace(
-                    member.id(),
-                    member.toBuilder()
-                            .sessionTimeout(join.sessionTimeout())
-                            .rebalanceTimeout(join.rebalanceTimeout())
-                            .joiningSince(Optional.of(now))
-                            .build());
+            members.replace(member.id(), waiting.build());
         }
     }
 

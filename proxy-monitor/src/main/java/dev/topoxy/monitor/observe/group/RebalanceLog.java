@@ -127,17 +127,12 @@ final class RebalanceLog {
             stops.asMap()
                     .forEach((task, stop) -> tasks.computeIfAbsent(stop, first -> new ArrayList<>())
                             .add(task));
-            return new Rebalance(
-                    number,
-                    time,
-                    cause,
-                    List.copyOf(instanceByMember.asMap().keySet()),
-                    instanceByMember.values().stream().distinct().toList(),
-                    tasks.entrySet().stream()
-                            .map(each -> new Interruption(
-                                    each.getValue(), each.getKey().from, each.getKey().to, each.getKey().reason))
-                            .toList(),
-                    trigger);
+            List<Interruption> interruptions = new ArrayList<>();
+            tasks.forEach((stop, ids) -> interruptions.add(new Interruption(ids, stop.from, stop.to, stop.reason)));
+            List<String> members = List.copyOf(instanceByMember.asMap().keySet());
+            List<String> instances =
+                    instanceByMember.values().stream().distinct().toList();
+            return new Rebalance(number, time, cause, members, instances, interruptions, trigger);
         }
     }
 

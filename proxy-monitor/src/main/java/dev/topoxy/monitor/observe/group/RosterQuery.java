@@ -1,10 +1,23 @@
 package dev.topoxy.monitor.observe.group;
 
+import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.log.LogText;
+import dev.topoxy.filters.group.MemberEvent.Origin;
+import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.group.Roster;
 import dev.topoxy.filters.support.FeatureLoggers;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
+import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 
 /**
@@ -18,10 +31,14 @@ public final class RosterQuery {
     /** The shortest time between two describe requests on one connection. */
     private static final Duration PAUSE = Duration.ofSeconds(10);
 
+    private static final short OK = Errors.NONE.code();
+
     private final GroupRegistry groups;
+    private final ClientConnection connection;
     private long notBefore;
 
-    public RosterQuery(GroupRegistry groups) {
+    public RosterQuery(GroupRegistry groups, ClientConnection connection) {
+        this.connection = connection;
         this.groups = groups;
         this.notBefore = groups.nanoTime();
     }
@@ -47,5 +64,39 @@ public final class RosterQuery {
                 return null;
             });
         });
+    }
+
+    /** Like {@link #askIfDue(String, IntFunction)}, for a member with any protocol except the classic one. */
+    void askIfDue(Origin member) {
+        String id = member.groupId();
+        askIfDue(
+                id,
+                epoch -> describe(member.protocol(), List.of(id))
+                        .thenAccept(rosters -> rosters.forEach(roster -> groups.described(id, roster))));
+    }
+
+    private CompletableFuture<Stream<Roster>> describe(Protocol protocol, List<String> ids) {
+        return switch (protocol) {
+            case CONSUMER ->
+                connection
+                        .<ConsumerGroupDescribeResponseData>ask(
+                                new ConsumerGroupDescribeRequestData().setGroupIds(ids), 1)
+                        .thenApply(all -> all.groups().stream()
+                                .filter(group -> group.errorCode() == OK)
+                                .map(Roster::of));
+            case SHARE ->
+                connection
+                        .<ShareGroupDescribeResponseData>ask(new ShareGroupDescribeRequestData().setGroupIds(ids), 1)
+                        .thenApply(all -> all.groups().stream()
+                                .filter(group -> group.errorCode() == OK)
+                                .map(Roster::of));
+            default ->
+                connection
+                        .<StreamsGroupDescribeResponseData>ask(
+                                new StreamsGroupDescribeRequestData().setGroupIds(ids), 0)
+                        .thenApply(all -> all.groups().stream()
+                                .filter(group -> group.errorCode() == OK)
+                                .map(Roster::of));
+        };
     }
 }

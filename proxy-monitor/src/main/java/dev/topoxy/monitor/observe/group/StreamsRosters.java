@@ -4,14 +4,8 @@ import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.filter.ObservingFeature;
 import dev.topoxy.filters.group.MemberEvent;
-import dev.topoxy.filters.group.Roster;
 import dev.topoxy.filters.group.StreamsObserver;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
-import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
-import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Gets the list of all members (the roster) of a streams group, by sending StreamsGroupDescribe on the connection of
@@ -22,21 +16,11 @@ public record StreamsRosters(GroupRegistry groups) implements ObservingFeature {
 
     @Override
     public List<Observer> observers(ClientConnection connection) {
-        RosterQuery roster = new RosterQuery(groups);
+        RosterQuery roster = new RosterQuery(groups, connection);
         return List.of(new StreamsObserver(connection.id(), event -> {
-            String groupId = event.origin().groupId();
             if (event instanceof MemberEvent.Accepted) {
-                roster.askIfDue(groupId, epoch -> describe(connection, groupId));
+                roster.askIfDue(event.origin());
             }
         }));
-    }
-
-    private CompletableFuture<Void> describe(ClientConnection connection, String groupId) {
-        ApiMessage request = new StreamsGroupDescribeRequestData().setGroupIds(List.of(groupId));
-        return connection
-                .<StreamsGroupDescribeResponseData>ask(request, 0)
-                .thenAccept(response -> response.groups().stream()
-                        .filter(group -> group.errorCode() == Errors.NONE.code())
-                        .forEach(group -> groups.described(groupId, Roster.of(group))));
     }
 }

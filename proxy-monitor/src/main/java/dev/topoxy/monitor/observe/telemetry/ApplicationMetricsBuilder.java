@@ -130,16 +130,9 @@ final class ApplicationMetricsBuilder {
     }
 
     private void addTask(String memberId, MemberMetrics member, SeriesKey key, long dropped) {
-        Optional<MemberMetrics.Restore> restore =
-                Optional.ofNullable(member.restores().get(key.task()));
-        tasks.put(
-                key.task(),
-                new Task(
-                        key.task(),
-                        memberId,
-                        restore.map(each -> OptionalLong.of(each.remaining())).orElse(OptionalLong.empty()),
-                        OptionalLong.of(dropped),
-                        member.rate(key)));
+        MemberMetrics.Restore restore = member.restores().get(key.task());
+        OptionalLong remaining = restore == null ? OptionalLong.empty() : OptionalLong.of(restore.remaining());
+        tasks.put(key.task(), new Task(key.task(), memberId, remaining, OptionalLong.of(dropped), member.rate(key)));
     }
 
     /** Converts the ordinal of Kafka's {@code StreamThread.State}. */

@@ -39,15 +39,11 @@ public record ProcessMetrics(
         State state = state(ordinal.intValue());
         OptionalLong failed = number(report, ClientMetric.FAILED_THREADS);
         long failedBefore = failedBefore(known, state, failed.orElse(0), isNew);
-        return Optional.of(new ProcessMetrics(
-                        HERE,
-                        now,
-                        state,
-                        number(report, ClientMetric.ALIVE_THREADS),
-                        failed.isPresent() ? OptionalLong.of(failed.getAsLong() - failedBefore) : failed,
-                        failedBefore,
-                        failed.orElse(0) > failedBefore ? OptionalLong.of(now) : OptionalLong.empty())
-                .after(known));
+        OptionalLong alive = number(report, ClientMetric.ALIVE_THREADS);
+        OptionalLong failedSince = failed.isPresent() ? OptionalLong.of(failed.getAsLong() - failedBefore) : failed;
+        OptionalLong failedAt = failed.orElse(0) > failedBefore ? OptionalLong.of(now) : OptionalLong.empty();
+        return Optional.of(
+                new ProcessMetrics(HERE, now, state, alive, failedSince, failedBefore, failedAt).after(known));
     }
 
     /** Returns this report with the time of the last thread failure, which is derived from the previous report. */
@@ -56,14 +52,8 @@ public record ProcessMetrics(
             return this;
         }
         boolean hasGrown = failedThreads.orElse(0) > previous.failedThreads.orElse(0);
-        return new ProcessMetrics(
-                proxy,
-                reportedNanos,
-                state,
-                aliveThreads,
-                failedThreads,
-                failedBefore,
-                hasGrown ? OptionalLong.of(reportedNanos) : previous.failedNanos);
+        OptionalLong failedAt = hasGrown ? OptionalLong.of(reportedNanos) : previous.failedNanos;
+        return new ProcessMetrics(proxy, reportedNanos, state, aliveThreads, failedThreads, failedBefore, failedAt);
     }
 
     /** Returns the number of failed threads as the client counts them. */

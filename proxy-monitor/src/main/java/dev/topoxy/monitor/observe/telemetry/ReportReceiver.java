@@ -1,13 +1,22 @@
 package dev.topoxy.monitor.observe.telemetry;
 
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.MessageObserver;
+import dev.topoxy.filters.group.GroupQueries;
 import dev.topoxy.monitor.observe.telemetry.PushedMetrics.Sender;
 import dev.topoxy.monitor.observe.telemetry.ReportAuthorizer.ReadCheck;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.PushTelemetryRequestData;
+import org.apache.kafka.common.message.PushTelemetryResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
@@ -26,8 +35,35 @@ record ReportReceiver(
 
     private static final int MAX_CLIENT_ID_LENGTH = 500;
 
+    /**
+     * Returns the observer of a Java client's PushTelemetry requests. Their metrics are received whether this proxy has
+     * answered, or a broker that collects metrics itself.
+     */
+    MessageObserver<PushTelemetryRequestData, PushTelemetryResponseData> observer(ClientConnection connection) {
+        return MessageObserver.of(ApiKeys.PUSH_TELEMETRY, connection::isJavaClient, (request, response, client) -> {
+            if (connection
+                    .knownBrokerApis()
+                    .filter(TelemetryFilter::hasReceiver)
+                    .isEmpty()) {
+                receive(request, client, group -> GroupQueries.hasReadAccess(connection, group));
+            } else if (response.errorCode() == Errors.NONE.code()) {
+                // The broker has accepted this user's heartbeats, which proves that the user has READ on the group.
+                receive(request, client, group -> CompletableFuture.completedFuture(isUserKnown(client)));
+            }
+        });
+    }
+
+    /**
+     * Returns false if the client has logged in but the proxy cannot see its user name. All such clients look the same.
+     */
+    private static boolean isUserKnown(AuthorizableRequestContext client) {
+        SecurityProtocol protocol = client.securityProtocol();
+        boolean hasLoggedIn = protocol == SecurityProtocol.SASL_PLAINTEXT || protocol == SecurityProtocol.SASL_SSL;
+        return !hasLoggedIn || !client.principal().equals(KafkaPrincipal.ANONYMOUS);
+    }
+
     /** Handles the metrics of one request, or counts them as dropped. Never throws. */
-    void receive(PushTelemetryRequestData request, AuthorizableRequestContext client, ReadCheck mayRead) {
+    private void receive(PushTelemetryRequestData request, AuthorizableRequestContext client, ReadCheck mayRead) {
         if (request.compressionType() != TelemetryPayload.UNCOMPRESSED
                 && request.compressionType() != TelemetryPayload.GZIP) {
             listener.pushDropped(DropReason.COMPRESSION);
@@ -63,22 +99,19 @@ record ReportReceiver(
     }
 
     private void forward(TelemetryPayload payload, Sender sender, Uuid instanceId, String clientId) {
-        forwarder
-                .get()
-                .ifPresent(otlp -> otlp.submit(
-                        payload,
-                        Map.of(
-                                "service.name",
-                                sender.groupId().isEmpty() ? clientId : sender.groupId(),
-                                "group_id",
-                                sender.groupId(),
-                                "group_member_id",
-                                sender.memberId(),
-                                "service.instance.id",
-                                instanceId.toString(),
-                                "messaging.client.id",
-                                clientId,
-                                "kafka.cluster.name",
-                                clusterName)));
+        Map<String, String> attributes = Map.of(
+                "service.name",
+                sender.groupId().isEmpty() ? clientId : sender.groupId(),
+                "group_id",
+                sender.groupId(),
+                "group_member_id",
+                sender.memberId(),
+                "service.instance.id",
+                instanceId.toString(),
+                "messaging.client.id",
+                clientId,
+                "kafka.cluster.name",
+                clusterName);
+        forwarder.get().ifPresent(otlp -> otlp.submit(payload, attributes));
     }
 }

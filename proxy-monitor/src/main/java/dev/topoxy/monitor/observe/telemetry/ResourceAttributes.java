@@ -16,8 +16,10 @@ import org.apache.kafka.shaded.io.opentelemetry.proto.resource.v1.Resource;
  * Overwrites the OpenTelemetry resource attributes that identify a client, such as its group, before the client's
  * metrics are forwarded to a collector. This keeps a client from forging these attributes. Everything else is copied
  * without being decoded, so the memory use does not depend on the size of the metrics.
+ *
+ * @param attributes values by name; an empty value removes the attribute
  */
-final class ResourceAttributes {
+record ResourceAttributes(Map<String, String> attributes) {
 
     /** Both {@code MetricsData.resource_metrics} and {@code ResourceMetrics.resource} have this number. */
     private static final int FIRST_FIELD = 1;
@@ -28,13 +30,6 @@ final class ResourceAttributes {
 
     /** The resources of Java clients have a few short attributes. */
     private static final int MAX_RESOURCE_BYTES = 4096;
-
-    private final Map<String, String> attributes;
-
-    /** @param attributes values by name; an empty value removes the attribute */
-    ResourceAttributes(Map<String, String> attributes) {
-        this.attributes = attributes;
-    }
 
     /**
      * Copies a {@code MetricsData} message.

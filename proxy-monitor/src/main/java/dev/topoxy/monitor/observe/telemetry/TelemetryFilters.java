@@ -110,7 +110,7 @@ public final class TelemetryFilters implements AutoCloseable {
             @Override
             public List<Observer> observers(ClientConnection connection) {
                 List<Observer> observers = new ArrayList<>(clients.observers(connection));
-                observers.add(new PushObserver(connection, receiver));
+                observers.add(receiver.observer(connection));
                 return observers;
             }
         };

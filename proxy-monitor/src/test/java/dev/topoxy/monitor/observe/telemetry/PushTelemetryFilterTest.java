@@ -74,8 +74,8 @@ class PushTelemetryFilterTest {
         @Override
         public List<Observer> observers(ClientConnection client) {
             List<Observer> observers = new ArrayList<>(clients.observers(client));
-            observers.add(new PushObserver(
-                    client, new ReportReceiver("main", authorizer, collector, Optional::empty, listener)));
+            observers.add(
+                    new ReportReceiver("main", authorizer, collector, Optional::empty, listener).observer(client));
             return observers;
         }
     });

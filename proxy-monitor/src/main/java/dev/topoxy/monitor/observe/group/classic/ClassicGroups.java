@@ -1,11 +1,13 @@
 package dev.topoxy.monitor.observe.group.classic;
 
 import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.MessageObserver;
 import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.filter.ObservingFeature;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
 import java.util.List;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Tracks the consumers and Streams applications that use the classic group protocol. For each connection, this class
@@ -32,6 +34,6 @@ public final class ClassicGroups implements ObservingFeature {
                 new JoinGroupObserver(member, groups, drafts),
                 new SyncGroupObserver(member, groups, drafts),
                 new HeartbeatObserver(member),
-                new LeaveGroupObserver(connection.id(), groups));
+                MessageObserver.of(ApiKeys.LEAVE_GROUP, new LeaveGroupObserver(connection.id(), groups)::observe));
     }
 }

@@ -143,13 +143,8 @@ final class JoinGroupObserver implements FieldObserver {
                         && isConsumer(exchange))
                 .ifPresent(member -> {
                     Draft draft = drafts.get(connection.id());
-                    groups.joining(
-                            member,
-                            join(
-                                    exchange,
-                                    draft.kind,
-                                    RebalanceTrigger.STARTED,
-                                    draft.subscription.orElse(MemberSubscription.UNKNOWN)));
+                    MemberSubscription subscription = draft.subscription.orElse(MemberSubscription.UNKNOWN);
+                    groups.joining(member, join(exchange, draft.kind, RebalanceTrigger.STARTED, subscription));
                 });
     }
 

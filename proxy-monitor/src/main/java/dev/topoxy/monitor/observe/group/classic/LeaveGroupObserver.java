@@ -1,7 +1,6 @@
 package dev.topoxy.monitor.observe.group.classic;
 
 import dev.topoxy.core.filter.Client;
-import dev.topoxy.core.filter.MessageObserver;
 import dev.topoxy.core.log.ConnectionId;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.MemberEvent.Left;
@@ -14,7 +13,6 @@ import java.util.Optional;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData.MemberIdentity;
 import org.apache.kafka.common.message.LeaveGroupResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
@@ -22,17 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads from LeaveGroup requests which members leave their classic group, or are removed from it by an admin client.
  */
-record LeaveGroupObserver(ConnectionId connection, GroupRegistry groups)
-        implements MessageObserver<LeaveGroupRequestData, LeaveGroupResponseData> {
+record LeaveGroupObserver(ConnectionId connection, GroupRegistry groups) {
 
-    @Override
-    public ApiKeys apiKey() {
-        return ApiKeys.LEAVE_GROUP;
-    }
-
-    @Override
-    public void observe(
-            LeaveGroupRequestData request, LeaveGroupResponseData response, AuthorizableRequestContext client) {
+    void observe(LeaveGroupRequestData request, LeaveGroupResponseData response, AuthorizableRequestContext client) {
         if (response.errorCode() != Errors.NONE.code()) {
             return;
         }
@@ -53,11 +43,8 @@ record LeaveGroupObserver(ConnectionId connection, GroupRegistry groups)
                 staticMember(groupId, member.groupInstanceId())
                         .ifPresent(id -> left(groupId, id, RebalanceTrigger.REMOVED, client));
             } else {
-                left(
-                        groupId,
-                        member.memberId(),
-                        JoinAndLeaveReasons.trigger(Objects.requireNonNullElse(member.reason(), "")),
-                        client);
+                String reason = Objects.requireNonNullElse(member.reason(), "");
+                left(groupId, member.memberId(), JoinAndLeaveReasons.trigger(reason), client);
             }
         }
     }

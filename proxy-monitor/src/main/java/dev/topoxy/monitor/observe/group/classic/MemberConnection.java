@@ -59,7 +59,7 @@ final class MemberConnection {
     private Optional<Instant> nextProbe = Optional.empty();
 
     MemberConnection(ClientConnection connection, GroupRegistry groups) {
-        this.roster = new RosterQuery(groups);
+        this.roster = new RosterQuery(groups, connection);
         this.connection = connection;
         this.groups = groups;
     }
