@@ -15,6 +15,7 @@ import dev.topoxy.monitor.observe.traffic.ClientAttribution;
 import dev.topoxy.monitor.observe.traffic.ClientRole;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -204,15 +205,10 @@ public final class ActivityTracker implements ObservingFeature {
         private static BrokerTime timeOf(Broker broker, List<Reading> readings) {
             long responses = readings.stream().mapToLong(Reading::responses).sum();
             long nanos = readings.stream().mapToLong(Reading::responseNanos).sum();
-            return new BrokerTime(
-                    broker.id(),
-                    broker.address().toString(),
-                    responses,
-                    Duration.ofNanos(nanos / Math.max(1, responses)),
-                    readings.stream()
-                            .map(Reading::overdue)
-                            .max(Duration::compareTo)
-                            .orElseThrow());
+            Duration usual = Duration.ofNanos(nanos / Math.max(1, responses));
+            Duration overdue =
+                    Collections.max(readings.stream().map(Reading::overdue).toList());
+            return new BrokerTime(broker.id(), broker.address().toString(), responses, usual, overdue);
         }
     }
 }

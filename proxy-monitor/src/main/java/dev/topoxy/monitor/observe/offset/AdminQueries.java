@@ -15,7 +15,6 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
-import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
@@ -30,7 +29,6 @@ import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaFuture;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
@@ -155,8 +153,8 @@ public final class AdminQueries implements BrokerQueries {
     @Override
     public Optional<Set<String>> emptyGroups() {
         var options = new ListGroupsOptions().inGroupStates(Set.of(GroupState.EMPTY));
-        return ask(Set.of(options), admin -> asked -> admin.listGroups(asked).all()).values().values().stream()
-                .findAny()
+        return aboutCluster(admin -> admin.listGroups(options).all())
+                .ofCluster()
                 .map(groups -> groups.stream()
                         .filter(group ->
                                 !group.isSimpleConsumerGroup() && !group.type().equals(Optional.of(GroupType.SHARE)))
@@ -166,15 +164,7 @@ public final class AdminQueries implements BrokerQueries {
 
     @Override
     public Set<Integer> runningBrokers() {
-        return ask(
-                        Set.of(new DescribeClusterOptions()),
-                        admin -> asked -> admin.describeCluster(asked).nodes())
-                .values()
-                .values()
-                .stream()
-                .flatMap(Collection::stream)
-                .map(Node::id)
-                .collect(Collectors.toSet());
+        return topics().brokers().ofCluster().orElse(Set.of());
     }
 
     /**
@@ -208,10 +198,7 @@ public final class AdminQueries implements BrokerQueries {
             BiFunction<Admin, Set<String>, Map<String, KafkaFuture<D>>> send,
             Function<D, Collection<?>> members,
             Map<String, Boolean> found) {
-        Answers<String, D> answers = ask(groups, admin -> {
-            Map<String, KafkaFuture<D>> result = send.apply(admin, groups);
-            return group -> future(result, group);
-        });
+        Answers<String, D> answers = ask(groups, admin -> send.apply(admin, groups)::get);
         answers.values()
                 .forEach((id, group) -> found.put(id, !members.apply(group).isEmpty()));
         return groups.stream()
@@ -233,20 +220,16 @@ public final class AdminQueries implements BrokerQueries {
                                 .equals(OptionalLong.of(firstOffsets.getOrDefault(partition, -1L))))
                         .forEach(each -> producers.put(partition, each.producerId())));
         Set<Long> ids = Set.copyOf(producers.values());
-        Map<TopicPartition, String> names = new HashMap<>();
-        ask(ids, admin -> {
-                    var listed = admin.listTransactions(new ListTransactionsOptions().filterProducerIds(ids));
-                    return id -> listed.all();
-                })
-                .values()
-                .forEach((id, listings) -> listings.stream()
-                        .filter(each -> each.producerId() == id)
-                        .forEach(each -> producers.forEach((partition, producer) -> {
-                            if (producer.equals(id)) {
-                                names.put(partition, each.transactionalId());
-                            }
-                        })));
-        return names;
+        var options = new ListTransactionsOptions().filterProducerIds(ids);
+        Map<Long, String> idOfProducer = new HashMap<>();
+        if (!ids.isEmpty()) {
+            aboutCluster(admin -> admin.listTransactions(options).all())
+                    .ofCluster()
+                    .ifPresent(all -> all.forEach(each -> idOfProducer.put(each.producerId(), each.transactionalId())));
+        }
+        producers.values().retainAll(idOfProducer.keySet());
+        return producers.keySet().stream()
+                .collect(Collectors.toMap(each -> each, each -> idOfProducer.get(producers.get(each))));
     }
 
     /**
@@ -300,5 +283,10 @@ public final class AdminQueries implements BrokerQueries {
             errors.putAll(batch.errors());
         }
         return new Answers<>(values, errors);
+    }
+
+    /** Asks one question about the whole cluster. */
+    <V> Answers<String, V> aboutCluster(Function<Admin, KafkaFuture<V>> send) {
+        return ask(Set.of(TopicQueries.CLUSTER), admin -> any -> send.apply(admin));
     }
 }

@@ -8,25 +8,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.StreamsGroupDescription;
 import org.apache.kafka.clients.admin.StreamsGroupSubtopologyDescription;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** Implements Topoxy's own queries about the settings, replicas and sizes of topics with Kafka's admin client. */
-@NullMarked
 record AdminTopicQueries(AdminQueries queries) implements TopicQueries {
 
     /** Keeps responses small. The settings of one topic take about 10 kB when they are decoded. */
@@ -113,7 +108,7 @@ record AdminTopicQueries(AdminQueries queries) implements TopicQueries {
 
     @Override
     public Answers<String, Set<Integer>> brokers() {
-        return aboutCluster(admin -> admin.describeCluster()
+        return queries.aboutCluster(admin -> admin.describeCluster()
                 .nodes()
                 .thenApply(nodes -> nodes.stream().map(Node::id).collect(Collectors.toSet())));
     }
@@ -121,7 +116,7 @@ record AdminTopicQueries(AdminQueries queries) implements TopicQueries {
     @Override
     public Answers<String, Duration> offsetsRetention(int broker) {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(broker));
-        return aboutCluster(admin -> AdminQueries.future(
+        return queries.aboutCluster(admin -> AdminQueries.future(
                         admin.describeConfigs(List.of(resource)).values(), resource)
                 .thenApply(config -> Duration.ofMinutes(
                         Integer.parseInt(required(config, OFFSETS_RETENTION).value()))));
@@ -129,7 +124,7 @@ record AdminTopicQueries(AdminQueries queries) implements TopicQueries {
 
     @Override
     public Answers<String, Set<String>> topicNames() {
-        return aboutCluster(admin -> admin.listTopics().names());
+        return queries.aboutCluster(admin -> admin.listTopics().names());
     }
 
     /** Asks one broker at a time, because each describes all of its partitions. */
@@ -137,22 +132,15 @@ record AdminTopicQueries(AdminQueries queries) implements TopicQueries {
     public Answers<String, Map<TopicPartition, Long>> sizes(Set<Integer> brokers) {
         Map<TopicPartition, Long> sizes = new HashMap<>();
         for (int broker : brokers) {
-            Answers<String, Map<String, LogDirDescription>> answer = aboutCluster(admin ->
+            Answers<String, Map<String, LogDirDescription>> answer = queries.aboutCluster(admin ->
                     AdminQueries.future(admin.describeLogDirs(List.of(broker)).descriptions(), broker));
             if (answer.values().isEmpty()) {
                 return new Answers<>(Map.of(), answer.errors());
             }
-            answer.values()
-                    .getOrDefault(CLUSTER, Map.of())
-                    .values()
-                    .forEach(directory -> directory
-                            .replicaInfos()
-                            .forEach((partition, replica) -> sizes.merge(partition, replica.size(), Math::max)));
+            for (LogDirDescription directory : answer.ofCluster().orElseThrow().values()) {
+                directory.replicaInfos().forEach((name, replica) -> sizes.merge(name, replica.size(), Math::max));
+            }
         }
         return new Answers<>(Map.of(CLUSTER, sizes), Map.of());
-    }
-
-    private <V> Answers<String, V> aboutCluster(Function<Admin, KafkaFuture<V>> send) {
-        return queries.ask(Set.of(CLUSTER), admin -> any -> send.apply(admin));
     }
 }

@@ -28,6 +28,11 @@ public interface BrokerQueries {
         public static <K, V> Answers<K, V> none() {
             return new Answers<>(Map.of(), Map.of());
         }
+
+        /** Returns the answer to a question about the whole cluster, which has only one. */
+        public Optional<V> ofCluster() {
+            return values.values().stream().findAny();
+        }
     }
 
     /** The offset and the timestamp of a record. */

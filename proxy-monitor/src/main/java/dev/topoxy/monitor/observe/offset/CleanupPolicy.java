@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.common.config.TopicConfig;
-import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param retention empty unless records are deleted because of their age
  * @param retentionBytes empty unless records are deleted because of the size of their partition
  */
-@NullMarked
 public record CleanupPolicy(boolean compacts, Optional<Duration> retention, OptionalLong retentionBytes) {
 
     /**

@@ -60,10 +60,8 @@ record GroupOffsetQueries(OffsetTracker tracker, BrokerQueries brokers) {
                 if (after.isEmpty()) {
                     positions.put(name, Optional.empty());
                 } else if (before.isPresent() && end != null) {
-                    positions.put(
-                            name,
-                            Optional.of(
-                                    new OffsetAndMetadata(position(before.get(), end, after.get(), last(id, name)))));
+                    long position = position(before.get(), end, after.get(), last(id, name));
+                    positions.put(name, Optional.of(new OffsetAndMetadata(position)));
                 }
             });
             // An empty answer would mean that the group is gone.

@@ -1,7 +1,6 @@
 package dev.topoxy.monitor.observe.offset;
 
 import java.util.Optional;
-import org.jspecify.annotations.NullMarked;
 
 /**
  * The effective configuration of a topic, as DescribeConfigs returns it. Managed services hide some settings.
@@ -11,7 +10,6 @@ import org.jspecify.annotations.NullMarked;
  * @param isTiered whether older records are in remote storage
  * @param maxBatchBytes {@code max.message.bytes}, the size of the largest record batch that the topic accepts
  */
-@NullMarked
 public record LogSettings(
         CleanupPolicy cleanup,
         boolean hasOwnRetention,

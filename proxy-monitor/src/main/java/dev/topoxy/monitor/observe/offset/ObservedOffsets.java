@@ -66,13 +66,12 @@ public record ObservedOffsets(
             part.outputs.forEach(each -> outputs.merge(
                     each.name(), each, BinaryOperator.maxBy(Comparator.comparingDouble(Output::perSecond))));
         }
+        List<ObservedPartition> merged = new ArrayList<>();
+        partitions.forEach(
+                (name, all) -> merged.add(all.size() == 1 ? all.get(0) : ObservedPartition.merge(name, all)));
         return new ObservedOffsets(
                 0,
-                partitions.entrySet().stream()
-                        .map(each -> each.getValue().size() == 1
-                                ? each.getValue().get(0)
-                                : ObservedPartition.merge(each.getKey(), each.getValue()))
-                        .toList(),
+                merged,
                 List.copyOf(outputs.values()),
                 List.copyOf(trails.values()),
                 parts.stream().anyMatch(ObservedOffsets::readsCommitted),
@@ -87,19 +86,8 @@ public record ObservedOffsets(
 
     /** Returns this snapshot without the partitions that were last seen before a time. */
     public ObservedOffsets seenAfter(Instant time) {
-        return new ObservedOffsets(
-                proxy,
-                partitions.stream()
-                        .filter(each -> each.lastSeen().isAfter(time))
-                        .toList(),
-                outputs,
-                trails,
-                readsCommitted,
-                hasHadMembers,
-                isShareGroup,
-                members,
-                incomplete,
-                whyUnknown);
+        var later = partitions.stream().filter(each -> each.lastSeen().isAfter(time));
+        return with(later.toList(), outputs, incomplete, whyUnknown);
     }
 
     /**
@@ -108,20 +96,13 @@ public record ObservedOffsets(
      * commit, so the lack of newer fetches does not show that they have stopped.
      */
     public ObservedOffsets withoutProxy() {
+        var lasting = partitions.stream().map(each -> hasHadMembers ? each : each.withoutFetch());
+        return with(lasting.toList(), List.of(), false, Optional.empty());
+    }
+
+    private ObservedOffsets with(
+            List<ObservedPartition> read, List<Output> written, boolean lacks, Optional<String> why) {
         return new ObservedOffsets(
-                proxy,
-                hasHadMembers
-                        ? partitions
-                        : partitions.stream()
-                                .map(ObservedPartition::withoutFetch)
-                                .toList(),
-                List.of(),
-                trails,
-                readsCommitted,
-                hasHadMembers,
-                isShareGroup,
-                members,
-                false,
-                Optional.empty());
+                proxy, read, written, trails, readsCommitted, hasHadMembers, isShareGroup, members, lacks, why);
     }
 }

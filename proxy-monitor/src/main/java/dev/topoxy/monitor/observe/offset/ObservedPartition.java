@@ -167,8 +167,9 @@ public record ObservedPartition(
      */
     private static Optional<Fetch> mergeFetches(List<Fetch> fetches) {
         return latest(fetches, Fetch::at).map(last -> {
-            Fetch withRecords = latest(
-                            fetches.stream().filter(each -> each.recordsTo >= 0).toList(), Fetch::at)
+            Fetch withRecords = fetches.stream()
+                    .filter(each -> each.recordsTo >= 0)
+                    .max(byTime(Fetch::at))
                     .orElse(last);
             return new Fetch(
                     last.clientId,
@@ -189,21 +190,15 @@ public record ObservedPartition(
      */
     private static Optional<Log> mergeLogs(List<Log> logs) {
         return furthest(logs, Log::knownAt, Log::end).map(last -> {
-            Log withStart = latest(
-                            logs.stream()
-                                    .filter(each -> each.start.orElse(Long.MAX_VALUE) <= last.end)
-                                    .toList(),
-                            Log::knownAt)
+            Log withStart = logs.stream()
+                    .filter(each -> each.start.orElse(Long.MAX_VALUE) <= last.end)
+                    .max(byTime(Log::knownAt))
                     .orElse(last);
-            return new Log(
-                    withStart.start,
-                    last.lastStable,
-                    last.end,
-                    last.knownAt,
-                    logs.stream()
-                            .filter(each -> each.lastStable.equals(last.lastStable))
-                            .flatMap(each -> each.openSince.stream())
-                            .min(Comparator.naturalOrder()));
+            Optional<Instant> openSince = logs.stream()
+                    .filter(each -> each.lastStable.equals(last.lastStable))
+                    .flatMap(each -> each.openSince.stream())
+                    .min(Comparator.naturalOrder());
+            return new Log(withStart.start, last.lastStable, last.end, last.knownAt, openSince);
         });
     }
 

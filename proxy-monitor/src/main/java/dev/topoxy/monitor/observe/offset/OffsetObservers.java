@@ -11,8 +11,10 @@ import dev.topoxy.monitor.observe.traffic.ClientAttribution;
 import dev.topoxy.monitor.observe.traffic.ClientRole;
 import dev.topoxy.monitor.observe.traffic.TrafficTracker;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -40,7 +42,6 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
-import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
  * Observes the requests of one connection that commit, look up or delete offsets, such as OffsetCommit, OffsetFetch,
@@ -59,48 +60,30 @@ record OffsetObservers(
 
     private static final short OK = Errors.NONE.code();
 
-    private final class Watch<Q extends ApiMessage, R extends ApiMessage> implements MessageObserver<Q, R> {
-        private final ApiKeys api;
-        private final BiConsumer<Q, R> action;
-
-        Watch(ApiKeys api, BiConsumer<Q, R> action) {
-            this.api = api;
-            this.action = action;
-        }
-
-        @Override
-        public ApiKeys apiKey() {
-            return api;
-        }
-
-        /**
-         * Skips ListOffsets unless it is from a group member or for a restore. Tools list the offsets of whole
-         * clusters.
-         */
-        @Override
-        public boolean isInterested() {
-            return api != ApiKeys.LIST_OFFSETS || link.isMainConsumer() || restoresStores();
-        }
-
-        @Override
-        public void observe(Q request, R response, AuthorizableRequestContext client) {
+    private <Q extends ApiMessage, R extends ApiMessage> Observer watch(ApiKeys api, BiConsumer<Q, R> action) {
+        return MessageObserver.<Q, R>of(api, () -> isInterestedIn(api), (request, response, client) -> {
             protocols.accept(client.securityProtocol());
             action.accept(request, response);
-        }
+        });
+    }
+
+    /** Skips ListOffsets unless it is from a group member or for a restore. Tools list the offsets of whole clusters. */
+    private boolean isInterestedIn(ApiKeys api) {
+        return api != ApiKeys.LIST_OFFSETS || link.isMainConsumer() || restoresStores();
     }
 
     List<Observer> all() {
         return List.of(
                 // Only observed for its security protocol. That shows whether a login is needed before Topoxy sends its
                 // first query.
-                new Watch<>(ApiKeys.FIND_COORDINATOR, (request, response) -> {}),
-                new Watch<>(ApiKeys.OFFSET_COMMIT, this::commit),
-                new Watch<>(ApiKeys.TXN_OFFSET_COMMIT, this::commitInTransaction),
-                new Watch<>(ApiKeys.END_TXN, this::endTransaction),
-                new Watch<>(ApiKeys.OFFSET_FETCH, this::fetchOffsets),
-                new Watch<>(ApiKeys.LIST_OFFSETS, this::listOffsets),
-                new Watch<>(ApiKeys.OFFSET_DELETE, this::deleteOffsets),
-                new Watch<>(ApiKeys.DELETE_GROUPS, this::deleteGroups));
+                watch(ApiKeys.FIND_COORDINATOR, (request, response) -> {}),
+                watch(ApiKeys.OFFSET_COMMIT, this::commit),
+                watch(ApiKeys.TXN_OFFSET_COMMIT, this::commitInTransaction),
+                watch(ApiKeys.END_TXN, this::endTransaction),
+                watch(ApiKeys.OFFSET_FETCH, this::fetchOffsets),
+                watch(ApiKeys.LIST_OFFSETS, this::listOffsets),
+                watch(ApiKeys.OFFSET_DELETE, this::deleteOffsets),
+                watch(ApiKeys.DELETE_GROUPS, this::deleteGroups));
     }
 
     /** Returns the name of a topic. Returns an empty string for an unknown id, which matches no partition. */
@@ -216,60 +199,40 @@ record OffsetObservers(
     }
 
     private void listOffsets(ListOffsetsRequestData request, ListOffsetsResponseData response) {
-        Set<TopicPartition> starts = asked(request, ListOffsetsRequest.EARLIEST_TIMESTAMP);
-        // With read_committed, the broker returns the last stable offset and hides the end.
-        Set<TopicPartition> ends = request.isolationLevel() == IsolationLevel.READ_COMMITTED.id()
-                ? Set.of()
-                : asked(request, ListOffsetsRequest.LATEST_TIMESTAMP);
         String groupId = link.groupId();
         if (groupId == null) {
             return;
         }
-        if (restoresStores()) {
-            listChangelogs(groupId, link.role() == ClientRole.RESTORE_CONSUMER ? starts : Set.of(), ends, response);
-            return;
-        }
+        Set<TopicPartition> starts =
+                link.role() == ClientRole.ADMIN ? Set.of() : asked(request, ListOffsetsRequest.EARLIEST_TIMESTAMP);
+        // With read_committed, the broker returns the last stable offset and hides the end.
+        Set<TopicPartition> ends = request.isolationLevel() == IsolationLevel.READ_COMMITTED.id()
+                ? Set.of()
+                : asked(request, ListOffsetsRequest.LATEST_TIMESTAMP);
         long now = tracker.millis();
-        tracker.changeIfKnown(
-                groupId,
-                group -> response.topics()
-                        .forEach(topic -> topic.partitions().forEach(each -> {
-                            TrackedPartition partition =
-                                    each.errorCode() == OK ? group.find(topic.name(), each.partitionIndex()) : null;
-                            if (partition != null && starts.contains(partition.name())) {
-                                partition.startsAt(each.offset());
-                            } else if (partition != null && ends.contains(partition.name())) {
-                                partition.endsAt(each.offset(), -1, now);
-                            }
-                        })));
+        for (var topic : response.topics()) {
+            Map<TopicPartition, Long> offsets = new HashMap<>();
+            topic.partitions().stream()
+                    .filter(each -> each.errorCode() == OK && each.offset() >= 0)
+                    .forEach(each ->
+                            offsets.put(new TopicPartition(topic.name(), each.partitionIndex()), each.offset()));
+            offsets.keySet().removeIf(name -> !starts.contains(name) && !ends.contains(name));
+            if (!restoresStores()) {
+                tracker.changeIfKnown(
+                        groupId,
+                        group -> offsets.forEach((name, at) -> group.listed(name, at, starts.contains(name), now)));
+            } else if (InternalTopics.isChangelog(groupId, topic.name())) {
+                // Kafka Streams asks for a changelog's end offset before each restore. It also asks for the log start
+                // offset if the task has no local state.
+                tracker.change(
+                        groupId,
+                        group -> offsets.forEach((name, at) -> group.restores(name, at, starts.contains(name), now)));
+            }
+        }
     }
 
     private boolean restoresStores() {
         return link.role() == ClientRole.ADMIN || link.role() == ClientRole.RESTORE_CONSUMER;
-    }
-
-    /**
-     * Records the offsets of changelogs. Kafka Streams asks for a changelog's end offset before each restore. It also
-     * asks for the log start offset if the task has no local state.
-     */
-    private void listChangelogs(
-            String groupId, Set<TopicPartition> starts, Set<TopicPartition> ends, ListOffsetsResponseData response) {
-        long now = tracker.millis();
-        for (var topic : response.topics()) {
-            if (InternalTopics.isChangelog(groupId, topic.name())) {
-                tracker.change(
-                        groupId,
-                        group -> topic.partitions().forEach(each -> {
-                            TopicPartition name = new TopicPartition(topic.name(), each.partitionIndex());
-                            if (each.errorCode() == OK
-                                    && each.offset() >= 0
-                                    && (starts.contains(name) || ends.contains(name))) {
-                                group.restores(
-                                        name.topic(), name.partition(), each.offset(), starts.contains(name), now);
-                            }
-                        }));
-            }
-        }
     }
 
     private static Set<TopicPartition> asked(ListOffsetsRequestData request, long timestamp) {

@@ -1,96 +1,65 @@
 package dev.topoxy.monitor.observe.offset;
 
 import dev.topoxy.filters.support.LegalTopicNames;
+import io.netty.util.collection.IntObjectHashMap;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up the {@link TrackedPartition}s of one group by topic and partition number, without allocating. The table
- * holds a limited number of partitions, and remembers whether a partition was left out for lack of room. Not
- * thread-safe.
+ * Holds a value for each partition of one group, and looks it up by topic and partition number without allocating. The
+ * table holds a limited number of partitions, and remembers whether one was left out for lack of room. Not thread-safe.
  */
-final class PartitionTable implements Iterable<TrackedPartition> {
+final class PartitionTable<V> {
 
-    /** The partitions of each topic, sorted by number. */
-    private final Map<String, List<TrackedPartition>> topics = new HashMap<>();
-
-    private final List<TrackedPartition> all = new ArrayList<>();
+    private final Map<String, IntObjectHashMap<V>> topics = new HashMap<>();
     private final int capacity;
+    private final transient Function<TopicPartition, V> newValue;
+    private int size;
     private boolean overflowed;
 
-    PartitionTable(int capacity) {
+    PartitionTable(int capacity, Function<TopicPartition, V> newValue) {
         this.capacity = capacity;
+        this.newValue = newValue;
     }
 
-    /** Returns a partition if it is known. Allocates nothing. */
     @Nullable
-    TrackedPartition find(String topic, int number) {
-        List<TrackedPartition> partitions = topics.get(topic);
-        if (partitions == null) {
-            return null;
-        }
-        int index = indexOf(partitions, number);
-        return index < 0 ? null : partitions.get(index);
+    V find(String topic, int number) {
+        IntObjectHashMap<V> partitions = topics.get(topic);
+        return partitions == null ? null : partitions.get(number);
     }
 
-    private static int indexOf(List<TrackedPartition> partitions, int number) {
-        // Most groups read all partitions of a topic through one proxy.
-        if (number >= 0 && number < partitions.size() && numberAt(partitions, number) == number) {
-            return number;
-        }
-        int low = 0;
-        int high = partitions.size() - 1;
-        while (low <= high) {
-            int middle = (low + high) >>> 1;
-            int found = numberAt(partitions, middle);
-            if (found == number) {
-                return middle;
-            } else if (found < number) {
-                low = middle + 1;
-            } else {
-                high = middle - 1;
-            }
-        }
-        return -low - 1;
-    }
-
-    private static int numberAt(List<TrackedPartition> partitions, int index) {
-        return partitions.get(index).name().partition();
-    }
-
-    /** Adds a partition that is not known yet. Returns null if its name is invalid, or if the table is full. */
+    /** Returns a partition, and adds it if it is new. Returns null if its name is invalid, or if the table is full. */
     @Nullable
-    TrackedPartition add(String topic, int number) {
-        if (number < 0 || !(hasTopic(topic) || LegalTopicNames.isLegal(topic))) {
-            return null;
-        }
-        if (all.size() == capacity) {
+    V add(String topic, int number) {
+        V value = find(topic, number);
+        if (value != null || number < 0 || !(hasTopic(topic) || LegalTopicNames.isLegal(topic))) {
+            return value;
+        } else if (size == capacity) {
             overflowed = true;
             return null;
         }
-        TrackedPartition partition = new TrackedPartition(new TopicPartition(topic, number));
-        List<TrackedPartition> partitions = topics.computeIfAbsent(topic, first -> new ArrayList<>());
-        partitions.add(-indexOf(partitions, number) - 1, partition);
-        all.add(partition);
-        return partition;
+        value = newValue.apply(new TopicPartition(topic, number));
+        topics.computeIfAbsent(topic, first -> new IntObjectHashMap<>()).put(number, value);
+        size++;
+        return value;
     }
 
     /** Removes the matching partitions, and returns whether there were any. */
-    boolean removeIf(Predicate<TrackedPartition> condition) {
-        if (!all.removeIf(condition)) {
-            return false;
-        }
-        topics.values().forEach(partitions -> partitions.removeIf(condition));
-        topics.values().removeIf(List::isEmpty);
-        overflowed = false;
-        return true;
+    boolean removeIf(Predicate<V> condition) {
+        int before = size;
+        topics.values().forEach(partitions -> partitions.values().removeIf(condition));
+        topics.values().removeIf(Map::isEmpty);
+        size = topics.values().stream().mapToInt(Map::size).sum();
+        overflowed &= size == before;
+        return size < before;
     }
 
     boolean hasTopic(String topic) {
@@ -98,11 +67,7 @@ final class PartitionTable implements Iterable<TrackedPartition> {
     }
 
     int size() {
-        return all.size();
-    }
-
-    boolean isEmpty() {
-        return all.isEmpty();
+        return size;
     }
 
     /** Returns whether a partition was left out for lack of room. Removing any partition resets this flag. */
@@ -110,12 +75,17 @@ final class PartitionTable implements Iterable<TrackedPartition> {
         return overflowed;
     }
 
-    Stream<TrackedPartition> stream() {
-        return all.stream();
+    List<V> values() {
+        List<V> values = new ArrayList<>(size);
+        topics.values().forEach(partitions -> values.addAll(partitions.values()));
+        return values;
     }
 
-    @Override
-    public Iterator<TrackedPartition> iterator() {
-        return all.iterator();
+    /** Returns the results of a function for all partitions that have one. */
+    <R> List<R> collect(BiFunction<TopicPartition, V, Optional<R>> function) {
+        List<R> results = new ArrayList<>();
+        topics.forEach((topic, partitions) -> partitions.forEach((number, value) ->
+                function.apply(new TopicPartition(topic, number), value).ifPresent(results::add)));
+        return results;
     }
 }

@@ -82,14 +82,12 @@ public final class PolledOffsets {
      */
     public Map<String, Optional<Set<String>>> topicsOfApplications(Set<String> groupIds) {
         Map<String, Optional<Set<String>>> topics = new HashMap<>();
-        brokers.commits(groupIds.stream().collect(Collectors.toMap(id -> id, id -> Set.of())))
-                .values()
-                .forEach((id, commits) -> topics.put(
-                        id,
-                        Optional.of(commits.keySet().stream()
-                                        .map(TopicPartition::topic)
-                                        .collect(Collectors.toSet()))
-                                .filter(any -> areOfStreams(id, commits))));
+        var answers = brokers.commits(groupIds.stream().collect(Collectors.toMap(id -> id, id -> Set.of())));
+        answers.values().forEach((id, commits) -> {
+            Set<String> read =
+                    commits.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
+            topics.put(id, areOfStreams(id, commits) ? Optional.of(read) : Optional.empty());
+        });
         return topics;
     }
 

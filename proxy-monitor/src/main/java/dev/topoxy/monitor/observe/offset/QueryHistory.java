@@ -70,16 +70,12 @@ final class QueryHistory {
 
     void failed(String topic, Throwable error, long now) {
         String subject = topic.equals(GROUP) ? "the group" : "the topic " + topic;
-        refusals.put(
-                topic,
-                error instanceof AuthorizationException
-                        ? new Refusal(
-                                "Topoxy may not ask the brokers. Allow its user to DESCRIBE " + subject + ".",
-                                now + AFTER_DENIAL_MS)
-                        : new Refusal(
-                                "The brokers do not answer for " + subject + ": "
-                                        + error.getClass().getSimpleName() + ".",
-                                now + AFTER_ERROR_MS));
+        boolean isDenied = error instanceof AuthorizationException;
+        String reason = isDenied
+                ? "Topoxy may not ask the brokers. Allow its user to DESCRIBE " + subject + "."
+                : "The brokers do not answer for " + subject + ": "
+                        + error.getClass().getSimpleName() + ".";
+        refusals.put(topic, new Refusal(reason, now + (isDenied ? AFTER_DENIAL_MS : AFTER_ERROR_MS)));
     }
 
     Optional<String> refusal() {

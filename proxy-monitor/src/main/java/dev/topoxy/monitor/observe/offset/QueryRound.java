@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 
@@ -57,14 +58,9 @@ final class QueryRound {
         long now = tracker.millis();
         List<Turn> turns = new ArrayList<>();
         open.forEach((id, questions) -> {
-            Turn turn = tracker.read(
-                            id,
-                            group -> new Turn(
-                                    id,
-                                    group.isOnlyListed(),
-                                    group.queries().askedAt(),
-                                    questions.allowedBy(group.queries(), now)))
-                    .orElse(new Turn(id, false, ClockReading.NEVER, questions));
+            Function<TrackedOffsets, Turn> turnOf = group -> new Turn(
+                    id, group.isOnlyListed(), group.queries().askedAt(), questions.allowedBy(group.queries(), now));
+            Turn turn = tracker.read(id, turnOf).orElse(new Turn(id, false, ClockReading.NEVER, questions));
             boolean isDropped = turn.isOnlyListed
                     && tracker.read(id, TrackedOffsets::isEmpty).orElse(true);
             if (turn.questions.size() > 0 && !isDropped) {

@@ -2,7 +2,6 @@ package dev.topoxy.monitor.observe.offset;
 
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.NullMarked;
 
 /**
  * The changelog and repartition topics that the topology of a streams group declares, as StreamsGroupDescribe returns
@@ -11,7 +10,6 @@ import org.jspecify.annotations.NullMarked;
  * @param changelogs the changelog topics, with the settings that the application has asked for. A source topic may
  *     serve as a changelog.
  */
-@NullMarked
 public record RequestedTopics(Map<String, CleanupPolicy> changelogs, Set<String> repartitionTopics) {
 
     public RequestedTopics {

@@ -5,13 +5,11 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.NullMarked;
 
 /**
  * The read-only requests that Topoxy itself sends to the brokers about the settings and sizes of topics. The methods
  * block, and return no answers while the brokers cannot be asked.
  */
-@NullMarked
 public interface TopicQueries {
 
     /** The key of an answer that is about all of the cluster. */

@@ -6,7 +6,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -27,11 +26,13 @@ final class TrackedOffsets {
     /** Longer client and member ids are truncated. */
     private static final int MAX_ID_CHARS = 200;
 
-    private final PartitionTable partitions;
-    private final OutputRates outputs;
-    private final TrackedChangelogs changelogs;
+    private final PartitionTable<TrackedPartition> partitions;
+    private final PartitionTable<TrackedOutput> outputs;
+
+    /** How far the group has recently written each changelog, and from where it has restored a state store. */
+    private final PartitionTable<TrackedReads> changelogs;
+
     private final QueryHistory queries = new QueryHistory();
-    private final int maxPartitions;
 
     private boolean grown = true;
 
@@ -48,10 +49,9 @@ final class TrackedOffsets {
     private boolean isOnlyListed;
 
     TrackedOffsets(int maxPartitions) {
-        this.maxPartitions = maxPartitions;
-        this.partitions = new PartitionTable(maxPartitions);
-        this.outputs = new OutputRates(maxPartitions);
-        this.changelogs = new TrackedChangelogs(maxPartitions);
+        partitions = new PartitionTable<>(maxPartitions, TrackedPartition::new);
+        outputs = new PartitionTable<>(maxPartitions, name -> new TrackedOutput());
+        changelogs = new PartitionTable<>(maxPartitions, name -> new TrackedReads());
     }
 
     /** Returns a partition if it is known. Allocates nothing. */
@@ -63,12 +63,14 @@ final class TrackedOffsets {
     /** Returns a partition, which is added if necessary. Returns null if the group has too many. */
     @Nullable
     TrackedPartition add(String topic, int number) {
-        TrackedPartition partition = find(topic, number);
-        if (partition == null) {
-            partition = partitions.add(topic, number);
-            grown |= partition != null;
-        }
-        return partition;
+        return add(partitions, topic, number);
+    }
+
+    private <V> @Nullable V add(PartitionTable<V> table, String topic, int number) {
+        int before = table.size();
+        V value = table.add(topic, number);
+        grown |= table.size() > before;
+        return value;
     }
 
     /** Changes a partition, which is added if necessary and possible. */
@@ -85,7 +87,7 @@ final class TrackedOffsets {
     }
 
     Set<String> committedTopics() {
-        return partitions.stream()
+        return partitions.values().stream()
                 .filter(each -> each.commit().offset() >= 0)
                 .map(each -> each.name().topic())
                 .collect(Collectors.toSet());
@@ -100,7 +102,7 @@ final class TrackedOffsets {
     }
 
     boolean isEmpty() {
-        return partitions.isEmpty();
+        return partitions.size() == 0;
     }
 
     /**
@@ -120,7 +122,7 @@ final class TrackedOffsets {
 
     /** Returns true once after the size in memory may have changed. */
     synchronized boolean takeGrowth() {
-        int count = partitions.size() + changelogs.size() + maxPartitions - outputs.room();
+        int count = partitions.size() + changelogs.size() + outputs.size();
         if (!grown || (measured > ALWAYS_MEASURED && count < measured + measured / 8)) {
             return false;
         }
@@ -131,22 +133,33 @@ final class TrackedOffsets {
 
     /** Records that the group has written to a partition at an offset. */
     void wrote(String topic, int partition, long offset, long now) {
-        grown |= outputs.wrote(topic, partition, offset, now);
+        TrackedOutput output = add(outputs, topic, partition);
+        if (output != null) {
+            output.wrote(offset, now);
+        }
     }
 
     /** Records that the group has written a batch to one of its changelogs at an offset. */
     void logged(String changelog, int partition, long offset, long now) {
-        int before = changelogs.size();
-        TrackedReads reads = changelogs.add(changelog, partition);
+        TrackedReads reads = add(changelogs, changelog, partition);
         if (reads != null) {
             reads.reach(offset + 1, now);
         }
-        grown |= changelogs.size() > before;
+    }
+
+    /** Records the log start offset or the end offset of a partition, if the group reads it. */
+    void listed(TopicPartition name, long offset, boolean isStart, long now) {
+        TrackedPartition partition = find(name.topic(), name.partition());
+        if (partition != null && isStart) {
+            partition.startsAt(offset);
+        } else if (partition != null) {
+            partition.endsAt(offset, -1, now);
+        }
     }
 
     /** Records the log start offset or the end offset of a changelog from which the group restores a state store. */
-    void restores(String changelog, int partition, long offset, boolean isStart, long now) {
-        TrackedReads reads = changelogs.add(changelog, partition);
+    void restores(TopicPartition changelog, long offset, boolean isStart, long now) {
+        TrackedReads reads = changelogs.add(changelog.topic(), changelog.partition());
         if (reads != null && (offset > 0 || !isStart)) {
             reads.begin(offset, isStart ? 0 : -1, now);
             grown = true;
@@ -228,12 +241,14 @@ final class TrackedOffsets {
         hasMembers = anyMembers;
         hadMembers |= anyMembers;
         isOnlyListed &= !anyMembers;
-        for (TrackedPartition each : partitions) {
+        for (TrackedPartition each : partitions.values()) {
             each.fetch().tick();
             grown |= each.reads().tick(now);
         }
-        grown |= changelogs.tick(now);
-        outputs.tick(now);
+        changelogs.values().forEach(each -> grown |= each.tick(now));
+        grown |= changelogs.removeIf(TrackedReads::isEmpty);
+        outputs.removeIf(each -> each.isExpired(now));
+        outputs.values().forEach(TrackedOutput::tick);
         measured = 0;
     }
 
@@ -244,14 +259,14 @@ final class TrackedOffsets {
      */
     ObservedOffsets snapshot(long proxy, Optional<String> whyNoQueries, ClockReading now) {
         boolean incomplete = partitions.hasOverflowed();
+        List<RecentReads> reads =
+                partitions.collect((name, each) -> each.reads().snapshot(name, now));
+        reads.addAll(changelogs.collect((name, each) -> each.snapshot(name, now)));
         return new ObservedOffsets(
                 proxy,
-                partitions.stream().map(each -> each.snapshot(now)).toList(),
-                outputs.view(now.millis()),
-                Stream.concat(
-                                partitions.stream().flatMap(each -> each.reads().snapshot(each.name(), now).stream()),
-                                changelogs.snapshot(now).stream())
-                        .toList(),
+                partitions.values().stream().map(each -> each.snapshot(now)).toList(),
+                outputs.collect((name, each) -> each.snapshot(name, now.millis())),
+                reads,
                 readsCommitted,
                 hadMembers,
                 isShareGroup,

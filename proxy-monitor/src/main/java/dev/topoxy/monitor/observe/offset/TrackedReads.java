@@ -21,7 +21,11 @@ final class TrackedReads {
 
     private static final int MAX_BEGINNINGS = 4;
 
-    private record Start(long id, long offset, long at, long rejected, long previous, long previousAt) {}
+    private record Start(long id, long offset, long at, long rejected, long previous, long previousAt) {
+        Beginning beginning(ClockReading now) {
+            return new Beginning(id, offset, now.toInstant(at), rejected, point(previous, previousAt, now));
+        }
+    }
 
     private long reached = -1;
     private long reachedAt = ClockReading.NEVER;
@@ -88,19 +92,11 @@ final class TrackedReads {
         if (isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(new RecentReads(
-                name.topic(),
-                name.partition(),
-                point(reached, reachedAt, now),
-                now.toOptional(noCommitAt),
-                starts.stream()
-                        .map(each -> new Beginning(
-                                each.id,
-                                each.offset,
-                                now.toInstant(each.at),
-                                each.rejected,
-                                point(each.previous, each.previousAt, now)))
-                        .toList()));
+        List<Beginning> beginnings =
+                starts.stream().map(each -> each.beginning(now)).toList();
+        Point last = point(reached, reachedAt, now);
+        return Optional.of(
+                new RecentReads(name.topic(), name.partition(), last, now.toOptional(noCommitAt), beginnings));
     }
 
     private static Point point(long offset, long time, ClockReading now) {

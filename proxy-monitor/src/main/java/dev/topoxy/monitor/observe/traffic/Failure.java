@@ -126,16 +126,10 @@ public record Failure(
         if ((succeededSince || otherPartition) && ErrorCategories.isRetriable(this)) {
             return next;
         }
+        Instant failingSince = succeededSince || otherPartition ? next.last : since;
+        long seconds = next.last.getEpochSecond() == last.getEpochSecond() ? count : count + 1;
         return new Failure(
-                next.target,
-                error,
-                next.message,
-                next.source,
-                first,
-                succeededSince || otherPartition ? next.last : since,
-                next.last,
-                next.last.getEpochSecond() == last.getEpochSecond() ? count : count + 1,
-                false);
+                next.target, error, next.message, next.source, first, failingSince, next.last, seconds, false);
     }
 
     /**
@@ -149,36 +143,20 @@ public record Failure(
         }
         Instant start = first.isBefore(earlier.first) ? first : earlier.first;
         long seconds = last.getEpochSecond() - start.getEpochSecond() + 1;
-        return new Failure(
-                target,
-                error,
-                message,
-                source,
-                start,
-                !earlier.succeededSince && earlier.since.isBefore(since) ? earlier.since : since,
-                last,
-                Math.max(Math.max(count, earlier.count), Math.min(count + earlier.count, seconds)),
-                succeededSince);
+        Instant failingSince = !earlier.succeededSince && earlier.since.isBefore(since) ? earlier.since : since;
+        long total = Math.max(Math.max(count, earlier.count), Math.min(count + earlier.count, seconds));
+        return new Failure(target, error, message, source, start, failingSince, last, total, succeededSince);
     }
 
     /** Returns this failure with a success that another proxy has seen. */
     Failure succeededAt(Instant time) {
         if (time.isAfter(last)) {
             return succeeded();
-        }
-        if (!time.isAfter(since)) {
+        } else if (!time.isAfter(since)) {
             return this;
         }
-        return new Failure(
-                target,
-                error,
-                message,
-                source,
-                ErrorCategories.isRetriable(this) ? time : first,
-                time,
-                last,
-                count,
-                succeededSince);
+        Instant start = ErrorCategories.isRetriable(this) ? time : first;
+        return new Failure(target, error, message, source, start, time, last, count, succeededSince);
     }
 
     Failure succeeded() {

@@ -43,15 +43,8 @@ public record InstanceHeartbeats(
 
     InstanceHeartbeats seenAt(Instant now, boolean joining) {
         Instant start = joining || now.isBefore(joined) ? now : joined;
-        boolean isSteady = !now.isBefore(start.plus(STEADY));
-        return new InstanceHeartbeats(
-                source,
-                clientId,
-                name,
-                start,
-                now,
-                isSteady ? Optional.of(new Run(start, now)) : steady,
-                resumed && !joining);
+        Optional<Run> run = now.isBefore(start.plus(STEADY)) ? steady : Optional.of(new Run(start, now));
+        return new InstanceHeartbeats(source, clientId, name, start, now, run, resumed && !joining);
     }
 
     InstanceHeartbeats named(String other) {

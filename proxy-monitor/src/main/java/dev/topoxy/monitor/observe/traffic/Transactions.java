@@ -59,6 +59,10 @@ public record Transactions(
             return timeoutMillis > 0;
         }
 
+        private Abort overcome() {
+            return new Abort(transactionalId, instance, time, timeoutMillis, true);
+        }
+
         /**
          * Returns this abort, updated with the time of its producer's last commit. Returns empty if that commit shows
          * that the transaction cannot have timed out. A false timeout arises at a proxy that relays a producer's writes
@@ -66,7 +70,7 @@ public record Transactions(
          */
         private Optional<Abort> given(Instant commit) {
             if (commit.isAfter(time)) {
-                return Optional.of(new Abort(transactionalId, instance, time, timeoutMillis, true));
+                return Optional.of(overcome());
             }
             return commit.plusMillis(timeoutMillis / 2).isAfter(time) ? Optional.empty() : Optional.of(this);
         }
@@ -112,9 +116,7 @@ public record Transactions(
 
     Transactions withCommit(String transactionalId, Instant time) {
         List<Abort> updated = new ArrayList<>(aborts);
-        updated.replaceAll(abort -> abort.committedSince || !abort.transactionalId.equals(transactionalId)
-                ? abort
-                : new Abort(transactionalId, abort.instance, abort.time, abort.timeoutMillis, true));
+        updated.replaceAll(abort -> abort.transactionalId.equals(transactionalId) ? abort.overcome() : abort);
         Map<String, Instant> commits = new HashMap<>(lastCommits);
         commits.put(transactionalId, time);
         return new Transactions(committed + 1, Optional.of(time), updated, commits, producers);
@@ -127,13 +129,8 @@ public record Transactions(
     }
 
     Transactions withProducer(String transactionalId) {
+        Stream<String> all = Stream.concat(producers.stream(), Stream.of(transactionalId));
         return new Transactions(
-                committed,
-                lastCommit,
-                aborts,
-                lastCommits,
-                Stream.concat(producers.stream(), Stream.of(transactionalId))
-                        .distinct()
-                        .toList());
+                committed, lastCommit, aborts, lastCommits, all.distinct().toList());
     }
 }

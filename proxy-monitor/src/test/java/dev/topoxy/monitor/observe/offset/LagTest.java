@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
@@ -411,19 +412,22 @@ class LagTest {
 
     @Test
     void output_that_is_written_at_each_commit_has_a_steady_rate_until_it_ends() {
-        OutputRates outputs = new OutputRates(10);
+        TrackedOffsets group = new TrackedOffsets(10);
+        LongFunction<List<ObservedOffsets.Output>> outputs =
+                millis -> group.snapshot(0, Optional.empty(), new ClockReading(millis, Instant.EPOCH))
+                        .outputs();
         for (long millis = 0; millis <= 300_000; millis += 5_000) {
             if (millis % 30_000 == 0) {
-                outputs.wrote("totals", 0, millis / 200, millis);
+                group.wrote("totals", 0, millis / 200, millis);
             }
-            outputs.tick(millis);
+            group.tick(true, millis);
             if (millis >= 30_000) {
-                assertThat(outputs.view(millis)).containsExactly(new ObservedOffsets.Output("totals", 0, 5));
+                assertThat(outputs.apply(millis)).containsExactly(new ObservedOffsets.Output("totals", 0, 5));
             }
         }
-        assertThat(outputs.view(420_000)).containsExactly(new ObservedOffsets.Output("totals", 0, 0));
-        outputs.tick(4_000_000);
-        assertThat(outputs.view(4_000_000)).isEmpty();
+        assertThat(outputs.apply(420_000)).containsExactly(new ObservedOffsets.Output("totals", 0, 0));
+        group.tick(true, 4_000_000);
+        assertThat(outputs.apply(4_000_000)).isEmpty();
     }
 
     @Test
