@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import org.jspecify.annotations.NullMarked;
 
 /**
  * The result of {@code topoxy audit}: the Streams applications of a cluster with their lag and risks. An audit queries
@@ -29,7 +28,6 @@ import org.jspecify.annotations.NullMarked;
  * @param applications sorted by name
  * @param gaps why applications or their topics may be missing, each with its fix
  */
-@NullMarked
 public record ClusterAudit(List<Audited> applications, List<String> gaps) {
 
     /** An application and its risks. */

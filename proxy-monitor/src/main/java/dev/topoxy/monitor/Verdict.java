@@ -119,26 +119,15 @@ public record Verdict(
     /** Returns a copy that takes little memory. It keeps the problems, and drops the snapshot and the risks. */
     Verdict withoutFigures(String reason) {
         Application blank = Application.blank(name(), application.time());
-        return new Verdict(
-                blank,
-                diagnosedAt,
-                Optional.of(reason),
-                isCurrent,
-                isStopped,
-                findings.withRisks(RiskReport.unchecked(reason)),
-                visibility.withoutFigures(reason));
+        Findings problems = findings.withRisks(RiskReport.unchecked(reason));
+        Visibility blind = visibility.withoutFigures(reason);
+        return new Verdict(blank, diagnosedAt, Optional.of(reason), isCurrent, isStopped, problems, blind);
     }
 
     /** Returns a copy whose problems only name the applications that match. */
     Verdict restrictedTo(Predicate<String> names) {
-        return new Verdict(
-                application,
-                diagnosedAt,
-                whyNotKnownToWork,
-                isCurrent,
-                isStopped,
-                findings.restrictedTo(names),
-                visibility);
+        Findings visible = findings.restrictedTo(names);
+        return new Verdict(application, diagnosedAt, whyNotKnownToWork, isCurrent, isStopped, visible, visibility);
     }
 
     public String name() {

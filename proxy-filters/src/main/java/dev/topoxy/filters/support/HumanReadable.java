@@ -1,6 +1,7 @@
 package dev.topoxy.filters.support;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 
@@ -66,5 +67,10 @@ public final class HumanReadable {
     /** Returns a count and a noun, in the plural unless the count is 1. */
     public static String plural(long count, String noun) {
         return count((double) count) + " " + noun + (count == 1 ? "" : "s");
+    }
+
+    /** Returns the {@linkplain #duration(Duration) duration} from one time to another. */
+    public static String duration(Instant from, Instant to) {
+        return duration(Duration.between(from, to));
     }
 }

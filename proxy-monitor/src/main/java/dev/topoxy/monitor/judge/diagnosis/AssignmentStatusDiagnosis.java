@@ -64,8 +64,7 @@ record AssignmentStatusDiagnosis(Application application, Failure status) {
         // With the classic protocol, the status has no message, and the members stop at once. So there is no reason to
         // wait.
         boolean classic = status.message().isEmpty();
-        if (!classic
-                && !DiagnosisTimeouts.ATTEMPT.isOverAfter(application.observed().since(status.since()))) {
+        if (!classic && !DiagnosisTimeouts.ATTEMPT.hasPassed(status.since(), application.observed())) {
             return Optional.empty();
         }
         Matcher named = MISSING.matcher(status.message());

@@ -26,18 +26,10 @@ import java.util.stream.Stream;
  *
  * <p>If the application also has a problem that a broker could cause, such as a growing lag, less evidence is needed to
  * report an unreachable or slow broker. That keeps the operator from blaming the application's code.
+ *
+ * @param suffers whether the application has a problem that a broker outage could cause
  */
-final class BrokerDiagnosis {
-
-    private final Application application;
-
-    /** Whether the application has a problem that a broker outage could cause. */
-    private final boolean suffers;
-
-    private BrokerDiagnosis(Application application, boolean suffers) {
-        this.application = application;
-        this.suffers = suffers;
-    }
+record BrokerDiagnosis(Application application, boolean suffers) {
 
     /**
      * Adds the problems of brokers and proxies to the problems that other rules have found. A problem that names the
@@ -87,21 +79,16 @@ final class BrokerDiagnosis {
         String effects =
                 errors.stream().map(error -> error.title() + ". ").distinct().collect(Collectors.joining());
         String them = one ? "it" : "them";
-        Problem problem = Problem.of(
-                Kind.BROKER_UNAVAILABLE,
-                "",
-                brokers + (one ? " is " : " are ") + (down ? "down" : "unreachable"),
-                down
-                        ? "The cluster no longer lists " + them + ". " + attempt + effects + "Start " + them
-                                + ", or restore the connection to the controller."
-                        : attempt + effects + othersBeside(outages.stream().map(Outage::broker))
-                                + "Check that " + (one ? "it runs" : "they run") + ", and the network from Topoxy to "
-                                + them + ".",
-                (errors.isEmpty()
-                                ? outages.stream().map(Outage::since)
-                                : errors.stream().map(Problem::since))
-                        .min(Comparator.naturalOrder())
-                        .orElseThrow());
+        String title = brokers + (one ? " is " : " are ") + (down ? "down" : "unreachable");
+        String text = down
+                ? "The cluster no longer lists " + them + ". " + attempt + effects + "Start " + them
+                        + ", or restore the connection to the controller."
+                : attempt + effects + othersBeside(outages.stream().map(Outage::broker)) + "Check that "
+                        + (one ? "it runs" : "they run") + ", and the network from Topoxy to " + them + ".";
+        Stream<Instant> starts = errors.isEmpty()
+                ? outages.stream().map(Outage::since)
+                : errors.stream().map(Problem::since);
+        Problem problem = Problem.of(Kind.BROKER_UNAVAILABLE, title, text, Collections.min(starts.toList()));
         return Optional.of(errors.stream()
                 .filter(error -> error.topic().isPresent())
                 .findFirst()
@@ -133,7 +120,6 @@ final class BrokerDiagnosis {
         }
         return Optional.of(Problem.of(
                 Kind.PROXY_SLOW,
-                "",
                 "Topoxy itself delays the requests",
                 "A proxy of this application stalled " + HumanReadable.plural(stalls.count(), "time")
                         + " in the last minute, for " + HumanReadable.duration(stalls.total()) + " in total and up to "
@@ -152,7 +138,6 @@ final class BrokerDiagnosis {
                 slow.stream().map(each -> name(each.broker(), each.address())).toList());
         return Optional.of(Problem.of(
                 Kind.BROKER_SLOW,
-                "",
                 brokers + (slow.size() == 1 ? " responds" : " respond") + " slowly",
                 slow.stream().map(this::evidence).collect(Collectors.joining())
                         + othersBeside(slow.stream().map(BrokerTime::broker))

@@ -45,8 +45,7 @@ record BrokerWait(String broker, boolean isOver) {
         return spans.filter(span -> span.activity() == Activity.WAITING_FOR_BROKER)
                 .max(Comparator.comparing(Span::to))
                 .filter(span -> DiagnosisTimeouts.HEARTBEAT.hasPassed(silentSince, span.to())
-                        && !DiagnosisTimeouts.OUTAGE.isOverAfter(
-                                application.observed().since(span.to())))
+                        && !DiagnosisTimeouts.OUTAGE.hasPassed(span.to(), application.observed()))
                 .map(span -> new BrokerWait(
                         span.broker().isPresent() ? "broker " + span.broker().getAsInt() : "a broker",
                         span.to().isBefore(application.time().minus(DiagnosisTimeouts.TRANSIENT.duration()))));

@@ -5,7 +5,6 @@ import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.filters.topology.diff.ChangeRule;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,26 +34,18 @@ final class DeploymentDiagnosis {
                 .filter(each -> each.rule().equals(Optional.of(ChangeRule.INPUT_REMOVED)))
                 .flatMap(each -> each.topics().stream())
                 .toList();
-        List<String> inputs = application.offsets().partitions().stream()
-                .map(PartitionOffsets::topic)
+        List<String> inputs = application.offsets().topics().stream()
                 .filter(topic -> !application.isInternal(topic))
                 .toList();
         return !inputs.isEmpty() && dropped.containsAll(inputs);
     }
 
     private static Problem refused(Deployment deployment) {
-        return Problem.of(
-                Kind.DEPLOYMENT_REFUSED,
-                deployment.state().name(),
-                deployment.state() == Deployment.State.REFUSED
-                        ? "The new version was rejected"
-                        : "The new version has waited too long",
-                deployment
-                        .rejection()
-                        .map(rejection -> rejection.cause() + ". " + rejection.fix())
-                        .or(deployment::reason)
-                        .orElse(""),
-                deployment.since());
+        boolean isRefused = deployment.state() == Deployment.State.REFUSED;
+        String title = isRefused ? "The new version was rejected" : "The new version has waited too long";
+        Optional<String> rejection = deployment.rejection().map(each -> each.cause() + ". " + each.fix());
+        String text = rejection.or(deployment::reason).orElse("");
+        return Problem.of(Kind.DEPLOYMENT_REFUSED, deployment.state().name(), title, text, deployment.since());
     }
 
     private static Problem waiting(Application application, Deployment deployment) {
@@ -64,16 +55,9 @@ final class DeploymentDiagnosis {
         List<String> running = known.stream().allMatch(Optional::isPresent)
                 ? known.stream().flatMap(Optional::stream).distinct().sorted().toList()
                 : deployment.oldInstances();
-        return Problem.of(
-                Kind.DEPLOYMENT_WAITING,
-                "",
-                deployment.switchesProtocol()
-                        ? "The switch to the streams protocol is waiting"
-                        : "A new version is waiting",
-                running.isEmpty()
-                        ? "It starts when all instances of the running version have left."
-                        : "It starts when " + HumanReadable.names(running) + (running.size() == 1 ? " has" : " have")
-                                + " left.",
-                deployment.since());
+        String what = deployment.switchesProtocol() ? "The switch to the streams protocol" : "A new version";
+        String who = running.isEmpty() ? "all instances of the running version" : HumanReadable.names(running);
+        String text = "It starts when " + who + (running.size() == 1 ? " has" : " have") + " left.";
+        return Problem.of(Kind.DEPLOYMENT_WAITING, what + " is waiting", text, deployment.since());
     }
 }

@@ -132,14 +132,9 @@ public final class ErrorCatalog {
                 RECORD_REJECTED,
                 "The client and {topic} have no record format in common",
                 "Change `compression.type`, or upgrade the client or the topic's message format.");
-        fatal(
-                "INVALID_REQUIRED_ACKS",
-                REQUEST_REJECTED,
-                "The brokers reject the producer's acks",
-                "Set `acks` to `all`.");
-        fatal(
+        rejected("INVALID_REQUIRED_ACKS", "The brokers reject the producer's acks", "Set `acks` to `all`.");
+        rejected(
                 "INVALID_FETCH_SIZE",
-                REQUEST_REJECTED,
                 "The brokers reject the fetch size for {topic}",
                 "Correct `fetch.max.bytes` and `max.partition.fetch.bytes`.");
     }
@@ -151,24 +146,20 @@ public final class ErrorCatalog {
                 TOPIC_MISSING,
                 "{Topic} does not exist",
                 "Create it or correct its name, and restart the application if it has stopped.");
-        fatal(
+        rejected(
                 "INVALID_TOPIC_EXCEPTION",
-                REQUEST_REJECTED,
                 "The name of {topic} is invalid",
                 "Use at most 249 letters, digits, dots, underscores and hyphens, and no name of Kafka's own topics.");
-        fatal(
+        rejected(
                 "INVALID_REPLICATION_FACTOR INVALID_REPLICA_ASSIGNMENT",
-                REQUEST_REJECTED,
                 "The replication factor for {topic} does not fit the cluster",
                 "Set `replication.factor` to -1 for the brokers' default, or to at most the number of brokers.");
-        fatal(
+        rejected(
                 "INVALID_PARTITIONS",
-                REQUEST_REJECTED,
                 "The brokers reject the number of partitions for {topic}",
                 "Ask for fewer partitions, or raise the cluster's limit.");
-        fatal(
+        rejected(
                 "INVALID_CONFIG POLICY_VIOLATION",
-                REQUEST_REJECTED,
                 "The brokers reject the settings for {topic}",
                 "Change `replication.factor` or the `topic.*` settings of the application to what the cluster allows.");
         lasting(
@@ -180,47 +171,33 @@ public final class ErrorCatalog {
     }
 
     private static void groups() {
-        fatal(
+        rejected(
                 "INCONSISTENT_GROUP_PROTOCOL GROUP_ID_NOT_FOUND",
-                REQUEST_REJECTED,
                 "Group {id} is in use with another protocol",
                 "Look at its members. If they belong to another application, use another id. Otherwise"
                         + " use their `group.protocol` and assignor.");
-        fatal(
-                "INVALID_GROUP_ID",
-                REQUEST_REJECTED,
-                "The brokers reject the group id",
-                "Correct `application.id` or `group.id`.");
-        fatal(
+        rejected("INVALID_GROUP_ID", "The brokers reject the group id", "Correct `application.id` or `group.id`.");
+        rejected(
                 "INVALID_SESSION_TIMEOUT",
-                REQUEST_REJECTED,
                 "The brokers reject the session timeout",
                 "Set `session.timeout.ms` between the brokers' `group.min.session.timeout.ms` and"
                         + " `group.max.session.timeout.ms`.");
-        fatal(
+        rejected(
                 "UNSUPPORTED_ASSIGNOR",
-                REQUEST_REJECTED,
                 "The brokers do not have the assignor",
                 "Set `group.remote.assignor` to one of the brokers' `group.consumer.assignors`.");
-        fatal(
+        rejected(
                 "INVALID_REGULAR_EXPRESSION",
-                REQUEST_REJECTED,
                 "The brokers reject the topic pattern",
                 "Subscribe with a pattern in RE2/J syntax.");
-        fatal(
-                "STREAMS_INVALID_TOPOLOGY",
-                REQUEST_REJECTED,
-                "The brokers reject the topology",
-                "Correct what the broker names.");
-        fatal(
+        rejected("STREAMS_INVALID_TOPOLOGY", "The brokers reject the topology", "Correct what the broker names.");
+        rejected(
                 "STREAMS_INVALID_TOPOLOGY_EPOCH STREAMS_TOPOLOGY_FENCED",
-                REQUEST_REJECTED,
                 "Group {id} has another version of the topology",
                 "If this is another application, give it its own `application.id`. If it is a new version,"
                         + " turn on `topology.changes` in Topoxy.");
-        fatal(
+        rejected(
                 "OFFSET_METADATA_TOO_LARGE INVALID_COMMIT_OFFSET_SIZE",
-                REQUEST_REJECTED,
                 "A commit is too large",
                 "Commit less metadata, or raise the brokers' `offset.metadata.max.bytes`.");
         repeated(
@@ -248,9 +225,8 @@ public final class ErrorCatalog {
     }
 
     private static void transactions() {
-        fatal(
+        rejected(
                 "INVALID_TRANSACTION_TIMEOUT",
-                REQUEST_REJECTED,
                 "The transaction timeout is too long",
                 "Lower `transaction.timeout.ms`, or raise the brokers' `transaction.max.timeout.ms`.");
         repeated(
@@ -317,20 +293,22 @@ public final class ErrorCatalog {
                 BROKER_UNAVAILABLE,
                 "A broker fails with an internal error",
                 "Look for the exception in the brokers' logs.");
-        fatal(
+        rejected(
                 "UNSUPPORTED_VERSION",
-                REQUEST_REJECTED,
                 "The brokers lack a feature that the application needs",
                 "Upgrade the brokers or enable the feature, or change `group.protocol`.");
-        fatal(
+        rejected(
                 "INVALID_REQUEST",
-                REQUEST_REJECTED,
                 "The brokers reject a request as invalid",
                 "Correct what the broker names here or in its log.");
     }
 
     private static void fatal(String errors, Problem.Kind kind, String title, String advice) {
         add(errors, new Entry(Pattern.FATAL, DiagnosisTimeouts.ATTEMPT, kind, title, advice));
+    }
+
+    private static void rejected(String errors, String title, String advice) {
+        fatal(errors, REQUEST_REJECTED, title, advice);
     }
 
     private static void lasting(

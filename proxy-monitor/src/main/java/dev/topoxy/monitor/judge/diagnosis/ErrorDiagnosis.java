@@ -149,7 +149,7 @@ final class ErrorDiagnosis {
         if (!isSilent || errors.hasJoinedAfter(failure.last())) {
             return Optional.empty();
         }
-        String cause = application.membership().protocol().equals(Optional.of(Protocol.STREAMS))
+        String cause = application.membership().uses(Protocol.STREAMS)
                 ? "Either an instance did not close its consumer, or a thread joined again after a lost response, which"
                         + " Kafka 4.4.0 rejects for static members. To wait less, lower the"
                         + " group's `streams.session.timeout.ms`."
@@ -169,8 +169,7 @@ final class ErrorDiagnosis {
         return errors.throttling().stream()
                 .filter(period -> DiagnosisTimeouts.TRANSIENT.hasPassed(period.since(), application.time())
                         && DiagnosisTimeouts.TRANSIENT.hasPassed(period.since(), period.until())
-                        && !DiagnosisTimeouts.TRANSIENT.isOverAfter(
-                                application.observed().since(period.until()))
+                        && !DiagnosisTimeouts.TRANSIENT.hasPassed(period.until(), application.observed())
                         && percentDelayed(period) * THROTTLED_PART >= 100)
                 .map(this::throttled);
     }

@@ -70,8 +70,7 @@ public enum ErrorState {
     }
 
     private static boolean isUnresolved(Application application, Failure failure, ErrorCatalog.Entry entry) {
-        return !failure.succeededSince()
-                && entry.timeout().isOverAfter(application.observed().since(failure.since()));
+        return !failure.succeededSince() && entry.timeout().hasPassed(failure.since(), application.observed());
     }
 
     /**
@@ -93,8 +92,7 @@ public enum ErrorState {
         return obstacles.lastReturn().filter(failure.first()::isBefore).isPresent()
                 && obstacles.outages().stream()
                         .allMatch(later -> DiagnosisTimeouts.OUTAGE.hasPassed(failure.last(), later.since()))
-                && DiagnosisTimeouts.TRANSIENT.isOverAfter(
-                        application.observed().since(failure.last()))
+                && DiagnosisTimeouts.TRANSIENT.hasPassed(failure.last(), application.observed())
                 && ErrorCatalog.find(failure.error())
                         .filter(entry -> entry.kind() == Problem.Kind.BROKER_UNAVAILABLE)
                         .isPresent();

@@ -13,7 +13,6 @@ import dev.topoxy.monitor.model.offset.PartitionOffsets.OpenTransaction;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Timeliness;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Trend;
 import dev.topoxy.monitor.model.offset.PartitionState;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -90,20 +89,13 @@ final class LagDiagnosis {
         PartitionOffsets first = partitions.get(0);
         OpenTransaction open = first.openTransaction().orElseThrow();
         Optional<String> id = open.transactionalId();
-        Problem problem = locate(
-                        Problem.of(
-                                Kind.OPEN_TRANSACTION,
-                                topic,
-                                "An open transaction blocks partition " + first.partition() + " of " + topic
-                                        + " at offset " + open.offset(),
-                                id.map(name -> "The transaction of " + name).orElse("It") + " has been open for "
-                                        + HumanReadable.duration(open.age()) + others(partitions) + ". "
-                                        + waiting(lag(partitions))
-                                        + " behind it. Check its producer."
-                                        + " The broker aborts it after that producer's transaction.timeout.ms.",
-                                application.time().minus(open.age())),
-                        first,
-                        open.offset())
+        String title = "An open transaction blocks partition " + first.partition() + " of " + topic + " at offset "
+                + open.offset();
+        String text = id.map(name -> "The transaction of " + name).orElse("It") + " has been open for "
+                + HumanReadable.duration(open.age()) + others(partitions) + ". " + waiting(lag(partitions))
+                + " behind it. Check its producer. The broker aborts it after that producer's transaction.timeout.ms.";
+        Instant since = application.time().minus(open.age());
+        Problem problem = locate(Problem.of(Kind.OPEN_TRANSACTION, topic, title, text, since), first, open.offset())
                 .withCommand(ShellCommand.DESCRIBE_PRODUCERS, topic, first.partition());
         problems.add(id.map(name -> problem.mentioning(name, Optional.empty())).orElse(problem));
     }
@@ -114,8 +106,7 @@ final class LagDiagnosis {
      */
     private void findSilentMembers() {
         Map<String, Member> missed = application.membership().members().stream()
-                .filter(member -> DiagnosisTimeouts.RESTART.isOverAfter(
-                        application.observed().since(member.lastSeen())))
+                .filter(member -> DiagnosisTimeouts.RESTART.hasPassed(member.lastSeen(), application.observed()))
                 .collect(Collectors.toMap(Member::id, member -> member, (one, other) -> one));
         List<PartitionOffsets> unattended = offsets.in(PartitionState.UNATTENDED).stream()
                 .filter(each -> each.member().filter(missed::containsKey).isPresent())
@@ -133,27 +124,20 @@ final class LagDiagnosis {
                 .min(Comparator.naturalOrder())
                 .orElseThrow();
         PartitionOffsets first = unattended.get(0);
-        problems.add(Problem.of(
-                        Kind.NO_PROGRESS,
-                        "silent",
-                        "Nobody reads " + unattended.size() + " of "
-                                + HumanReadable.plural(offsets.partitions().size(), "partition"),
-                        HumanReadable.names(silent.stream()
-                                        .map(Member::instance)
-                                        .distinct()
-                                        .toList()) + " sent no heartbeat for "
-                                + HumanReadable.duration(Duration.between(since, application.time())) + ". "
-                                + (first.backlog().isPresent()
-                                        ? waiting(lag(unattended)) + " in "
-                                                + HumanReadable.names(unattended.stream()
-                                                        .map(PartitionOffsets::topic)
-                                                        .distinct()
-                                                        .toList())
-                                                + ". "
-                                        : "")
-                                + Advice.forSilent(application, missed::containsKey, since)
-                                + " The others take over after session.timeout.ms, or when you remove its members from the group.",
-                        since)
+        List<String> instances =
+                silent.stream().map(Member::instance).distinct().toList();
+        List<String> topics =
+                unattended.stream().map(PartitionOffsets::topic).distinct().toList();
+        String title = "Nobody reads " + unattended.size() + " of "
+                + HumanReadable.plural(offsets.partitions().size(), "partition");
+        String text = HumanReadable.names(instances) + " sent no heartbeat for "
+                + HumanReadable.duration(since, application.time()) + ". "
+                + (first.backlog().isPresent()
+                        ? waiting(lag(unattended)) + " in " + HumanReadable.names(topics) + ". "
+                        : "")
+                + Advice.forSilent(application, missed::containsKey, since)
+                + " The others take over after session.timeout.ms, or when you remove its members from the group.";
+        problems.add(Problem.of(Kind.NO_PROGRESS, "silent", title, text, since)
                 .in(first)
                 .atMember(first.member()));
     }
@@ -179,22 +163,13 @@ final class LagDiagnosis {
                 .flatMap(each -> each.member().flatMap(application.instances()::ofMember).stream())
                 .distinct()
                 .toList();
-        problems.add(locate(
-                Problem.of(
-                        Kind.NO_PROGRESS,
-                        BLOCKED,
-                        (Advice.readsOn(application, first, since) ? "Commits stand" : "Blocked") + " at offset "
-                                + longest.offset() + " of " + first.topic() + ", partition " + first.partition(),
-                        (instances.isEmpty()
-                                        ? "Nothing was committed"
-                                        : HumanReadable.names(instances) + " committed nothing")
-                                + " for " + HumanReadable.duration(longest.age()) + others(blocked) + ". "
-                                + (exact ? "" : "At least ") + waiting(records)
-                                + ". "
-                                + Advice.forBlocked(application, first, since),
-                        since),
-                first,
-                longest.offset()));
+        String title = (Advice.readsOn(application, first, since) ? "Commits stand" : "Blocked") + " at offset "
+                + longest.offset() + " of " + first.topic() + ", partition " + first.partition();
+        String who =
+                instances.isEmpty() ? "Nothing was committed" : HumanReadable.names(instances) + " committed nothing";
+        String text = who + " for " + HumanReadable.duration(longest.age()) + others(blocked) + ". "
+                + (exact ? "" : "At least ") + waiting(records) + ". " + Advice.forBlocked(application, first, since);
+        problems.add(locate(Problem.of(Kind.NO_PROGRESS, BLOCKED, title, text, since), first, longest.offset()));
     }
 
     /**
@@ -202,12 +177,9 @@ final class LagDiagnosis {
      * through them one after another.
      */
     private void findSlowMembers() {
-        List<PartitionOffsets> behind = grouped(
-                        each -> each.state() == PartitionState.BEHIND
-                                && each.trend().isPresent(),
-                        each -> each.member().orElse(""))
-                .values()
-                .stream()
+        Predicate<PartitionOffsets> hasTrend =
+                each -> each.state() == PartitionState.BEHIND && each.trend().isPresent();
+        List<PartitionOffsets> behind = grouped(hasTrend, each -> each.member().orElse("")).values().stream()
                 .filter(this::isFallingBehind)
                 .flatMap(List::stream)
                 .toList();
@@ -254,7 +226,7 @@ final class LagDiagnosis {
                         .orElse("");
         Instant since = application.time().minus(trend.behind());
         problems.add(withAdvice(
-                Problem.of(Kind.FALLING_BEHIND, "", topic + " is falling behind", text.strip(), since)
+                Problem.of(Kind.FALLING_BEHIND, topic + " is falling behind", text.strip(), since)
                         .inTopic(topic),
                 inTopic.partitions(),
                 behind.get(0)));

@@ -44,34 +44,23 @@ final class LossDiagnosis {
     }
 
     static List<Problem> of(Application application) {
-        return problems(
-                application,
-                application
-                        .positionHistory()
-                        .settledBreaks(application.time())
-                        .filter(each -> each.isHarmful() && !isShorterChangelog(each)));
+        return problems(application, each -> each.isHarmful() && !isShorterChangelog(each));
     }
 
     static List<Problem> ofShorterChangelogs(Application application, Predicate<OffsetBreak> isLoss) {
-        return problems(
-                application,
-                application
-                        .positionHistory()
-                        .settledBreaks(application.time())
-                        .filter(LossDiagnosis::isShorterChangelog)
-                        .filter(isLoss));
+        return problems(application, each -> isShorterChangelog(each) && isLoss.test(each));
     }
 
     private static boolean isShorterChangelog(OffsetBreak gap) {
         return gap.effect() == Effect.MISSING && (gap.cause() == Cause.TRIMMED || gap.cause() == Cause.TRUNCATED);
     }
 
-    private static List<Problem> problems(Application application, Stream<OffsetBreak> all) {
-        return all
+    private static List<Problem> problems(Application application, Predicate<OffsetBreak> counts) {
+        Stream<OffsetBreak> all = application.positionHistory().settledBreaks(application.time());
+        var byTopicAndEffect = all.filter(counts)
                 .collect(Collectors.groupingBy(
-                        each -> List.of(each.topic(), each.effect()), LinkedHashMap::new, Collectors.toList()))
-                .values()
-                .stream()
+                        each -> List.of(each.topic(), each.effect()), LinkedHashMap::new, Collectors.toList()));
+        return byTopicAndEffect.values().stream()
                 .map(breaks -> new LossDiagnosis(application, breaks))
                 .filter(diagnosis -> !diagnosis.isOver() && diagnosis.hasReader())
                 .map(LossDiagnosis::problem)
@@ -184,14 +173,8 @@ final class LossDiagnosis {
                 + LagDiagnosis.others(
                         breaks.stream().map(OffsetBreak::partition).distinct().toList())
                 + ". " + advice;
-        return Problem.of(
-                        kind,
-                        isShorterChangelog(first)
-                                ? (first.cause() == Cause.TRIMMED ? "start of " : "end of ") + first.topic()
-                                : first.topic(),
-                        title,
-                        text,
-                        latest.at())
+        String side = first.cause() == Cause.TRIMMED ? "start of " : "end of ";
+        return Problem.of(kind, (isShorterChangelog(first) ? side : "") + first.topic(), title, text, latest.at())
                 .in(first)
                 .atOffset(first.from())
                 .inTask(application.taskOf(first.topic(), first.partition()))

@@ -143,18 +143,14 @@ final class MembershipDiagnosis {
                         : " Its " + HumanReadable.plural(tasks, "task") + " stopped " + HumanReadable.duration(time)
                                 + " ago.")
                 .orElse("");
-        problems.add(Problem.of(
-                        Kind.MEMBER_REMOVED,
-                        removal.time().toString(),
-                        HumanReadable.names(removal.instances()) + " disappeared",
-                        "The broker removed "
-                                + HumanReadable.plural(removal.members().size(), "thread") + " of "
-                                + HumanReadable.names(removal.instances()) + " because heartbeats were missing."
-                                + effect
-                                + " "
-                                + Advice.forSilent(application, removal.members()::contains, silentSince(removal)),
-                        removal.time())
-                .atMember(removal.members().stream().findFirst()));
+        String who = HumanReadable.names(removal.instances());
+        String text =
+                "The broker removed " + HumanReadable.plural(removal.members().size(), "thread") + " of " + who
+                        + " because heartbeats were missing." + effect + " "
+                        + Advice.forSilent(application, removal.members()::contains, silentSince(removal));
+        problems.add(
+                Problem.of(Kind.MEMBER_REMOVED, removal.time().toString(), who + " disappeared", text, removal.time())
+                        .atMember(removal.members().stream().findFirst()));
     }
 
     /** Returns the number of a member's tasks as Kafka counts them for balancing: active and standby tasks together. */
@@ -190,17 +186,13 @@ final class MembershipDiagnosis {
 
             problems.add(Problem.of(
                     Kind.UNEVEN_TASKS,
-                    "",
                     unused.size() + " of " + members.size() + " threads have no tasks",
                     "They belong to " + HumanReadable.names(idle) + ", and the others run all " + tasks + ". " + UNEVEN,
                     application.time()));
         } else if (load(most) >= 2 * average + 2) {
-            problems.add(Problem.of(
-                            Kind.UNEVEN_TASKS,
-                            "",
-                            "One thread has " + load(most) + " of " + tasks + " tasks",
-                            "It belongs to " + most.instance() + ". The average is " + average + ". " + UNEVEN,
-                            application.time())
+            String title = "One thread has " + load(most) + " of " + tasks + " tasks";
+            String text = "It belongs to " + most.instance() + ". The average is " + average + ". " + UNEVEN;
+            problems.add(Problem.of(Kind.UNEVEN_TASKS, title, text, application.time())
                     .atMember(Optional.of(most.id())));
         }
     }

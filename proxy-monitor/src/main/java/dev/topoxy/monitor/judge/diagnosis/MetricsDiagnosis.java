@@ -90,17 +90,12 @@ final class MetricsDiagnosis {
         Optional<String> member = Optional.of(blocked.get(0).memberId());
         String instance = member.flatMap(application.instances()::ofMember).orElse("an instance");
         Instant since = application.time().minus(waited);
-        problems.add(Problem.of(
-                        Kind.NO_PROGRESS,
-                        LagDiagnosis.BLOCKED,
-                        blocked.size() + " of "
-                                + HumanReadable.plural(metrics.threads().size(), "thread")
-                                + (blocked.size() == 1 ? " is" : " are") + " blocked",
-                        "A thread of " + instance + " has not polled for " + HumanReadable.duration(waited) + ". "
-                                + MainActivity.ofMember(application, member, since)
-                                        .obstacle()
-                                        .orElse(Advice.HANG),
-                        since)
+        String title =
+                blocked.size() + " of " + HumanReadable.plural(metrics.threads().size(), "thread")
+                        + (blocked.size() == 1 ? " is" : " are") + " blocked";
+        String text = "A thread of " + instance + " has not polled for " + HumanReadable.duration(waited) + ". "
+                + MainActivity.ofMember(application, member, since).obstacle().orElse(Advice.HANG);
+        problems.add(Problem.of(Kind.NO_PROGRESS, LagDiagnosis.BLOCKED, title, text, since)
                 .atMember(member));
     }
 
@@ -128,16 +123,11 @@ final class MetricsDiagnosis {
                 .max(Comparator.comparingDouble(task -> task.droppedPerMinute().orElse(0)))
                 .filter(task ->
                         metrics.tasks().size() > 1 && task.droppedPerMinute().orElse(0) >= NEARLY_ALL * dropped);
-        problems.add(Problem.of(
-                        Kind.RECORDS_DROPPED,
-                        "",
-                        "Records are being dropped",
-                        HumanReadable.count(dropped) + " in the last minute"
-                                + most.map(task -> ", nearly all by task " + task.task())
-                                        .orElse("")
-                                + ". They may " + (TaskTime.hasStores(application) ? "be late, " : "")
-                                + "lack a key or be unreadable. Look for warnings in the application's log.",
-                        application.time())
+        String text = HumanReadable.count(dropped) + " in the last minute"
+                + most.map(task -> ", nearly all by task " + task.task()).orElse("") + ". They may "
+                + (TaskTime.hasStores(application) ? "be late, " : "")
+                + "lack a key or be unreadable. Look for warnings in the application's log.";
+        problems.add(Problem.of(Kind.RECORDS_DROPPED, "Records are being dropped", text, application.time())
                 .inTask(most.map(Task::task))
                 .atMember(most.map(Task::memberId)));
     }

@@ -24,8 +24,7 @@ final class PartitionCountDiagnosis {
 
     static List<Problem> of(Application application) {
         Instant since = application.errors().unassignedSince().orElse(null);
-        if (since == null
-                || !DiagnosisTimeouts.ATTEMPT.isOverAfter(application.observed().since(since))) {
+        if (since == null || !DiagnosisTimeouts.ATTEMPT.hasPassed(since, application.observed())) {
             return List.of();
         }
         TopicUse use = application.topicUse();
@@ -101,7 +100,7 @@ final class PartitionCountDiagnosis {
     private static boolean hasDied(Application application, Instant since) {
         Instant lastAsked = application.topicUse().adminSeen().orElse(since);
         return application.errors().hasJoinedAfter(since.plusSeconds(1))
-                || DiagnosisTimeouts.ATTEMPT.isOverAfter(application.observed().since(lastAsked));
+                || DiagnosisTimeouts.ATTEMPT.hasPassed(lastAsked, application.observed());
     }
 
     /**
@@ -119,8 +118,7 @@ final class PartitionCountDiagnosis {
                 || !neverWorked
                 || application.membership().isPlainConsumer()
                 || inputs.stream().map(Size::partitions).distinct().count() < 2
-                || !DiagnosisTimeouts.HEARTBEAT.isOverAfter(
-                        application.observed().since(since))) {
+                || !DiagnosisTimeouts.HEARTBEAT.hasPassed(since, application.observed())) {
             return Optional.empty();
         }
         List<String> counts = inputs.stream()

@@ -250,6 +250,11 @@ public record Problem(
         return new Problem(kind, subject, title, text, since, Location.UNKNOWN, Optional.empty(), List.of(), List.of());
     }
 
+    /** Creates a problem without a subject. An application has at most one such problem of each kind. */
+    public static Problem of(Kind kind, String title, String text, Instant since) {
+        return of(kind, "", title, text, since);
+    }
+
     public Optional<String> topic() {
         return location.topic;
     }

@@ -193,16 +193,11 @@ final class RepetitionDiagnosis {
     }
 
     private Problem problem(Kind kind, Found loop, String title, String text) {
-        return loop.stall
-                .map(stuck -> stuck.locate(
-                        Problem.of(
-                                kind,
-                                "",
-                                title,
-                                "The application does not get past " + stuck.position() + "." + stuck.alternatives()
-                                        + " " + text,
-                                loop.since),
-                        application))
-                .orElseGet(() -> Problem.of(kind, "", title, text, loop.since));
+        if (loop.stall.isEmpty()) {
+            return Problem.of(kind, title, text, loop.since);
+        }
+        Stall stuck = loop.stall.get();
+        String where = "The application does not get past " + stuck.position() + "." + stuck.alternatives();
+        return stuck.locate(Problem.of(kind, title, where + " " + text, loop.since), application);
     }
 }

@@ -7,7 +7,6 @@ import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.restore.Restore;
 import dev.topoxy.monitor.model.restore.Restore.Role;
 import dev.topoxy.monitor.model.restore.Restores.Attempt;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,15 +42,10 @@ final class RestoreDiagnosis {
                 .flatMap(restore -> restore.tasks().stream())
                 .distinct()
                 .count();
-        return Problem.of(
-                Kind.RESTORING,
-                "",
-                tasks + " of "
-                        + HumanReadable.plural(
-                                Math.max(application.activeTasks().size(), tasks), "task")
-                        + (tasks == 1 ? " is" : " are") + " restoring",
-                progress(restores) + " Their partitions are not processed until then." + reason(restores),
-                application.time());
+        String all = HumanReadable.plural(Math.max(application.activeTasks().size(), tasks), "task");
+        String title = tasks + " of " + all + (tasks == 1 ? " is" : " are") + " restoring";
+        String text = progress(restores) + " Their partitions are not processed until then." + reason(restores);
+        return Problem.of(Kind.RESTORING, title, text, application.time());
     }
 
     private static Problem starting(Application application, List<Restore> restores) {
@@ -99,7 +93,7 @@ final class RestoreDiagnosis {
                         who,
                         "The restore of " + HumanReadable.names(restore.stores()) + " is stuck",
                         who + " has asked for no further records for "
-                                + HumanReadable.duration(Duration.between(restore.movedAt(), application.time()))
+                                + HumanReadable.duration(restore.movedAt(), application.time())
                                 + ", with " + HumanReadable.plural(restore.remaining(), "record")
                                 + " left. Unless the application has paused it, a thread dump shows what it waits for.",
                         restore.movedAt())
@@ -157,12 +151,10 @@ final class RestoreDiagnosis {
                 .orElse("A startup or liveness probe must allow for the whole restore.");
         return Optional.of(Problem.of(
                 Kind.RESTART_LOOP,
-                "",
                 last.instance() + " keeps restarting before its restore is complete",
                 loop.size() + " runs have ended while they restored " + HumanReadable.names(last.stores())
                         + ", the last after "
-                        + HumanReadable.duration(
-                                Duration.between(last.start(), last.end().orElseThrow())) + " with "
+                        + HumanReadable.duration(last.start(), last.end().orElseThrow()) + " with "
                         + HumanReadable.plural(last.remaining(), "record") + " left. " + allow
                         + " If no probe ends it, look for a memory limit or an exception.",
                 loop.start()));

@@ -76,16 +76,11 @@ record Stall(List<PartitionOffsets> partitions, Instant since) {
      */
     String alternatives() {
         List<String> others = partitions.stream().skip(1).map(Stall::position).toList();
-        return others.isEmpty()
-                ? ""
-                : " It also stands at "
-                        + String.join("; ", others.subList(0, Math.min(MAX_ALTERNATIVES, others.size())))
-                        + (others.size() > MAX_ALTERNATIVES
-                                ? "; and in "
-                                        + HumanReadable.plural(
-                                                others.size() - (long) MAX_ALTERNATIVES, "more partition")
-                                : "")
-                        + ".";
+        int named = Math.min(MAX_ALTERNATIVES, others.size());
+        String more = others.size() > named
+                ? "; and in " + HumanReadable.plural(others.size() - (long) named, "more partition")
+                : "";
+        return named == 0 ? "" : " It also stands at " + String.join("; ", others.subList(0, named)) + more + ".";
     }
 
     /**

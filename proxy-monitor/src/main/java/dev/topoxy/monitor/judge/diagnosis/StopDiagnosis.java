@@ -62,7 +62,7 @@ record StopDiagnosis(Application application, GroupOffsets offsets, ApplicationA
     private Problem cutOff(BrokerWait wait) {
         String title = "The application " + (wait.isOver() ? "was" : "is") + " cut off from " + wait.broker();
         String text = "No heartbeat or commit has got through for " + timeSince(evidence.goneSince()) + ". ";
-        return Problem.of(Kind.BROKER_UNAVAILABLE, "", title, text + wait.advice(), evidence.goneSince());
+        return Problem.of(Kind.BROKER_UNAVAILABLE, title, text + wait.advice(), evidence.goneSince());
     }
 
     /**
@@ -104,7 +104,7 @@ record StopDiagnosis(Application application, GroupOffsets offsets, ApplicationA
         String title = evidence.stoppedAt()
                 .map(time -> "Stopped " + timeSince(time) + " ago")
                 .orElse("No instance is reading");
-        return waiting().map(text -> withAdvice(Problem.of(Kind.STOPPED, "", title, text, evidence.goneSince())));
+        return waiting().map(text -> withAdvice(Problem.of(Kind.STOPPED, title, text, evidence.goneSince())));
     }
 
     /** Returns a sentence about the waiting records, or empty if they do not justify an alarm. */
@@ -179,6 +179,6 @@ record StopDiagnosis(Application application, GroupOffsets offsets, ApplicationA
     }
 
     private String timeSince(Instant time) {
-        return HumanReadable.duration(Duration.between(time, application.time()));
+        return HumanReadable.duration(time, application.time());
     }
 }

@@ -54,28 +54,20 @@ final class StreamTimeDiagnosis {
     private static Problem problem(
             Application application, PartitionPosition partition, TaskTime task, List<PartitionPosition> all) {
         Jump jump = partition.time().jump().orElseThrow();
-        return Problem.of(
-                        Kind.STREAM_TIME_AHEAD,
-                        "",
-                        "The stream time of task " + task.task() + " is "
-                                + HumanReadable.duration(jump.lead(application.time())) + " in the future",
-                        "A record with a future timestamp is " + place(jump)
-                                + " in partition " + partition.partition() + " of " + partition.topic()
-                                + LagDiagnosis.others(all)
-                                + ". Until the clock catches up, any step that depends on stream time"
-                                + " may drop other records as late. A restart does not help. Fix the producer, or correct"
-                                + " such timestamps in a TimestampExtractor. If you cannot wait for the clock, see"
-                                + " docs/problems.md#rebuild-the-state, which repeats all output.",
-                        jump.at())
+        String lead = HumanReadable.duration(jump.lead(application.time()));
+        String title = "The stream time of task " + task.task() + " is " + lead + " in the future";
+        String text = "A record with a future timestamp is " + place(jump) + " in partition " + partition.partition()
+                + " of " + partition.topic() + LagDiagnosis.others(all)
+                + ". Until the clock catches up, any step that depends on stream time may drop other records as late."
+                + " A restart does not help. Fix the producer, or correct such timestamps in a TimestampExtractor."
+                + " If you cannot wait for the clock, see docs/problems.md#rebuild-the-state, which repeats all output.";
+        long records = jump.to() - jump.from();
+        return Problem.of(Kind.STREAM_TIME_AHEAD, title, text, jump.at())
                 .in(partition)
                 .atOffset(jump.from())
                 .inTask(Optional.of(task.task())
                         .filter(id -> !id.equals(partition.name().toString())))
                 .withCommand(
-                        ShellCommand.SHOW_TIMESTAMPS,
-                        partition.topic(),
-                        partition.partition(),
-                        jump.from(),
-                        jump.to() - jump.from());
+                        ShellCommand.SHOW_TIMESTAMPS, partition.topic(), partition.partition(), jump.from(), records);
     }
 }

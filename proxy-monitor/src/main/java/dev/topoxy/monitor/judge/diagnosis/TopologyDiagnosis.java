@@ -35,14 +35,10 @@ final class TopologyDiagnosis {
         ObservedTopologyState state = application.topology();
         List<Subscription> subscriptions =
                 application.membership().members().isEmpty() ? List.of() : state.subscriptions();
-        return Stream.of(
-                        mixedTopologies(
-                                subscriptions,
-                                topic -> !application.isInternal(topic),
-                                application.instances()::ofMember,
-                                application.time()),
-                        stateLost(application.name(), state, application.time()))
-                .flatMap(Optional::stream)
+        Predicate<String> isInput = topic -> !application.isInternal(topic);
+        Instant now = application.time();
+        Optional<Problem> mixed = mixedTopologies(subscriptions, isInput, application.instances()::ofMember, now);
+        return Stream.concat(mixed.stream(), stateLost(application.name(), state, now).stream())
                 .toList();
     }
 
@@ -68,7 +64,7 @@ final class TopologyDiagnosis {
                         : "They have no input in common, so two applications share one `application.id`, unless"
                                 + " a new version has replaced all inputs. Give each its own id.");
         String title = shareInput ? "Members run different topologies" : "Members read entirely different topics";
-        return Optional.of(Problem.of(Kind.MIXED_TOPOLOGIES, "", title, text, now)
+        return Optional.of(Problem.of(Kind.MIXED_TOPOLOGIES, title, text, now)
                 .atMember(other.members().stream().findFirst()));
     }
 
@@ -139,7 +135,7 @@ final class TopologyDiagnosis {
     }
 
     private static Problem problem(String what, String text, Instant since) {
-        return Problem.of(Kind.STATE_LOST, "", "A new version has left " + what + " behind", text, since);
+        return Problem.of(Kind.STATE_LOST, "A new version has left " + what + " behind", text, since);
     }
 
     private static String quoted(Stream<String> names) {

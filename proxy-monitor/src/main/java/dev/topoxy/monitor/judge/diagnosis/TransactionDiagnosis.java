@@ -19,8 +19,7 @@ final class TransactionDiagnosis {
     static List<Problem> of(Application application) {
         List<Abort> timeouts = application.errors().transactions().aborts().stream()
                 // Only count a timeout after its producer, or another producer, has had time to recover from it.
-                .filter(abort -> DiagnosisTimeouts.TRANSIENT.isOverAfter(
-                        application.observed().since(abort.time())))
+                .filter(abort -> DiagnosisTimeouts.TRANSIENT.hasPassed(abort.time(), application.observed()))
                 .filter(abort -> abort.timedOut() && !isOvercome(application, abort))
                 .filter(abort -> !application.waitedForSilentMember(
                         application.instances().nameOf(abort.instance()), abort.time()))
@@ -50,7 +49,6 @@ final class TransactionDiagnosis {
         Duration timeout = Duration.ofMillis(last.timeoutMillis());
         return List.of(Problem.of(
                 Problem.Kind.TRANSACTION_TIMEOUT,
-                "",
                 HumanReadable.plural(times, "transaction") + " timed out",
                 "A transaction of " + instance + " took longer than its `transaction.timeout.ms` of "
                         + HumanReadable.duration(timeout)

@@ -7,7 +7,6 @@ import dev.topoxy.monitor.model.member.MemberState;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.model.offset.PartitionState;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -58,15 +57,14 @@ public final class UnknownStatusReason {
         return members(application, MemberState.JOINING)
                 .flatMap(member -> member.joiningSince().stream())
                 .min(Comparator.naturalOrder())
-                .map(since ->
-                        "Rebalancing for " + HumanReadable.duration(Duration.between(since, application.time())) + ".");
+                .map(since -> "Rebalancing for " + HumanReadable.duration(since, application.time()) + ".");
     }
 
     private static Optional<String> silence(Application application) {
         return members(application, MemberState.SILENT)
                 .min(Comparator.comparing(Member::lastSeen))
                 .map(member -> member.instance() + " has sent no heartbeat for "
-                        + HumanReadable.duration(Duration.between(member.lastSeen(), application.time()))
+                        + HumanReadable.duration(member.lastSeen(), application.time())
                         + ", and the group waits for it until its session.timeout.ms is over.");
     }
 

@@ -101,11 +101,8 @@ final class BrokerAnswerCache<V> {
         for (String key : keys) {
             Entry<V> entry = entries.get(key);
             if (entry != null) {
-                overdue.put(
-                        key,
-                        now
-                                - entry.askedAt
-                                - lifetime(entry.fact, validFor.apply(key)).toNanos());
+                Duration lifetime = lifetime(entry.fact, validFor.apply(key));
+                overdue.put(key, now - entry.askedAt - lifetime.toNanos());
             } else if (!isFull) {
                 due.add(key);
             }

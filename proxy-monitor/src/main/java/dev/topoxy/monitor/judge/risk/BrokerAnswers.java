@@ -269,19 +269,14 @@ final class BrokerAnswers {
         Map<TopicPartition, Long> ends =
                 queries.offsets(partitions, BrokerQueries.Bound.END).values();
         return topic -> {
-            List<UnreadRecords> all = unread.getOrDefault(topic, List.of());
-            return all.stream()
-                            .mapToDouble(
-                                    each -> bytes.getOrDefault(each.partition().name(), 0L))
-                            .sum()
-                    / Math.max(
-                            1,
-                            all.stream()
-                                    .mapToLong(each ->
-                                            ends.getOrDefault(each.partition().name(), each.end())
-                                                    - starts.getOrDefault(
-                                                            each.partition().name(), 0L))
-                                    .sum());
+            double size = 0;
+            long offsets = 0;
+            for (UnreadRecords each : unread.getOrDefault(topic, List.of())) {
+                TopicPartition name = each.partition().name();
+                size += bytes.getOrDefault(name, 0L);
+                offsets += ends.getOrDefault(name, each.end()) - starts.getOrDefault(name, 0L);
+            }
+            return size / Math.max(1, offsets);
         };
     }
 
@@ -298,9 +293,7 @@ final class BrokerAnswers {
             Collection<String> keys, Answers<String, A> cluster, Function<A, Function<String, V>> divide) {
         Map<String, V> values = new HashMap<>();
         Map<String, Throwable> errors = new HashMap<>();
-        cluster.values().values().stream()
-                .map(divide)
-                .forEach(part -> keys.forEach(key -> values.put(key, part.apply(key))));
+        cluster.ofCluster().map(divide).ifPresent(part -> keys.forEach(key -> values.put(key, part.apply(key))));
         cluster.errors().values().forEach(error -> keys.forEach(key -> errors.put(key, error)));
         return new Answers<>(values, errors);
     }

@@ -4,11 +4,9 @@ import dev.topoxy.monitor.judge.diagnosis.BrokerUser;
 import dev.topoxy.monitor.judge.diagnosis.ShellCommand;
 import dev.topoxy.monitor.judge.risk.Risk.Kind;
 import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
-import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.observe.traffic.Failure;
 import dev.topoxy.monitor.observe.traffic.Operation;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
@@ -22,9 +20,7 @@ final class ClientRules {
     private ClientRules() {}
 
     static void isolation(RiskInspection inspection) {
-        Set<String> inputs = inspection.application().offsets().partitions().stream()
-                .map(PartitionOffsets::topic)
-                .collect(Collectors.toSet());
+        List<String> inputs = inspection.application().offsets().topics();
         List<String> topics = inspection.clients().topicsReadUncommitted().stream()
                 .filter(inputs::contains)
                 .toList();

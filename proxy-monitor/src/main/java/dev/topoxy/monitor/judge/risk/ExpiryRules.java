@@ -39,33 +39,28 @@ final class ExpiryRules {
     static void unreadRecords(RiskInspection inspection) {
         UnreadRecords.of(inspection.application()).stream()
                 .collect(Collectors.groupingBy(UnreadRecords::topic, TreeMap::new, Collectors.toList()))
-                .forEach((topic, unread) -> inspection
-                        .settings(topic, Kind.UNREAD_RECORDS_EXPIRE)
-                        .map(LogSettings::cleanup)
-                        .flatMap(policy -> policy.retention()
-                                .flatMap(time -> byAge(inspection, topic, unread, time))
-                                .map(risk -> risk.fixedBy(
-                                        LongerRetention.than(policy).anyAge(), topic))
-                                .or(() -> policy.retentionBytes().stream()
-                                        .boxed()
-                                        .findFirst()
-                                        .flatMap(size -> bySize(inspection, topic, unread, size))
-                                        .map(risk -> risk.fixedBy(
-                                                LongerRetention.than(policy).anySize(), topic))))
-                        .ifPresent(inspection::found));
+                .forEach((topic, unread) -> inTopic(inspection, topic, unread).ifPresent(inspection::found));
+    }
+
+    private static Optional<Risk> inTopic(RiskInspection inspection, String topic, List<UnreadRecords> unread) {
+        return inspection.settings(topic, Kind.UNREAD_RECORDS_EXPIRE).flatMap(settings -> {
+            LongerRetention longer = LongerRetention.than(settings.cleanup());
+            return settings.cleanup()
+                    .retention()
+                    .flatMap(time -> byAge(inspection, topic, unread, time))
+                    .map(risk -> risk.fixedBy(longer.anyAge(), topic))
+                    .or(() -> bySize(inspection, topic, unread, settings)
+                            .map(risk -> risk.fixedBy(longer.anySize(), topic)));
+        });
     }
 
     private static Optional<Risk> byAge(
             RiskInspection inspection, String topic, List<UnreadRecords> unread, Duration retention) {
         Instant now = inspection.application().time();
-        Map<TopicPartition, List<RecordAges.OldRecords>> old = inspection
-                .need(
-                        inspection.facts().oldRecords(inspection.application().name()),
-                        List.of(topic),
-                        Kind.UNREAD_RECORDS_EXPIRE)
-                .orElse(List.of())
-                .stream()
-                .collect(Collectors.groupingBy(RecordAges.OldRecords::name));
+        var answer = inspection.facts().oldRecords(inspection.application().name());
+        Map<TopicPartition, List<RecordAges.OldRecords>> old =
+                inspection.need(answer, List.of(topic), Kind.UNREAD_RECORDS_EXPIRE).orElse(List.of()).stream()
+                        .collect(Collectors.groupingBy(RecordAges.OldRecords::name));
         Stream<Expiring> expiring = unread.stream()
                 .flatMap(waiting -> old.getOrDefault(waiting.partition().name(), List.of()).stream()
                         .filter(each -> each.retention().equals(retention) && waiting.hasRecordsBefore(each.before()))
@@ -78,15 +73,11 @@ final class ExpiryRules {
     }
 
     private static Optional<Risk> bySize(
-            RiskInspection inspection, String topic, List<UnreadRecords> unread, long limit) {
-        if (inspection
-                .facts()
-                .settings(topic)
-                .value()
-                .filter(settings -> unread.stream().anyMatch(each -> each.mayOutgrow(settings)))
-                .isEmpty()) {
+            RiskInspection inspection, String topic, List<UnreadRecords> unread, LogSettings settings) {
+        if (unread.stream().noneMatch(each -> each.mayOutgrow(settings))) {
             return Optional.empty();
         }
+        long limit = settings.cleanup().retentionBytes().orElseThrow();
         Instant now = inspection.application().time();
         return inspection
                 .need(inspection.facts().bytesPerOffset(topic), List.of(topic), Kind.UNREAD_RECORDS_EXPIRE)

@@ -109,12 +109,8 @@ final class RecordAges {
             }
             Map<String, List<Waiting>> older = new HashMap<>();
             open.forEach((name, all) -> all.forEach(each -> {
-                long before = answers.values().containsKey(each.partition())
-                        ? answers.values()
-                                .get(each.partition())
-                                .map(Stamp::offset)
-                                .orElse(each.unread.end())
-                        : -1;
+                Optional<Stamp> first = answers.values().get(each.partition());
+                long before = first == null ? -1 : first.map(Stamp::offset).orElse(each.unread.end());
                 if (each.unread.hasRecordsBefore(before)) {
                     List<Duration> ages = each.ages();
                     if (each.isAtRisk(ages.get(step))) {

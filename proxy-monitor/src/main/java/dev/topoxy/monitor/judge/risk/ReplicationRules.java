@@ -96,38 +96,39 @@ final class ReplicationRules {
     }
 
     private static Risk singleReplica(List<String> topics) {
-        return Risk.of(
-                        Kind.SINGLE_REPLICA,
-                        "Only one replica of " + RiskText.topics(topics),
-                        "When a broker loses its disk, all records of its partitions are gone." + EFFECT
-                                + " Add replicas by reassigning its partitions, and set replication.factor=3 in the application for"
-                                + " future topics." + RiskText.forEach(topics))
-                .in(topics)
-                .withCommand(ShellCommand.DESCRIBE_TOPIC, topics.get(0));
+        return inTopics(
+                Kind.SINGLE_REPLICA,
+                "Only one replica of ",
+                topics,
+                "When a broker loses its disk, all records of its partitions are gone." + EFFECT
+                        + " Add replicas by reassigning its partitions, and set replication.factor=3 in the application for"
+                        + " future topics.");
     }
 
     private static Risk oneInSync(List<String> topics, int replicas) {
-        return Risk.of(
-                        Kind.MIN_INSYNC_REPLICAS,
-                        "min.insync.replicas is 1 for " + RiskText.topics(topics),
-                        "While its followers are down or behind, a leader acknowledges records that only it has. They are gone if it"
-                                + " then loses its disk." + EFFECT
-                                + (replicas < MIN_BROKERS
-                                        ? " Make sure of three replicas before you raise it, or writes fail whenever a broker restarts."
-                                        : " Set it to 2 if the command shows three replicas in sync. Writes then fail while two are down.")
-                                + RiskText.forEach(topics))
-                .in(topics)
-                .withCommand(ShellCommand.DESCRIBE_TOPIC, topics.get(0));
+        return inTopics(
+                Kind.MIN_INSYNC_REPLICAS,
+                "min.insync.replicas is 1 for ",
+                topics,
+                "While its followers are down or behind, a leader acknowledges records that only it has. They are gone if it"
+                        + " then loses its disk." + EFFECT
+                        + (replicas < MIN_BROKERS
+                                ? " Make sure of three replicas before you raise it, or writes fail whenever a broker restarts."
+                                : " Set it to 2 if the command shows three replicas in sync. Writes then fail while two are down."));
     }
 
     private static Risk unclean(List<String> topics) {
-        return Risk.of(
-                        Kind.UNCLEAN_ELECTION,
-                        "Unclean leader elections are allowed for " + RiskText.topics(topics),
-                        "When the last replica that is in sync fails, one that is behind becomes the leader, and drops the records that"
-                                + " it lacks." + EFFECT
-                                + " With unclean.leader.election.enable=false, the partition is offline instead, until that replica returns."
-                                + RiskText.forEach(topics))
+        return inTopics(
+                Kind.UNCLEAN_ELECTION,
+                "Unclean leader elections are allowed for ",
+                topics,
+                "When the last replica that is in sync fails, one that is behind becomes the leader, and drops the records that"
+                        + " it lacks." + EFFECT
+                        + " With unclean.leader.election.enable=false, the partition is offline instead, until that replica returns.");
+    }
+
+    private static Risk inTopics(Kind kind, String startOfTitle, List<String> topics, String text) {
+        return Risk.of(kind, startOfTitle + RiskText.topics(topics), text + RiskText.forEach(topics))
                 .in(topics)
                 .withCommand(ShellCommand.DESCRIBE_TOPIC, topics.get(0));
     }

@@ -57,11 +57,11 @@ public final class RiskChecks implements AutoCloseable {
             HeapShare groups,
             TaskRunner runner) {
         this.clients = clients;
-        facts = new BrokerAnswers(queries, mode != Mode.SIDECAR, groups.part(MonitorHeapParts.RISKS), runner.clock());
+        HeapShare share = groups.part(MonitorHeapParts.RISKS);
+        facts = new BrokerAnswers(queries, mode != Mode.SIDECAR, share, runner.clock());
         budget = queries.budget();
         sidecars = mode == Mode.SIDECAR
-                ? Optional.of(
-                        new SidecarAnswerExchange(fleet, facts, groups.part(MonitorHeapParts.RISKS), runner.clock()))
+                ? Optional.of(new SidecarAnswerExchange(fleet, facts, share, runner.clock()))
                 : Optional.empty();
         asker = runner.newQueue("risks-" + cluster);
     }
@@ -86,15 +86,12 @@ public final class RiskChecks implements AutoCloseable {
     }
 
     private static RiskReport settled(RiskReport report) {
-        return new RiskReport(
-                report.risks(),
-                report.notChecked().stream()
-                        .map(each -> each.cause() == Cause.PENDING
-                                ? new UncheckedRisks(
-                                        Cause.UNANSWERED, each.kinds(), each.topics(), UNANSWERED, each.right())
-                                : each)
-                        .toList(),
-                report.hasWindows());
+        List<UncheckedRisks> notChecked = report.notChecked().stream()
+                .map(each -> each.cause() == Cause.PENDING
+                        ? new UncheckedRisks(Cause.UNANSWERED, each.kinds(), each.topics(), UNANSWERED, each.right())
+                        : each)
+                .toList();
+        return new RiskReport(report.risks(), notChecked, report.hasWindows());
     }
 
     /**

@@ -69,7 +69,7 @@ final class RiskInspection {
     }
 
     boolean hasStreamsProtocol() {
-        return application.membership().protocol().equals(Optional.of(Protocol.STREAMS));
+        return application.membership().uses(Protocol.STREAMS);
     }
 
     /**

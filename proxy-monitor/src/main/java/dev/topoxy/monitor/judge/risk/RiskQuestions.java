@@ -37,12 +37,8 @@ record RiskQuestions(
         Set<String> withSettings =
                 unread.stream().map(UnreadRecords::topic).collect(Collectors.toCollection(HashSet::new));
         if (!inspection.isStreams()) {
-            return new RiskQuestions(
-                    application.name(),
-                    unread.isEmpty() ? Set.of() : Set.of(Subject.BROKERS),
-                    Set.of(),
-                    withSettings,
-                    unread);
+            Set<Subject> subjects = unread.isEmpty() ? Set.of() : Set.of(Subject.BROKERS);
+            return new RiskQuestions(application.name(), subjects, Set.of(), withSettings, unread);
         }
         TopicRoles roles = inspection.roles();
         Stream.of(roles.changelogs(), roles.repartitionTopics(), roles.tableInputs())

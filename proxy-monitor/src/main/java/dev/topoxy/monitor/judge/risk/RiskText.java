@@ -2,7 +2,6 @@ package dev.topoxy.monitor.judge.risk;
 
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.observe.offset.CleanupPolicy;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -18,9 +17,7 @@ final class RiskText {
 
     /** Returns when something can happen: {@code within 12 min}, or {@code at any moment}. */
     static String within(Instant now, Instant deadline) {
-        return deadline.isAfter(now)
-                ? "within " + HumanReadable.duration(Duration.between(now, deadline))
-                : "at any moment";
+        return deadline.isAfter(now) ? "within " + HumanReadable.duration(now, deadline) : "at any moment";
     }
 
     /** Returns a size such as {@code 1.5 GB}. */

@@ -6,9 +6,7 @@ import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.monitor.judge.diagnosis.ShellCommand;
 import dev.topoxy.monitor.judge.risk.Risk.Kind;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.discovery.DiscoveredGroup;
 import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
-import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
 import java.time.Duration;
 import java.time.Instant;
@@ -102,11 +100,7 @@ final class StorageRules {
                 && application.topology().subscriptions().isEmpty()
                 && (inspection.hasStreamsProtocol()
                         ? inspection.requestedTopics().value().isPresent()
-                        : application
-                                .topology()
-                                .topology()
-                                .or(() -> application.discovered().flatMap(DiscoveredGroup::topology))
-                                .isPresent());
+                        : TopicRoles.topologyOf(application).isPresent());
     }
 
     /**
@@ -116,7 +110,7 @@ final class StorageRules {
     static Stream<String> borrowedTopics(Application application) {
         return Stream.concat(
                         application.topicUse().uses().stream().map(TopicUse.Use::topic),
-                        application.offsets().partitions().stream().map(PartitionOffsets::topic))
+                        application.offsets().topics().stream())
                 .filter(topic -> (topic.endsWith("-changelog") || InternalTopics.looksInternal(topic))
                         && !application.isInternal(topic));
     }

@@ -5,7 +5,6 @@ import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.discovery.DiscoveredGroup;
-import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.observe.offset.RequestedTopics;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
 import java.util.Collection;
@@ -44,10 +43,7 @@ record TopicRoles(
     static TopicRoles of(Application application, Optional<RequestedTopics> requested) {
         String name = application.name();
         TopicUse use = application.topicUse();
-        Optional<PartialTopology> topology = application
-                .topology()
-                .topology()
-                .or(() -> application.discovered().flatMap(DiscoveredGroup::topology));
+        Optional<PartialTopology> topology = topologyOf(application);
         Optional<Collection<String>> allChangelogs = requested
                 .<Collection<String>>map(known -> known.changelogs().keySet())
                 .or(() -> topology.filter(PartialTopology::changelogsComplete).map(PartialTopology::changelogs));
@@ -67,7 +63,7 @@ record TopicRoles(
                 .or(() -> topology.map(PartialTopology::repartitionTopics))
                 .orElseGet(() -> Stream.concat(
                                 application.discovered().stream().flatMap(group -> group.topics().stream()),
-                                application.offsets().partitions().stream().map(PartitionOffsets::topic))
+                                application.offsets().topics().stream())
                         .filter(topic -> InternalTopics.isRepartitionTopic(name, topic))
                         .toList());
         Stream<String> restored = Stream.of(
@@ -83,6 +79,12 @@ record TopicRoles(
                 valid(use.topics(TopicUse.Kind.WRITTEN).stream().filter(topic -> !application.isInternal(topic))),
                 valid(changelogs.stream().filter(topic -> !proven.contains(topic))),
                 allChangelogs.isPresent());
+    }
+
+    /** Returns the topology as the traffic has shown it, or else as the brokers describe it. */
+    static Optional<PartialTopology> topologyOf(Application application) {
+        Optional<PartialTopology> observed = application.topology().topology();
+        return observed.or(() -> application.discovered().flatMap(DiscoveredGroup::topology));
     }
 
     private static SortedSet<String> valid(Stream<String> names) {

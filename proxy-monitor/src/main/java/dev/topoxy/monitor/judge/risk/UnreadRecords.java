@@ -42,16 +42,9 @@ record UnreadRecords(PartitionOffsets partition, long from, long end) {
     private static boolean keepsUp(Application application, PartitionOffsets partition) {
         boolean isRead = application.hasLiveMembers()
                 || application.offsets().withoutMembers().isPresent();
-        return isRead
-                && partition
-                        .minimumBacklog()
-                        .filter(backlog -> backlog.overdue() == 0)
-                        .isPresent()
-                && (application.discovered().isEmpty()
-                        || partition
-                                .commit()
-                                .filter(PartitionOffsets.Commit::advanced)
-                                .isPresent());
+        boolean isOnTime = partition.minimumBacklog().stream().anyMatch(backlog -> backlog.overdue() == 0);
+        boolean advances = partition.commit().stream().anyMatch(PartitionOffsets.Commit::advanced);
+        return isRead && isOnTime && (application.discovered().isEmpty() || advances);
     }
 
     String topic() {

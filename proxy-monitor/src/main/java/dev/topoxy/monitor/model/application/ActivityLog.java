@@ -66,15 +66,10 @@ public final class ActivityLog {
         for (ThreadAssessment thread : present) {
             Optional<ThreadActivity> past =
                     Optional.ofNullable(earlier.remove(List.of(thread.instance(), thread.name())));
-            threads.add(new ThreadActivity(
-                    thread.instance(),
-                    thread.name(),
-                    thread.memberId().or(() -> past.flatMap(ThreadActivity::member)),
-                    thread.isConnected(),
-                    continued(
-                            past.map(ThreadActivity::spans).orElse(List.of()),
-                            isMeasured ? thread.verdict() : DominantActivity.of(Activity.UNKNOWN),
-                            application.time())));
+            DominantActivity main = isMeasured ? thread.verdict() : DominantActivity.of(Activity.UNKNOWN);
+            List<Span> spans = continued(past.map(ThreadActivity::spans).orElse(List.of()), main, application.time());
+            Optional<String> member = thread.memberId().or(() -> past.flatMap(ThreadActivity::member));
+            threads.add(new ThreadActivity(thread.instance(), thread.name(), member, thread.isConnected(), spans));
         }
         earlier.values().stream()
                 .map(gone -> ended(gone, application.time()))
@@ -147,12 +142,8 @@ public final class ActivityLog {
     }
 
     private static ThreadActivity ended(ThreadActivity thread, Instant now) {
-        return new ThreadActivity(
-                thread.instance(),
-                thread.thread(),
-                thread.member(),
-                false,
-                continued(thread.spans(), DominantActivity.of(Activity.UNKNOWN), now));
+        List<Span> spans = continued(thread.spans(), DominantActivity.of(Activity.UNKNOWN), now);
+        return new ThreadActivity(thread.instance(), thread.thread(), thread.member(), false, spans);
     }
 
     /** Extends the periods of a thread's activity up to now, and drops the periods that have become too old. */

@@ -6,7 +6,6 @@ import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.observe.group.Membership;
 import java.util.Collections;
-import java.util.Optional;
 
 /** Says in plain words who has started a rebalance, and why. */
 final class RebalanceText {
@@ -15,7 +14,7 @@ final class RebalanceText {
 
     static String of(Rebalance rebalance, Membership group) {
         String who = HumanReadable.names(rebalance.instances());
-        boolean isClassic = group.protocol().equals(Optional.of(Protocol.CLASSIC));
+        boolean isClassic = group.uses(Protocol.CLASSIC);
         return switch (rebalance.cause()) {
             case JOINED ->
                 who

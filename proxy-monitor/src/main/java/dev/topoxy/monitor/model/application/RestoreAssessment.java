@@ -347,14 +347,9 @@ public final class RestoreAssessment {
                 .map(committed -> Math.min(committed, read.end()))
                 .orElse(read.end());
         long start = Math.max(0, read.start());
-        return new Part(
-                InternalTopics.store(application.name(), read.topic()),
-                read.topic(),
-                read.partition(),
-                tasks,
-                Math.max(0, end - Math.max(start, read.position())),
-                Math.max(0, end - start),
-                reason);
+        String store = InternalTopics.store(application.name(), read.topic());
+        long remaining = Math.max(0, end - Math.max(start, read.position()));
+        return new Part(store, read.topic(), read.partition(), tasks, remaining, Math.max(0, end - start), reason);
     }
 
     private Restore restore(Role role, Optional<Member> member, List<Part> parts, Instant since, boolean isAllKnown) {

@@ -140,11 +140,11 @@ public record TaskTime(String task, List<TopicPartition> partitions, Instant tim
         if (!standing.isEmpty()) {
             Instant since = Collections.max(standing, Comparator.comparing(TaskTime::since)).since;
             return Optional.of(subject(standing) + " has not advanced for "
-                    + HumanReadable.duration(Duration.between(since, now))
+                    + HumanReadable.duration(since, now)
                     + ". Only a later record in the same task can close a window.");
         } else if (!trailing.isEmpty()) {
             Instant time = Collections.min(trailing, Comparator.comparing(TaskTime::time)).time;
-            return Optional.of(subject(trailing) + " is up to " + HumanReadable.duration(Duration.between(time, now))
+            return Optional.of(subject(trailing) + " is up to " + HumanReadable.duration(time, now)
                     + " behind the clock. A window stays open until stream time has passed its end and its grace"
                     + " period.");
         }

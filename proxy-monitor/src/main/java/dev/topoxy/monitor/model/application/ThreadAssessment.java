@@ -67,13 +67,9 @@ record ThreadAssessment(
             List<Member> namesakes = members.getOrDefault(List.of(waits.clientId(), waits.address()), List.of());
             if (namesakes.isEmpty()) {
                 String instance = application.instances().nameOf(waits.instance());
+                String name = nameOf(waits.clientId());
                 others.add(new ThreadAssessment(
-                        application,
-                        instance,
-                        nameOf(waits.clientId()),
-                        Optional.empty(),
-                        Optional.of(waits),
-                        Set.of()));
+                        application, instance, name, Optional.empty(), Optional.of(waits), Set.of()));
             }
             ownerOf(waits, namesakes, application).ifPresent(owner -> ofMember.put(owner.id(), waits));
         }

@@ -111,14 +111,12 @@ final class ClusterQueries {
         if (response.errorCode() != Errors.NONE.code()) {
             throw new IOException(Errors.forCode(response.errorCode()).message());
         }
-        response.groups()
-                .forEach(group -> protocol(group)
-                        .ifPresent(protocol -> listed.accept(
-                                group.groupId(),
-                                new ListedGroup.Listing(
-                                        broker.id(),
-                                        protocol,
-                                        GroupState.parse(group.groupState()) != GroupState.EMPTY))));
+        for (var group : response.groups()) {
+            boolean hasMembers = GroupState.parse(group.groupState()) != GroupState.EMPTY;
+            protocol(group)
+                    .map(protocol -> new ListedGroup.Listing(broker.id(), protocol, hasMembers))
+                    .ifPresent(listing -> listed.accept(group.groupId(), listing));
+        }
         return response.groups().size();
     }
 

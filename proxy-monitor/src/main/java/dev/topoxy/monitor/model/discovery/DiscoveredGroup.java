@@ -48,14 +48,13 @@ public record DiscoveredGroup(
             List<String> topics,
             Instant now) {
         boolean runs = !membership.members().isEmpty();
+        Optional<Instant> lastRunning = runs ? Optional.of(now) : before.flatMap(DiscoveredGroup::lastRunning);
+        Instant emptySince = before.flatMap(DiscoveredGroup::emptySince).orElse(now);
         return new DiscoveredGroup(
                 now,
                 membership,
-                runs ? Optional.of(now) : before.flatMap(DiscoveredGroup::lastRunning),
-                runs
-                        ? Optional.empty()
-                        : Optional.of(
-                                before.flatMap(DiscoveredGroup::emptySince).orElse(now)),
+                lastRunning,
+                runs ? Optional.empty() : Optional.of(emptySince),
                 topology,
                 topics,
                 List.of());

@@ -146,12 +146,8 @@ final class ListedGroup {
         Optional<PartialTopology> topology = Optional.ofNullable(group.topology())
                 .filter(described -> described.subtopologies() != null)
                 .map(PartialTopology::of);
-        found(
-                membership(DescribedMembers.of(group, time), Optional.of(Roster.of(group))),
-                topology,
-                List.of(),
-                time,
-                now);
+        Membership membership = membership(DescribedMembers.of(group, time), Optional.of(Roster.of(group)));
+        found(membership, topology, List.of(), time, now);
     }
 
     /**
@@ -172,11 +168,8 @@ final class ListedGroup {
         } else if (application.isPresent()) {
             // The group is empty or is rebalancing. In both cases, the brokers return no user data, which would contain
             // the tasks.
-            foundClassic(
-                    membership(DescribedMembers.of(group, time), Optional.empty()),
-                    application.get().topics(),
-                    time,
-                    now);
+            Membership membership = membership(DescribedMembers.of(group, time), Optional.empty());
+            foundClassic(membership, application.get().topics(), time, now);
         } else {
             postpone(Result.NONE, APPLICATION_INTERVAL, now);
             List<Member> members = DescribedMembers.of(group, time);

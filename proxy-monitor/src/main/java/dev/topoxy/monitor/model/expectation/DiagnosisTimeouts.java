@@ -1,6 +1,7 @@
 package dev.topoxy.monitor.model.expectation;
 
 import dev.topoxy.monitor.observe.traffic.InstanceHeartbeats;
+import dev.topoxy.monitor.share.fleet.ObservedPeriod;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -139,5 +140,10 @@ public enum DiagnosisTimeouts {
     /** Returns whether at least this timeout lies between two instants. */
     public boolean hasPassed(Instant since, Instant until) {
         return isOverAfter(Duration.between(since, until));
+    }
+
+    /** Returns whether this timeout has passed since a time, counting only the time in which nothing was missed. */
+    public boolean hasPassed(Instant since, ObservedPeriod observed) {
+        return isOverAfter(observed.since(since));
     }
 }

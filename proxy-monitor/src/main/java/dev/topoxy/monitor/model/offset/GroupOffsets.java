@@ -255,4 +255,9 @@ public record GroupOffsets(
     public boolean isKeepingUp() {
         return isKnown(PartitionOffsets::isKeepingUp);
     }
+
+    /** Returns the topics of the partitions, sorted by name. */
+    public List<String> topics() {
+        return partitions.stream().map(PartitionOffsets::topic).distinct().toList();
+    }
 }

@@ -84,15 +84,10 @@ public final class Webhooks implements AutoCloseable {
     }
 
     private Receiver newReceiver(HttpEndpoint endpoint) {
-        return new Receiver(
-                new Announcer(share.part(MonitorHeapParts.ALERTS), runner.clock()),
-                new Webhook(
-                        cluster,
-                        endpoint,
-                        HttpWorker.RETRY_BACKOFF,
-                        share.part(MonitorHeapParts.WEBHOOK_QUEUE),
-                        delivery -> deliveries.merge(delivery, 1L, Long::sum)),
-                !isConfigured);
+        HeapShare queue = share.part(MonitorHeapParts.WEBHOOK_QUEUE);
+        Webhook webhook = new Webhook(
+                cluster, endpoint, HttpWorker.RETRY_BACKOFF, queue, result -> deliveries.merge(result, 1L, Long::sum));
+        return new Receiver(new Announcer(share.part(MonitorHeapParts.ALERTS), runner.clock()), webhook, !isConfigured);
     }
 
     private synchronized void update() {

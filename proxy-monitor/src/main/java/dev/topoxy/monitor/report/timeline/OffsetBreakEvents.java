@@ -9,6 +9,7 @@ import dev.topoxy.monitor.model.offset.OffsetBreak.Cause;
 import dev.topoxy.monitor.model.offset.OffsetBreak.Effect;
 import dev.topoxy.monitor.report.timeline.TimelineEvent.Account;
 import dev.topoxy.monitor.report.timeline.TimelineEvent.Category;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -58,16 +59,11 @@ final class OffsetBreakEvents {
 
     private static TimelineEvent of(List<OffsetBreak> breaks) {
         Cause cause = breaks.get(0).cause();
+        Category type = cause == Cause.INTERRUPTED ? Category.REPEAT : Category.RESET;
+        String subject = cause == Cause.RESET ? "" : cause.name();
+        Instant first = breaks.get(0).at();
         return new TimelineEvent(
-                cause == Cause.INTERRUPTED ? Category.REPEAT : Category.RESET,
-                "",
-                cause == Cause.RESET ? "" : cause.name(),
-                breaks.get(0).at(),
-                last(breaks).at(),
-                Optional.empty(),
-                1,
-                List.of(),
-                account(cause, breaks));
+                type, "", subject, first, last(breaks).at(), Optional.empty(), 1, List.of(), account(cause, breaks));
     }
 
     private static Account account(Cause cause, List<OffsetBreak> breaks) {

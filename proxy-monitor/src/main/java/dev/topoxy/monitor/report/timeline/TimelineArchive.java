@@ -155,12 +155,11 @@ final class TimelineArchive {
                 .isPresent()) {
             OptionalLong revision = OptionalLong.of(store.revision(application));
             Document stored = read(application);
-            timelines.change(
-                    application,
-                    entry -> stored.addTo(entry, clock.instant())
-                            .with(
-                                    stored.timeline().lacks(entry.timeline()),
-                                    new State(revision, entry.archived().writes())));
+            timelines.change(application, entry -> {
+                State state = new State(revision, entry.archived().writes());
+                return stored.addTo(entry, clock.instant())
+                        .with(stored.timeline().lacks(entry.timeline()), state);
+            });
         }
     }
 
@@ -172,13 +171,11 @@ final class TimelineArchive {
         long revision = store.write(
                 application,
                 RecordBytes.of(new Document(entry.timeline(), now, entry.lag().until(now))));
-        timelines.change(
-                application,
-                current -> current.with(
-                        entry.timeline().lacks(current.timeline()),
-                        new State(
-                                OptionalLong.of(revision),
-                                current.archived().writes().used(now))));
+        timelines.change(application, current -> {
+            WriteRateLimit writes = current.archived().writes().used(now);
+            return current.with(
+                    entry.timeline().lacks(current.timeline()), new State(OptionalLong.of(revision), writes));
+        });
         allWrites = allWrites.used(now);
     }
 

@@ -103,13 +103,9 @@ final class TimelineEvents {
         String title = abort.timedOut()
                 ? "A transaction of " + instance + " timed out."
                 : instance + " aborted a transaction.";
+        String subject = abort.timedOut() ? "timeout" : "abort";
         return once(
-                Category.ERROR,
-                "",
-                abort.timedOut() ? "timeout" : "abort",
-                abort.time(),
-                List.of(instance),
-                Account.of(Severity.WARNING, title, ""));
+                Category.ERROR, "", subject, abort.time(), List.of(instance), Account.of(Severity.WARNING, title, ""));
     }
 
     private static TimelineEvent of(Application application, Rebalance rebalance) {
@@ -121,16 +117,10 @@ final class TimelineEvents {
         };
         RebalanceTrigger trigger = rebalance.trigger();
         boolean isFault = type == Category.TIMED_OUT || trigger == RebalanceTrigger.POLL_TIMEOUT;
-        return once(
-                type,
-                trigger == RebalanceTrigger.UNKNOWN || trigger == RebalanceTrigger.STARTED ? "" : trigger.name(),
-                "",
-                rebalance.time(),
-                rebalance.instances(),
-                Account.of(
-                        isFault ? Severity.WARNING : Severity.INFO,
-                        application.describe(rebalance),
-                        interruption(application, rebalance)));
+        String kind = trigger == RebalanceTrigger.UNKNOWN || trigger == RebalanceTrigger.STARTED ? "" : trigger.name();
+        Severity severity = isFault ? Severity.WARNING : Severity.INFO;
+        Account account = Account.of(severity, application.describe(rebalance), interruption(application, rebalance));
+        return once(type, kind, "", rebalance.time(), rebalance.instances(), account);
     }
 
     private static String interruption(Application application, Rebalance rebalance) {
@@ -152,13 +142,8 @@ final class TimelineEvents {
     /** Returns the event for the start of a topology version. */
     static TimelineEvent version(int number, Instant storedAt) {
         String text = number == 1 ? "It is the first topology that Topoxy has seen." : "The topology has changed.";
-        return once(
-                Category.VERSION,
-                "",
-                storedAt.toString(),
-                storedAt,
-                List.of(),
-                Account.of(Severity.INFO, "Version " + number + " started.", text));
+        Account account = Account.of(Severity.INFO, "Version " + number + " started.", text);
+        return once(Category.VERSION, "", storedAt.toString(), storedAt, List.of(), account);
     }
 
     private static TimelineEvent once(
@@ -176,22 +161,17 @@ final class TimelineEvents {
 
     static TimelineEvent of(Problem problem, boolean effect, Instant now) {
         Kind kind = problem.kind();
-        boolean isDeployment = kind == Kind.DEPLOYMENT_WAITING || kind == Kind.DEPLOYMENT_REFUSED;
+        Category type = kind == Kind.DEPLOYMENT_WAITING || kind == Kind.DEPLOYMENT_REFUSED
+                ? Category.DEPLOYMENT
+                : Category.PROBLEM;
+        Account account = new Account(
+                kind.severity(),
+                effect,
+                problem.timelessTitle(),
+                problem.text(),
+                problem.command(),
+                problem.mentions());
         return new TimelineEvent(
-                isDeployment ? Category.DEPLOYMENT : Category.PROBLEM,
-                kind.name(),
-                problem.subject(),
-                problem.since(),
-                now,
-                Optional.empty(),
-                1,
-                List.of(),
-                new Account(
-                        kind.severity(),
-                        effect,
-                        problem.timelessTitle(),
-                        problem.text(),
-                        problem.command(),
-                        problem.mentions()));
+                type, kind.name(), problem.subject(), problem.since(), now, Optional.empty(), 1, List.of(), account);
     }
 }

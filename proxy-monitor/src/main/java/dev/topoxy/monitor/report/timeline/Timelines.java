@@ -56,6 +56,11 @@ final class Timelines {
         static final Entry NEW = new Entry(
                 Timeline.EMPTY, DayOfLag.UNKNOWN, Optional.empty(), Instant.EPOCH, false, TimelineArchive.State.UNREAD);
 
+        private Entry shortened() {
+            Timeline shorter = timeline.limitedTo(timeline.events().size() * 9 / 10);
+            return new Entry(shorter, lag, watchedSince, readUntil, unsaved, archived);
+        }
+
         private Entry with(Timeline next) {
             return new Entry(next, lag, watchedSince, readUntil, unsaved || timeline.lacks(next), archived);
         }
@@ -86,13 +91,8 @@ final class Timelines {
             OptionalLong records = application.lag();
             DayOfLag current =
                     records.isPresent() ? DayOfLag.of(now, List.of((float) records.getAsLong())) : DayOfLag.UNKNOWN;
-            return new Entry(
-                    next,
-                    lag.with(current, now),
-                    Optional.of(watched),
-                    until,
-                    unsaved || timeline.lacks(next),
-                    archived);
+            boolean hasNews = unsaved || timeline.lacks(next);
+            return new Entry(next, lag.with(current, now), Optional.of(watched), until, hasNews, archived);
         }
 
         /**
@@ -171,14 +171,7 @@ final class Timelines {
         long fair = share.capacity() / (entries.size() + 1);
         Entry fitting = entry;
         while (fitting.timeline().events().size() > MIN_EVENTS && HeapSize.of(fitting) > fair) {
-            Timeline longer = fitting.timeline();
-            fitting = new Entry(
-                    longer.limitedTo(longer.events().size() * 9 / 10),
-                    entry.lag(),
-                    entry.watchedSince(),
-                    entry.readUntil(),
-                    entry.unsaved(),
-                    entry.archived());
+            fitting = fitting.shortened();
         }
         return entries.tryPut(application, fitting);
     }
