@@ -266,7 +266,7 @@ final class Bench {
     private void measureScale(Testbed testbed) throws IOException {
         try (ScaleMeasurement scale = new ScaleMeasurement(testbed, samples)) {
             scale.prepare();
-            for (int applications : List.of(Math.max(1, options.applications() / 10), options.applications())) {
+            for (int applications : options.applications()) {
                 print("scale: " + applications + " applications join ...");
                 scale.measure(applications);
             }

@@ -18,8 +18,6 @@ final class BenchApplication implements AutoCloseable {
     /** The client id of a stream thread's producer. */
     static final String PRODUCER = "bench-StreamThread-1-producer";
 
-    private static final String GROUP = "bench-application";
-
     private final Testbed testbed;
     private final BenchRoute route;
     private final CompletableFuture<Void> polling;
@@ -48,11 +46,16 @@ final class BenchApplication implements AutoCloseable {
         return application;
     }
 
+    /** Each route has its own group, so that several can run at once. */
+    private String group() {
+        return "bench-application-" + route.name().replaceAll("\\W+", "-");
+    }
+
     private void poll(String input) {
         Map<String, Object> settings = new HashMap<>(route.clientProperties());
         settings.put("bootstrap.servers", route.bootstrap());
         settings.put("client.id", "bench-StreamThread-1-consumer");
-        settings.put("group.id", GROUP);
+        settings.put("group.id", group());
         settings.put("group.protocol", "consumer");
         try (var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             consumer.subscribe(List.of(input));
@@ -67,6 +70,6 @@ final class BenchApplication implements AutoCloseable {
     public void close() {
         closed = true;
         polling.join();
-        testbed.deleteGroup(route, GROUP);
+        testbed.deleteGroup(route, group());
     }
 }

@@ -22,6 +22,8 @@ enum BenchMetric {
     REBALANCE_MILLIS("rebalance ms", 0),
     BURST_MILLIS("joins at once ms", 1),
     TICK_MILLIS("tick ms", 1),
+    PAUSE_MILLIS_PER_MINUTE("pauses ms/min", 0),
+    LONG_PAUSE_MILLIS_PER_MINUTE("pauses over 50 ms in ms/min", 0),
     DIAGNOSIS_SECONDS("diagnosis s", 0),
     BOUND_SECONDS("bound s", 0),
     END_SECONDS("end s", 0),

@@ -26,13 +26,14 @@ final class BusyGateways implements AutoCloseable {
 
     static final String INPUT = "bench-scale";
     static final int PARTITIONS = 20;
+    static final String BASELINE = ", baseline";
 
     private static final int GATEWAYS = 2;
     private static final int MEMBERS_EACH = 5;
     private static final Duration SCRAPE_INTERVAL = Duration.ofSeconds(15);
     private static final String CLUSTER_API = "/api/v1/clusters/main";
 
-    private record Gateway(TopoxyRoute route, String admin) {
+    private record Gateway(TopoxyRoute route, String admin, PauseLog pauses) {
 
         InputStream get(String path) throws IOException {
             return URI.create("http://" + admin + path).toURL().openStream();
@@ -45,16 +46,25 @@ final class BusyGateways implements AutoCloseable {
         }
     }
 
+    private final Path distribution;
     private final boolean monitoring;
+    private final String variant;
     private final String name;
     private final BackgroundLoad load;
     private final List<Gateway> gateways = new ArrayList<>();
     private final List<WorkingMember> members = new ArrayList<>();
     private int applications;
 
-    BusyGateways(boolean monitoring, BackgroundLoad load) {
-        this.monitoring = monitoring;
-        this.name = monitoring ? "scale-on" : "scale-off";
+    /**
+     * Creates gateways that do not run yet.
+     *
+     * @param variant what sets them apart from this build with monitoring, as the end of their name in reports
+     */
+    BusyGateways(Path distribution, String variant, BackgroundLoad load) {
+        this.distribution = distribution;
+        this.monitoring = !variant.equals(TopoxyRoute.MONITORING_OFF);
+        this.variant = variant;
+        this.name = "scale" + variant.replaceAll("\\W+", "-");
         this.load = load;
     }
 
@@ -80,12 +90,15 @@ final class BusyGateways implements AutoCloseable {
                   plugin.config: {topic: %s-topologies, fleet.topic: %s-fleet}
             """.formatted(testbed.direct(), listen, monitoring, name, name);
         Path config = Files.writeString(testbed.directory().resolve(id + ".yaml"), yaml);
-        ProxyProcess proxy = ProxyProcess.start(
-                List.of("--config", config.toString()),
-                Map.of("TOPOXY_ADMIN_LISTEN", admin),
-                listen,
-                testbed.directory().resolve(id + ".log"));
-        return new Gateway(new TopoxyRoute(id, proxy), admin);
+        PauseLog pauses = new PauseLog(testbed.directory().resolve(id + "-gc.log"));
+        String javaOptions = System.getenv().getOrDefault("TOPOXY_JVM_OPTS", "") + " " + pauses.option();
+        TopoxyRoute route = new TopoxyVariant(id, distribution, TopoxyRoute.DEFAULT_PROFILE, monitoring, false)
+                .start(
+                        config,
+                        Map.of("TOPOXY_ADMIN_LISTEN", admin, "TOPOXY_JVM_OPTS", javaOptions),
+                        listen,
+                        testbed.directory());
+        return new Gateway(route, admin, pauses);
     }
 
     /** Starts applications until there are this many. */
@@ -144,9 +157,18 @@ final class BusyGateways implements AutoCloseable {
         return gateways.get(0).route;
     }
 
+    /** Returns the pauses of the measured gateway. */
+    PauseLog pauses() {
+        return gateways.get(0).pauses;
+    }
+
+    boolean monitors() {
+        return monitoring;
+    }
+
     /** Returns the name for reports. */
     String subject() {
-        return applications + " applications" + (monitoring ? "" : TopoxyRoute.MONITORING_OFF);
+        return applications + " applications" + variant;
     }
 
     @Override

@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param routes ends of the names of the routes to measure; an empty text selects all
  * @param rate requests per second of the latency workloads
  * @param seconds duration of a latency or streams run
- * @param applications size of the scale workload
+ * @param applications sizes of the scale workload
  * @param jdks home directories of the JDKs whose start time is measured
  * @param proxies commands that start additional proxies, by name; see {@link CommandProxy}
  * @param baseline another distribution of Topoxy to compare with
@@ -34,7 +34,7 @@ record Options(
         List<String> routes,
         int rate,
         int seconds,
-        int applications,
+        List<Integer> applications,
         List<Path> jdks,
         Map<String, String> proxies,
         Optional<Path> baseline,
@@ -50,7 +50,7 @@ record Options(
           --routes A,B,...      routes to measure, by the ends of their names (default: all), such as HAProxy,sidecar
           --rate N              requests per second of the latency workloads (default: 1000)
           --seconds N           duration of each latency, streams or scale run (default: 20)
-          --applications N      size of the scale workload, which also measures a tenth of it (default: 300)
+          --applications N,...  sizes of the scale workload (default: 30,300)
           --jdks HOME,HOME,...  JDKs for the start workload (default: the current one)
           --proxy NAME=COMMAND  adds a proxy to the comparison; can be repeated. Placeholders in COMMAND:
                                 {listen}, {port}  address and port to listen on; the next 61 ports are also free
@@ -110,7 +110,7 @@ record Options(
                 list(values.getOrDefault("--routes", "")),
                 Integer.parseInt(values.getOrDefault("--rate", "1000")),
                 Integer.parseInt(values.getOrDefault("--seconds", "20")),
-                Integer.parseInt(values.getOrDefault("--applications", "300")),
+                list(values.getOrDefault("--applications", "30,300")).stream().map(Integer::valueOf).sorted().toList(),
                 list(values.getOrDefault("--jdks", System.getProperty("java.home"))).stream()
                         .map(Path::of)
                         .toList(),

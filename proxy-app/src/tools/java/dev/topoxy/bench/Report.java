@@ -85,6 +85,7 @@ final class Report {
                 HaProxy.NAME,
                 subject.replace("Topoxy", CommandProxy.BASELINE),
                 subject + TopoxyRoute.MONITORING_OFF,
+                subject + BusyGateways.BASELINE,
                 subject.replaceFirst("Topoxy \\w+, ", "empty main, "),
                 subject.replaceFirst("Topoxy \\w+, JDK", CommandProxy.BASELINE + ", JDK"),
                 subject.replace(", 10000 groups", ", 10 groups"),

@@ -1,5 +1,6 @@
 package dev.topoxy.bench;
 
+import java.util.ArrayList;
 import dev.topoxy.testkit.Coordinators;
 import java.io.IOException;
 import java.time.Duration;
@@ -12,8 +13,9 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.Awaitility;
 
 /**
- * Measures the monitor's tick, the heap, and the latency of a bystander, which is the producer of one more application.
- * {@link BusyGateways} with and without monitoring run at the same time, so that they share the noise.
+ * Measures the monitor's tick, the heap, the collector's pauses, and the latency of a bystander, which is the producer
+ * of one more application. {@link BusyGateways} with and without monitoring, and those of the baseline, run at the same
+ * time, so that they share the noise.
  */
 final class ScaleMeasurement implements AutoCloseable {
 
@@ -24,13 +26,15 @@ final class ScaleMeasurement implements AutoCloseable {
     private final Testbed testbed;
     private final BenchResults samples;
     private final BackgroundLoad load = new BackgroundLoad();
-    private final BusyGateways on = new BusyGateways(true, load);
-    private final BusyGateways off = new BusyGateways(false, load);
+    private final List<BusyGateways> pairs = new ArrayList<>();
     private final KafkaProducer<byte[], byte[]> input;
 
     ScaleMeasurement(Testbed testbed, BenchResults samples) {
         this.testbed = testbed;
         this.samples = samples;
+        pairs.add(new BusyGateways(TopoxyVariant.built(), "", load));
+        pairs.add(new BusyGateways(TopoxyVariant.built(), TopoxyRoute.MONITORING_OFF, load));
+        testbed.options().baseline().ifPresent(other -> pairs.add(new BusyGateways(other, BusyGateways.BASELINE, load)));
         input = new KafkaProducer<>(
                 Map.of("bootstrap.servers", testbed.direct()), new ByteArraySerializer(), new ByteArraySerializer());
     }
@@ -44,48 +48,73 @@ final class ScaleMeasurement implements AutoCloseable {
             load.repeat(
                     WorkingMember.STEP.dividedBy(2), () -> input.send(record).get());
         }
-        on.start(testbed);
-        off.start(testbed);
+        for (BusyGateways pair : pairs) {
+            pair.start(testbed);
+        }
     }
 
     /** Adds applications until there are this many, warms up, and measures all rounds. */
     void measure(int applications) throws IOException {
         growTo(applications);
-        try (var unused = BenchApplication.start(testbed, BYSTANDER, on.measured())) {
-            for (int run = 0; run < Math.max(1, testbed.options().warmUpRuns()); run++) {
-                round(0);
-            }
-            for (int round = 1; round <= testbed.options().rounds(); round++) {
-                round(round);
-            }
+        List<BenchApplication> bystanders = new ArrayList<>();
+        try {
+            pairs.stream()
+                    .filter(BusyGateways::monitors)
+                    .forEach(pair -> bystanders.add(BenchApplication.start(testbed, BYSTANDER, pair.measured())));
+            runRounds();
+        } finally {
+            bystanders.forEach(BenchApplication::close);
         }
-        for (BusyGateways gateways : List.of(on, off)) {
-            double heap = gateways.measured().process().orElseThrow().heapMebibytes();
-            add(gateways, 1, Map.of(BenchMetric.HEAP_MEBIBYTES, heap));
-        }
-        int shown = on.shownApplications();
-        if (shown < applications) {
-            throw new IllegalStateException(
-                    "The gateway shows only " + shown + " of " + applications + " applications completely");
+        for (BusyGateways pair : pairs) {
+            double heap = pair.measured().process().orElseThrow().heapMebibytes();
+            add(pair, 1, Map.of(BenchMetric.HEAP_MEBIBYTES, heap));
+            int shown = pair.monitors() ? pair.shownApplications() : applications;
+            if (shown < applications) {
+                throw new IllegalStateException("The gateway shows only " + shown + " of " + pair.subject() + " completely");
+            }
         }
     }
 
     private void growTo(int applications) {
-        var unmonitored = CompletableFuture.runAsync(() -> off.growTo(applications), MeasuredApplication.NEW_THREAD);
-        on.growTo(applications);
-        unmonitored.join();
+        pairs.stream()
+                .map(pair -> CompletableFuture.runAsync(() -> pair.growTo(applications), MeasuredApplication.NEW_THREAD))
+                .toList()
+                .forEach(CompletableFuture::join);
         Awaitility.await("the assignment of all tasks").atMost(TIMEOUT).until(() -> {
             load.check();
-            return on.hasAssignedAllTasks() && off.hasAssignedAllTasks();
+            return pairs.stream().allMatch(BusyGateways::hasAssignedAllTasks);
         });
     }
 
+    private void runRounds() throws IOException {
+        for (int run = 0; run < Math.max(1, testbed.options().warmUpRuns()); run++) {
+            round(0);
+        }
+        for (BusyGateways pair : pairs) {
+            pair.pauses().start();
+        }
+        for (int round = 1; round <= testbed.options().rounds(); round++) {
+            round(round);
+        }
+        // One figure for all rounds, because long pauses are so rare that the median of the rounds would hide them.
+        for (BusyGateways pair : pairs) {
+            add(pair, 1, pair.pauses().perMinute());
+        }
+    }
+
     private void round(int round) throws IOException {
-        var unmonitored = CompletableFuture.supplyAsync(
-                () -> BYSTANDER.measure(testbed, off.measured()), MeasuredApplication.NEW_THREAD);
-        add(on, round, BYSTANDER.measure(testbed, on.measured()));
-        add(off, round, unmonitored.join());
-        add(on, round, Map.of(BenchMetric.TICK_MILLIS, on.lastTickMillis()));
+        var figures = pairs.stream()
+                .map(pair -> CompletableFuture.supplyAsync(
+                        () -> BYSTANDER.measure(testbed, pair.measured()), MeasuredApplication.NEW_THREAD))
+                .toList();
+        for (int i = 0; i < pairs.size(); i++) {
+            add(pairs.get(i), round, figures.get(i).join());
+        }
+        for (BusyGateways pair : pairs) {
+            if (pair.monitors()) {
+                add(pair, round, Map.of(BenchMetric.TICK_MILLIS, pair.lastTickMillis()));
+            }
+        }
         load.check();
     }
 
@@ -99,7 +128,8 @@ final class ScaleMeasurement implements AutoCloseable {
     public void close() throws IOException {
         load.close();
         input.close(Duration.ZERO);
-        on.close();
-        off.close();
+        for (BusyGateways pair : pairs) {
+            pair.close();
+        }
     }
 }

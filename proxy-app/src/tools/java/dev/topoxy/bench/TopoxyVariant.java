@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 record TopoxyVariant(String name, Path distribution, String profile, boolean monitoring, boolean clientTls) {
 
     static List<TopoxyVariant> all(Optional<Path> baseline) {
-        Path built = Path.of(System.getProperty("topoxy.distribution"));
+        Path built = built();
         List<TopoxyVariant> all = new ArrayList<>();
         for (String profile : TopoxyRoute.PROFILES) {
             all.add(new TopoxyVariant(profile, built, profile, true, true));
@@ -31,6 +31,11 @@ record TopoxyVariant(String name, Path distribution, String profile, boolean mon
         all.add(new TopoxyVariant(sidecar + TopoxyRoute.MONITORING_OFF, built, sidecar, false, true));
         all.add(new TopoxyVariant(sidecar + " without client TLS", built, sidecar, true, false));
         return all;
+    }
+
+    /** Returns the distribution of this build. */
+    static Path built() {
+        return Path.of(System.getProperty("topoxy.distribution"));
     }
 
     String fileName() {
@@ -45,18 +50,22 @@ record TopoxyVariant(String name, Path distribution, String profile, boolean mon
         if (!monitoring) {
             args.add("--monitor-applications=false");
         }
-        return launch(args, listen, directory);
+        return launch(args, Map.of(), listen, directory);
     }
 
     TopoxyRoute start(Path config, String listen, Path directory) {
-        return launch(List.of("--profile", profile, "--config", config.toString()), listen, directory);
+        return start(config, Map.of(), listen, directory);
     }
 
-    private TopoxyRoute launch(List<String> args, String listen, Path directory) {
+    TopoxyRoute start(Path config, Map<String, String> environment, String listen, Path directory) {
+        return launch(List.of("--profile", profile, "--config", config.toString()), environment, listen, directory);
+    }
+
+    private TopoxyRoute launch(List<String> args, Map<String, String> environment, String listen, Path directory) {
         Path home = directory.resolve(fileName());
         install(home);
         Path log = directory.resolve(fileName() + ".log");
-        return new TopoxyRoute(name, ProxyProcess.start(Optional.of(home), args, Map.of(), listen, log));
+        return new TopoxyRoute(name, ProxyProcess.start(Optional.of(home), args, environment, listen, log));
     }
 
     private void install(Path home) {
