@@ -186,7 +186,6 @@ final class ApplicationSnapshots {
      */
     private Application take(String name, Membership membership, OffsetSources seen) {
         ApplicationSources from = sources;
-        Optional<MetricsHistory> reported = from.metrics().history(name);
         Optional<DiscoveredGroup> discovered = from.discovered().find(name);
         Application.Builder builder = Application.builder(name, clock.instant().truncatedTo(ChronoUnit.SECONDS))
                 .observed(fleet.observed(name))
@@ -194,7 +193,7 @@ final class ApplicationSnapshots {
                         .map(DiscoveredGroup::membership)
                         .orElseGet(() -> isDeleted(name) ? Membership.NONE : membership))
                 .reported(from.metrics().current(name))
-                .history(lags.lastHour(name, reported).or(() -> reported))
+                .history(() -> lags.lastHour(name, from.metrics().history(name)))
                 .deployment(from.catalog().deployment(name))
                 .topology(from.catalog().topologyState(name))
                 .memberHistory(memberLog.update(name, membership))

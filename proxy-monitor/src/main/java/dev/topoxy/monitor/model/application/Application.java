@@ -1,5 +1,8 @@
 package dev.topoxy.monitor.model.application;
 
+import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import dev.topoxy.filters.coordinator.version.ObservedTopologyState;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.group.Member;
@@ -51,7 +54,7 @@ import java.util.stream.Stream;
  * @param observed the period in which the proxies have missed none of the application's traffic
  * @param membership the members and rebalances of the group
  * @param reported metrics of the clients, if they report any
- * @param history lag and rates of the last hour
+ * @param historyReader reads the {@link #history()}, which is too large to be copied into each snapshot
  * @param deployment a new version with a changed topology that is waiting to start, or has failed to start
  * @param topology what the traffic shows of the topology, if the clients send no topology description (KIP-1331)
  * @param offsets the progress in the partitions that the application reads
@@ -72,7 +75,7 @@ public record Application(
         ObservedPeriod observed,
         Membership membership,
         Optional<ApplicationMetrics> reported,
-        Optional<MetricsHistory> history,
+        Supplier<Optional<MetricsHistory>> historyReader,
         Optional<Deployment> deployment,
         ObservedTopologyState topology,
 
@@ -101,6 +104,11 @@ public record Application(
     /** Returns a snapshot in which nothing is known. */
     public static Application blank(String name, Instant now) {
         return builder(name, now.truncatedTo(ChronoUnit.SECONDS)).build();
+    }
+
+    /** Returns a new copy of the lag and the rates of the last hour. It may be newer than this snapshot. */
+    public Optional<MetricsHistory> history() {
+        return historyReader.get();
     }
 
     /** Returns the reported metrics, or empty lists if there are none. */
@@ -219,23 +227,23 @@ public record Application(
 
     /** Returns the change of the lag per minute. */
     public OptionalDouble lagPerMinute() {
-        return trend(figures(topic -> true), history.map(MetricsHistory::lag));
+        return trend(figures(topic -> true), MetricsHistory::lag);
     }
 
     /** Returns the change of the lag in one topic per minute. */
     public OptionalDouble lagPerMinute(String topic) {
         return trend(
-                figures(topic::equals), history.map(known -> known.lagByTopic().get(topic)));
+                figures(topic::equals), known -> known.lagByTopic().get(topic));
     }
 
-    private OptionalDouble trend(LagAndRates figures, Optional<float[]> lags) {
+    private OptionalDouble trend(LagAndRates figures, Function<MetricsHistory, float @Nullable []> series) {
+        Optional<TimeSeries> lags =
+                history().flatMap(known -> Optional.ofNullable(series.apply(known)).map(values -> new TimeSeries(values, known.interval())));
         if (figures.lag().isEmpty() || lags.isEmpty()) {
             return OptionalDouble.empty();
         }
         // Records that merely wait for the next commit do not mean that the lag is growing.
-        return figures.offsets().overdue().equals(OptionalLong.of(0))
-                ? OptionalDouble.of(0)
-                : new TimeSeries(lags.get(), history.orElseThrow().interval()).changePerMinute();
+        return figures.offsets().overdue().equals(OptionalLong.of(0)) ? OptionalDouble.of(0) : lags.get().changePerMinute();
     }
 
     /**
@@ -307,7 +315,7 @@ public record Application(
         private ObservedPeriod observed;
         private Membership membership = Membership.NONE;
         private Optional<ApplicationMetrics> reported = Optional.empty();
-        private Optional<MetricsHistory> history = Optional.empty();
+        private Supplier<Optional<MetricsHistory>> history = Optional::empty;
         private Optional<Deployment> deployment = Optional.empty();
         private ObservedTopologyState topology = ObservedTopologyState.NONE;
         private GroupOffsets offsets = GroupOffsets.NONE;
@@ -343,7 +351,7 @@ public record Application(
             return this;
         }
 
-        public Builder history(Optional<MetricsHistory> history) {
+        public Builder history(Supplier<Optional<MetricsHistory>> history) {
             this.history = history;
             return this;
         }

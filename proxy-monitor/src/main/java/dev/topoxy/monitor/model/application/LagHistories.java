@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Holds the lag and the record rates of each application of a cluster for the last hour. Only the thread of the
- * diagnosis uses this class.
+ * Holds the lag and the record rates of each application of a cluster for the last hour. The diagnosis records
+ * them, while other threads read them.
  */
 public final class LagHistories {
     private final BoundedMap<String, LagHistory> histories;
@@ -36,11 +36,12 @@ public final class LagHistories {
     }
 
     /**
-     * Returns the history of a group's last hour, with the latency that its clients have reported. Returns empty if the
-     * lag of the group has never been known.
+     * Returns the history of a group's last hour, with the latency that its clients have reported. Returns the reported
+     * history if the lag of the group has never been known.
      */
     public Optional<MetricsHistory> lastHour(String group, Optional<MetricsHistory> reported) {
         return Optional.ofNullable(histories.get(group))
-                .map(history -> history.lastHour(reported, clock.instant(), clock.nanoTime()));
+                .map(history -> history.lastHour(reported, clock.instant(), clock.nanoTime()))
+.or(() -> reported);
     }
 }

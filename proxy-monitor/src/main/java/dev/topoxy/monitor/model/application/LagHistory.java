@@ -16,17 +16,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The lag and the rates of one application during the last hour. Not thread-safe. */
+/** The lag and the rates of one application during the last hour. Thread-safe. */
 final class LagHistory {
 
     private static final int MAX_TOPICS = 4;
     private static final Duration STEP = Duration.ofSeconds(10);
     private static final int LENGTH = 360;
-    private static final float[] UNKNOWN = new float[LENGTH + 1];
-
-    static {
-        Arrays.fill(UNKNOWN, Float.NaN);
-    }
 
     private final Ring total = new Ring();
     private final Ring consumed = new Ring();
@@ -41,7 +36,7 @@ final class LagHistory {
     private Optional<String> onlyTopic = Optional.empty();
 
     /** Adds the current lag and rates. Returns whether the history has grown in memory. */
-    boolean add(Application application, long nanos) {
+    synchronized boolean add(Application application, long nanos) {
         application.lag().ifPresent(lag -> total.add((double) lag, nanos));
         application.recordsPerSecond(Direction.CONSUMED).ifPresent(rate -> consumed.add(rate, nanos));
         application.recordsPerSecond(Direction.PRODUCED).ifPresent(rate -> produced.add(rate, nanos));
@@ -76,7 +71,7 @@ final class LagHistory {
         return Optional.of(topics.computeIfAbsent(topic, first -> new Ring()));
     }
 
-    MetricsHistory lastHour(Optional<MetricsHistory> reported, Instant now, long nanos) {
+    synchronized MetricsHistory lastHour(Optional<MetricsHistory> reported, Instant now, long nanos) {
         Map<String, float[]> byTopic = new TreeMap<>();
         topics.forEach((topic, ring) -> byTopic.put(topic, ring.read(nanos)));
         onlyTopic.ifPresent(topic -> byTopic.put(topic, total.read(nanos)));
@@ -87,7 +82,7 @@ final class LagHistory {
                 consumed.read(nanos),
                 produced.read(nanos),
                 total.read(nanos),
-                reported.map(MetricsHistory::latency).orElseGet(() -> Arrays.copyOf(UNKNOWN, LENGTH)),
+                reported.map(MetricsHistory::latency).orElseGet(() -> new Ring().read(nanos)),
                 byTopic);
     }
 
@@ -97,31 +92,29 @@ final class LagHistory {
         private static final long DELAY_NANOS =
                 Application.INTERVAL.plusSeconds(1).toNanos();
 
-        /** The values, oldest first, up to the step {@link #last}. */
-        private float[] values = UNKNOWN.clone();
+        /** The value of a step is at the index {@code step mod length}. */
+        private final float[] values = new float[LENGTH + 1];
 
-        private long last;
+        private long lastStep = Long.MIN_VALUE;
 
         void add(double value, long nanos) {
             long step = Math.floorDiv(nanos, STEP.toNanos());
-            values = until(step, LENGTH + 1);
-            values[LENGTH] = (float) value;
-            last = step;
-        }
-
-        float[] read(long nanos) {
-            return until(Math.floorDiv(nanos - DELAY_NANOS, STEP.toNanos()), LENGTH);
-        }
-
-        /** Returns the values up to a step, oldest first. Unknown values are NaN. */
-        private float[] until(long step, int length) {
-            float[] copy = Arrays.copyOf(UNKNOWN, length);
-            long first = Math.max(step - length, last - LENGTH - 1) + 1;
-            int count = (int) Math.max(0, Math.min(step, last) - first + 1);
-            if (count > 0) {
-                System.arraycopy(values, (int) (first - last) + LENGTH, copy, (int) (first - step) + length - 1, count);
+            for (long skipped = Math.max(lastStep + 1, step - LENGTH); skipped < step; skipped++) {
+                values[Math.floorMod(skipped, values.length)] = Float.NaN;
             }
-            return copy;
+            values[Math.floorMod(step, values.length)] = (float) value;
+            lastStep = step;
+        }
+
+        /** Returns the values of the hour before a time, oldest first. Unknown values are NaN. */
+        float[] read(long nanos) {
+            float[] hour = new float[LENGTH];
+            long step = Math.floorDiv(nanos - DELAY_NANOS, STEP.toNanos()) - LENGTH + 1;
+            for (int i = 0; i < LENGTH; i++, step++) {
+                boolean isKept = step <= lastStep && step + LENGTH >= lastStep;
+                hour[i] = isKept ? values[Math.floorMod(step, values.length)] : Float.NaN;
+            }
+            return hour;
         }
     }
 }

@@ -70,7 +70,7 @@ class DiagnosisTest {
         return Application.builder("shop", now)
                 .membership(new Membership(members, rebalances, OptionalInt.empty()))
                 .reported(Optional.of(metrics.current()))
-                .history(Optional.of(metrics.history()))
+                .history(() -> Optional.of(metrics.history()))
                 .deployment(deployment)
                 .offsets(offsets)
                 .build();
