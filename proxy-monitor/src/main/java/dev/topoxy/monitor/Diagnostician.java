@@ -76,7 +76,6 @@ final class Diagnostician {
         problems.subscribe(timelines::record);
         problems.keepIn(checkpoints, runner.clock());
         offsets.keepIn(checkpoints);
-        offsets.sendToOlderProxies(name -> verdicts.find(name).map(Verdict::offsetsHere));
     }
 
     /**

@@ -49,7 +49,7 @@ public final class MemberLog {
     /**
      * The data about a group that a proxy sends to the other proxies.
      *
-     * @param runs for proxies of older releases, which exchange runs and rejoins instead of single joins and leaves
+     * @param runs only from proxies of older releases, which send runs and rejoins instead of single joins and leaves
      * @param settled unused, but older proxies cannot read this record without it
      */
     record Section(Optional<MemberChanges> facts, List<Run> runs, List<Rejoin> rejoins, Instant settled) {}
@@ -75,10 +75,8 @@ public final class MemberLog {
     }
 
     private Optional<Section> section(String group) {
-        return Optional.ofNullable(groups.get(group)).map(facts -> {
-            MemberHistory history = MemberHistoryBuilder.of(facts, List.of());
-            return new Section(Optional.of(facts), history.runs(), history.rejoins(), Instant.EPOCH);
-        });
+        return Optional.ofNullable(groups.get(group))
+                .map(facts -> new Section(Optional.of(facts), List.of(), List.of(), Instant.EPOCH));
     }
 
     private void record(MemberEvent event) {

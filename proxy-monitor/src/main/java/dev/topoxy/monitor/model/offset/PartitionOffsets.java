@@ -14,7 +14,7 @@ import java.util.OptionalLong;
 
 /**
  * The lag, the rates and the state of a group in one partition, together with the offsets from which they were
- * computed. Proxies of older releases read this record by its component names, so do not rename them.
+ * computed. Proxies of older releases send this record by its component names, so do not rename them.
  *
  * @param whyUnknown why the state or the backlog is unknown
  * @param member id of the member that has the partition, if that member uses a proxy
@@ -36,7 +36,7 @@ import java.util.OptionalLong;
  * @param timeliness whether the records wait for longer than is normal for their topic
  * @param blockage present if the partition is blocked
  * @param openTransaction present if an open transaction holds back the reader
- * @param loss only filled for proxies of older releases; newer ones use {@link PositionHistory}
+ * @param loss only read from proxies of older releases; newer ones use {@link PositionHistory}
  */
 public record PartitionOffsets(
         String topic,

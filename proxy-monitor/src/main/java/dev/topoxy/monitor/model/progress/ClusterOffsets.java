@@ -55,7 +55,6 @@ public final class ClusterOffsets {
     private final ProgressRecovery recall;
     private final int maxPartitions;
     private Map<String, OffsetQuestions> questions = new HashMap<>();
-    private volatile Function<String, Optional<GroupOffsets>> exported = group -> Optional.empty();
 
     /**
      * Creates the object, and registers the observed offsets for the exchange with other proxies.
@@ -77,20 +76,7 @@ public final class ClusterOffsets {
                 "offset-facts",
                 ObservedOffsets.class,
                 new SharedSection.Source<>(tracker::groupIds, tracker::hasOffsets, tracker::find));
-        sharedByOlder = fleet.shareWithOlder(
-                "offsets",
-                GroupOffsets.class,
-                shared,
-                group -> exported.apply(group)
-                        .filter(offsets -> !offsets.partitions().isEmpty()));
-    }
-
-    /**
-     * Sets the source of the offsets that are sent to proxies of older releases. Those proxies expect the computed lag
-     * and states instead of the observations.
-     */
-    public void sendToOlderProxies(Function<String, Optional<GroupOffsets>> offsets) {
-        exported = offsets;
+        sharedByOlder = fleet.readFromOlder("offsets", GroupOffsets.class, shared);
     }
 
     public PositionHistory positionHistory(String group) {

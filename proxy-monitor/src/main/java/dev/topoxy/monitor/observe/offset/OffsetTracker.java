@@ -53,6 +53,7 @@ public final class OffsetTracker {
     private final InstantSource clock;
     private final long startNanos;
     private final long id = ThreadLocalRandom.current().nextLong();
+    private volatile long startOnWallClock;
 
     /**
      * Creates a tracker without groups.
@@ -292,6 +293,13 @@ public final class OffsetTracker {
 
     /** Returns the current time on this tracker's monotonic clock, and on the wall clock. */
     public ClockReading now() {
-        return new ClockReading(millis(), clock.instant().truncatedTo(ChronoUnit.MILLIS));
+        long millis = millis();
+        long start = clock.millis() - millis;
+        // Each clock is rounded on its own. If that moved the start, every time would differ from one snapshot to the
+        // next, and nothing that has not changed could be reused.
+        if (Math.abs(start - startOnWallClock) > 1) {
+            startOnWallClock = start;
+        }
+        return new ClockReading(millis, Instant.ofEpochMilli(startOnWallClock + millis));
     }
 }

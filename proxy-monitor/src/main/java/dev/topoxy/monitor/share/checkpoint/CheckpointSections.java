@@ -59,7 +59,7 @@ final class CheckpointSections {
     Optional<Checkpoint> read(byte[] bytes) {
         Map<String, Class<? extends Record>> types = new HashMap<>(Map.of(HEADER, Header.class));
         sections.forEach((name, section) -> types.put(name, section.type));
-        Map<String, Record> values = RecordBytes.readAll(bytes, types);
+        Map<String, Record> values = RecordBytes.readAll(bytes, types::get);
         return values.remove(HEADER) instanceof Header header
                 ? Optional.of(new Checkpoint(header.application, header.time, values))
                 : Optional.empty();

@@ -124,13 +124,13 @@ public final class Fleet {
     }
 
     /**
-     * Keeps sending an outdated section next to its successor, for older proxies that do not know the successor.
+     * Registers an outdated section, which is only read from the summaries of older proxies that lack its successor.
      *
      * @return access to the snapshots that the older proxies send
      */
-    public <T extends Record> SharedSection<T> shareWithOlder(
-            String name, Class<T> type, SharedSection<?> successor, Function<String, Optional<T>> snapshot) {
-        sections.register(name, new Section(type, new SharedSection.Source<>(snapshot), Optional.of(successor.name())));
+    public <T extends Record> SharedSection<T> readFromOlder(String name, Class<T> type, SharedSection<?> successor) {
+        var nothing = new SharedSection.Source<T>(groupId -> Optional.empty());
+        sections.register(name, new Section(type, nothing, Optional.of(successor.name())));
         return new SharedSection<>(name, type, this);
     }
 
@@ -357,6 +357,11 @@ public final class Fleet {
 
     SummarySections sections() {
         return sections;
+    }
+
+    /** Returns the sections of the last summary that a proxy has sent about a group. */
+    Map<String, Record> lastSections(String groupId, Uuid proxy) {
+        return summaries.find(new Source(groupId, proxy)).map(Summary::allSections).orElse(Map.of());
     }
 
     Duration interval() {

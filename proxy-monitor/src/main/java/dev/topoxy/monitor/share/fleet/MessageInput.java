@@ -1,5 +1,7 @@
 package dev.topoxy.monitor.share.fleet;
 
+import java.io.EOFException;
+import java.nio.ByteBuffer;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -38,11 +40,16 @@ final class MessageInput extends DataInputStream {
 
     /** Reads one element of a list. */
     @FunctionalInterface
-    interface ElementReader<T> {
+    interface ElementReader<T extends @Nullable Object> {
         T read() throws IOException;
     }
 
-    private final Map<String, String> texts = new HashMap<>();
+    /** The texts that were read, by their bytes. Most of them are names of fields, which each element repeats. */
+    private final Map<ByteBuffer, String> texts = new HashMap<>();
+
+    /** The whole message, to look ahead without a copy. */
+    private final ByteBuffer ahead;
+
     private int elementsLeft;
 
     /**
@@ -51,8 +58,13 @@ final class MessageInput extends DataInputStream {
      * @param maxBytes maximum size after inflating
      */
     MessageInput(InputStream deflated, int maxBytes) throws IOException {
-        super(new ByteArrayInputStream(inflate(deflated, maxBytes)));
-        elementsLeft = maxBytes / MIN_BYTES_PER_ELEMENT;
+        this(inflate(deflated, maxBytes), maxBytes / MIN_BYTES_PER_ELEMENT);
+    }
+
+    private MessageInput(byte[] bytes, int maxElements) {
+        super(new ByteArrayInputStream(bytes));
+        ahead = ByteBuffer.wrap(bytes);
+        elementsLeft = maxElements;
     }
 
     private static byte[] inflate(InputStream deflated, int maxBytes) throws IOException {
@@ -76,7 +88,7 @@ final class MessageInput extends DataInputStream {
         return hasNext;
     }
 
-    <T> List<T> readList(ElementReader<T> element) throws IOException {
+    <T extends @Nullable Object> List<T> readList(ElementReader<T> element) throws IOException {
         List<T> list = new ArrayList<>();
         while (hasNext()) {
             list.add(element.read());
@@ -84,7 +96,7 @@ final class MessageInput extends DataInputStream {
         return list;
     }
 
-    <T> Map<String, T> readMap(ElementReader<T> value) throws IOException {
+    <T extends @Nullable Object> Map<String, T> readMap(ElementReader<T> value) throws IOException {
         Map<String, T> map = new LinkedHashMap<>();
         while (hasNext()) {
             map.put(readText(), value.read());
@@ -93,11 +105,37 @@ final class MessageInput extends DataInputStream {
     }
 
     String readText() throws IOException {
-        String text = readUTF();
+        ByteBuffer encoded = peek(Short.BYTES + Short.toUnsignedInt(peek(Short.BYTES).getShort()));
+        String text = texts.get(encoded);
+        if (text != null) {
+            skipNBytes(encoded.remaining());
+            return text;
+        }
+        text = readUTF();
         if (text.length() > MAX_TEXT_LENGTH) {
             throw new IOException("a string has " + text.length() + " characters, more than " + MAX_TEXT_LENGTH);
         }
-        return texts.computeIfAbsent(text, Function.identity());
+        texts.put(encoded.slice(), text);
+        return text;
+    }
+
+    /** Returns the next bytes without reading them. The buffer is valid until the next call. */
+    private ByteBuffer peek(int length) throws IOException {
+        int position = ahead.capacity() - available();
+        if (position + length > ahead.capacity()) {
+            throw new EOFException();
+        }
+        return ahead.limit(position + length).position(position);
+    }
+
+    /** Returns whether the next value is of a kind. */
+    boolean isNext(byte kind) throws IOException {
+        return peek(1).get() == kind;
+    }
+
+    /** Skips the first byte of the next value if the value is of this kind, and returns whether it is. */
+    boolean skipKind(byte kind) throws IOException {
+        return isNext(kind) && readByte() == kind;
     }
 
     Optional<String> readOptionalText() throws IOException {
@@ -122,25 +160,9 @@ final class MessageInput extends DataInputStream {
             case MessageOutput.LONG -> readLong();
             case MessageOutput.DOUBLE -> readDouble();
             case MessageOutput.TEXT -> readText();
-            case MessageOutput.LIST -> readValues(depthLeft - 1);
-            case MessageOutput.MAP -> readFields(depthLeft - 1);
+            case MessageOutput.LIST -> this.<@Nullable Object>readList(() -> readValue(depthLeft - 1));
+            case MessageOutput.MAP -> this.<@Nullable Object>readMap(() -> readValue(depthLeft - 1));
             default -> throw new IOException("a value has the unknown kind " + kind);
         };
-    }
-
-    private List<@Nullable Object> readValues(int depthLeft) throws IOException {
-        List<@Nullable Object> values = new ArrayList<>();
-        while (hasNext()) {
-            values.add(readValue(depthLeft));
-        }
-        return values;
-    }
-
-    private Map<String, @Nullable Object> readFields(int depthLeft) throws IOException {
-        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        while (hasNext()) {
-            fields.put(readText(), readValue(depthLeft));
-        }
-        return fields;
     }
 }

@@ -1,5 +1,6 @@
 package dev.topoxy.monitor.share.fleet;
 
+import java.util.function.Function;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -40,19 +41,22 @@ public final class RecordBytes {
 
     /** Decodes a record from untrusted bytes. Returns empty if the bytes are damaged or exceed the size limit. */
     public static <T extends Record> Optional<T> read(byte[] bytes, Class<T> type) {
-        return CODEC.read(decode(bytes), type);
+        try (MessageInput in = open(bytes)) {
+            return CODEC.read(in, type);
+        } catch (IOException damaged) {
+            return Optional.empty();
+        }
     }
 
     /**
-     * Decodes the result of {@link #ofAll}. Skips records that are unreadable, or whose name is not in {@code types}.
+     * Decodes the result of {@link #ofAll}. Skips records that are unreadable, or for whose name {@code types} returns null.
      */
-    public static Map<String, Record> readAll(byte[] bytes, Map<String, Class<? extends Record>> types) {
-        Map<String, Record> values = new HashMap<>();
-        if (decode(bytes) instanceof Map<?, ?> plain) {
-            types.forEach(
-                    (name, type) -> CODEC.read(plain.get(name), type).ifPresent(value -> values.put(name, value)));
+    public static Map<String, Record> readAll(byte[] bytes, Function<String, @Nullable Class<? extends Record>> types) {
+        try (MessageInput in = open(bytes)) {
+            return CODEC.readAll(in, types, Map.of());
+        } catch (IOException damaged) {
+            return new HashMap<>();
         }
-        return values;
     }
 
     /**
@@ -64,11 +68,7 @@ public final class RecordBytes {
         RecordCodec.check(type);
     }
 
-    private static @Nullable Object decode(byte[] bytes) {
-        try (MessageInput in = new MessageInput(new ByteArrayInputStream(bytes), MAX_INFLATED_BYTES)) {
-            return in.readValue();
-        } catch (IOException damaged) {
-            return null;
-        }
+    private static MessageInput open(byte[] bytes) throws IOException {
+        return new MessageInput(new ByteArrayInputStream(bytes), MAX_INFLATED_BYTES);
     }
 }

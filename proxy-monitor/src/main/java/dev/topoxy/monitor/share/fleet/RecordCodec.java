@@ -1,5 +1,7 @@
 package dev.topoxy.monitor.share.fleet;
 
+import java.util.function.Function;
+import java.util.HashMap;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
@@ -27,8 +29,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes the Java records that proxies exchange or store, and deserializes them from the values that
- * {@link MessageInput#readValue} returns. It uses reflection. Fields and enum constants are identified by their names,
+ * Serializes the Java records that proxies exchange or store, and deserializes them.
+ * It uses reflection. Fields and enum constants are identified by their names,
  * so records can change between releases:
  *
  * <ul>
@@ -37,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>If any other value cannot be read, or if the record's constructor throws, the whole record is unreadable.
  *   <li>A collection leaves out unreadable elements, and an optional with unreadable content becomes empty.
  * </ul>
+ *
+ * <p>A reader that is given the previous version of a record returns the old object for each part that is still equal.
+ * Most parts of a summary never change, and the garbage collector would otherwise copy them again after each message.
  */
 final class RecordCodec {
 
@@ -62,9 +67,26 @@ final class RecordCodec {
     private static final Set<Class<?>> WITHOUT_DEFAULT =
             Set.of(Boolean.class, Integer.class, Short.class, Long.class, Float.class, Double.class, Instant.class);
 
-    private record Field(String name, Type type, Method accessor) {}
+    /** The value that a missing or unreadable container gets. */
+    private static final Map<Class<?>, Object> EMPTY =
+            Map.of(Optional.class, Optional.empty(), List.class, List.of(), Set.class, Set.of(), Map.class, Map.of());
 
-    private record Shape(List<Field> fields, Constructor<?> constructor) {}
+    /** A component of a record. Its value in a message that lacks it is {@code ifMissing}, or null if it is required. */
+    private record Field(int index, Type type, Method accessor, @Nullable Object ifMissing) {
+
+        @Nullable
+        Object of(Object record) {
+            try {
+                return accessor.invoke(record, NO_ARGUMENTS);
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException("Could not read " + accessor, e);
+            }
+        }
+    }
+
+    private record Shape(Map<String, Field> fields, Constructor<?> constructor) {}
+
+    private static final Object[] NO_ARGUMENTS = {};
 
     private static final ClassValue<Shape> SHAPES = new ClassValue<>() {
         @Override
@@ -92,7 +114,7 @@ final class RecordCodec {
     static void check(Type type) {
         Class<?> raw = raw(type);
         if (raw.isRecord()) {
-            SHAPES.get(raw).fields().forEach(field -> check(field.type()));
+            SHAPES.get(raw).fields().values().forEach(field -> check(field.type()));
         } else if (raw == Optional.class || raw == List.class || raw == Set.class) {
             check(argument(type, 0));
         } else if (raw == Map.class && argument(type, 0) == String.class) {
@@ -140,15 +162,11 @@ final class RecordCodec {
 
     private static void writeRecord(Record record, MessageOutput out) throws IOException {
         out.startFields();
-        for (Field field : SHAPES.get(record.getClass()).fields()) {
-            try {
-                Object value = plain(field.accessor().invoke(record));
-                if (value != null) {
-                    out.startField(field.name());
-                    write(value, out);
-                }
-            } catch (ReflectiveOperationException e) {
-                throw new IllegalStateException("Could not read " + field.accessor(), e);
+        for (Field field : SHAPES.get(record.getClass()).fields().values()) {
+            Object value = plain(field.of(record));
+            if (value != null) {
+                out.startField(field.accessor().getName());
+                write(value, out);
             }
         }
         out.endFields();
@@ -159,49 +177,80 @@ final class RecordCodec {
         return Math.max(-max, Math.min(max, TimeUnit.MILLISECONDS.convert(duration)));
     }
 
-    /** Returns the record that a plain value stands for, or empty if it is unreadable. */
-    <T extends Record> Optional<T> read(@Nullable Object plain, Class<T> type) {
-        return Optional.ofNullable(type.cast(readValue(plain, type)));
+    /** Reads the next value as a record. Returns empty if it is unreadable. */
+    <T extends Record> Optional<T> read(MessageInput in, Class<T> type) throws IOException {
+        return Optional.ofNullable(type.cast(readValue(in, type, null)));
     }
 
-    private @Nullable Object readValue(@Nullable Object plain, Type type) {
-        Class<?> raw = raw(type);
-        if (raw == Optional.class) {
-            return Optional.ofNullable(plain == null ? null : readValue(plain, argument(type, 0)));
-        } else if (raw == List.class) {
-            return List.copyOf(readElements(plain, argument(type, 0)));
-        } else if (raw == Set.class) {
-            return Collections.unmodifiableSet(new LinkedHashSet<>(readElements(plain, argument(type, 0))));
-        } else if (raw == Map.class) {
-            return readMap(plain, argument(type, 1));
-        } else if (raw.isEnum()) {
-            return readConstant(plain, raw);
-        } else if (plain == null) {
-            return DEFAULTS.get(raw);
-        } else if (plain instanceof Map<?, ?> fields && raw.isRecord()) {
-            return readRecord(fields, SHAPES.get(raw));
-        } else if (plain instanceof Number number) {
-            return readNumber(number, raw);
+    /**
+     * Reads the next value as named records, into a new map. Skips those that are unreadable, or have no type.
+     *
+     * @param before the previous versions of the records
+     */
+    Map<String, Record> readAll(MessageInput in, Function<String, @Nullable Class<? extends Record>> types, Map<String, Record> before) throws IOException {
+        Map<String, Record> records = new HashMap<>();
+        boolean hasFields = in.skipKind(MessageOutput.MAP);
+        while (hasFields && in.hasNext()) {
+            String name = in.readText();
+            Class<? extends Record> type = types.apply(name);
+            if (type == null) {
+                in.readValue();
+            } else if (readValue(in, type, before.get(name)) instanceof Record record) {
+                records.put(name, record);
+            }
         }
-        return raw.isInstance(plain) || (raw == boolean.class && plain instanceof Boolean) ? plain : null;
+        return records;
     }
 
-    private List<Object> readElements(@Nullable Object plain, Type type) {
+    private @Nullable Object readValue(MessageInput in, Type type, @Nullable Object before) throws IOException {
+        Class<?> raw = raw(type);
+        Object value;
+        if (raw == Optional.class && !in.isNext(MessageOutput.NULL)) {
+            Object content = before instanceof Optional<?> optional ? optional.orElse(null) : null;
+            value = Optional.ofNullable(readValue(in, argument(type, 0), content));
+        } else if (raw == List.class && in.skipKind(MessageOutput.LIST)) {
+            value = List.copyOf(readElements(in, argument(type, 0), before instanceof List<?> list ? list : List.of()));
+        } else if (raw == Set.class && in.skipKind(MessageOutput.LIST)) {
+            value = Collections.unmodifiableSet(new LinkedHashSet<>(readElements(in, argument(type, 0), List.of())));
+        } else if (raw == Map.class && in.skipKind(MessageOutput.MAP)) {
+            value = readMap(in, argument(type, 1));
+        } else if (raw.isRecord() && in.skipKind(MessageOutput.MAP)) {
+            value = readRecord(in, SHAPES.get(raw), before);
+        } else {
+            value = convert(in.readValue(), raw);
+        }
+        return Objects.equals(value, before) ? before : value;
+    }
+
+    private @Nullable Object convert(@Nullable Object plain, Class<?> type) {
+        if (plain == null || EMPTY.containsKey(type)) {
+            return ifMissing(type);
+        } else if (type.isEnum()) {
+            return readConstant(plain, type);
+        } else if (plain instanceof Number number) {
+            return readNumber(number, type);
+        }
+        return type.isInstance(plain) || (type == boolean.class && plain instanceof Boolean) ? plain : null;
+    }
+
+    private static @Nullable Object ifMissing(Class<?> type) {
+        return type.isEnum() ? readConstant(null, type) : EMPTY.getOrDefault(type, DEFAULTS.get(type));
+    }
+
+    private List<Object> readElements(MessageInput in, Type type, List<?> before) throws IOException {
         List<Object> elements = new ArrayList<>();
-        if (plain instanceof List<?> list) {
-            list.stream()
-                    .map(each -> readValue(each, type))
-                    .filter(Objects::nonNull)
-                    .forEach(elements::add);
+        while (in.hasNext()) {
+            Object element = readValue(in, type, elements.size() < before.size() ? before.get(elements.size()) : null);
+            if (element != null) {
+                elements.add(element);
+            }
         }
         return elements;
     }
 
-    private Map<Object, Object> readMap(@Nullable Object plain, Type type) {
-        Map<Object, Object> entries = new LinkedHashMap<>();
-        if (plain instanceof Map<?, ?> map) {
-            map.forEach((key, each) -> entries.computeIfAbsent(key, any -> readValue(each, type)));
-        }
+    private Map<String, ?> readMap(MessageInput in, Type type) throws IOException {
+        Map<String, @Nullable Object> entries = in.readMap(() -> readValue(in, type, null));
+        entries.values().removeIf(Objects::isNull);
         return Collections.unmodifiableMap(entries);
     }
 
@@ -218,17 +267,20 @@ final class RecordCodec {
         return fallback;
     }
 
-    private @Nullable Object readRecord(Map<?, ?> plain, Shape shape) {
-        List<Object> arguments = new ArrayList<>();
-        for (Field field : shape.fields()) {
-            Object value = readValue(plain.get(field.name()), field.type());
-            if (value == null) {
-                return null;
+    private @Nullable Object readRecord(MessageInput in, Shape shape, @Nullable Object before) throws IOException {
+        @Nullable Object[] arguments = new Object[shape.fields().size()];
+        shape.fields().values().forEach(field -> arguments[field.index()] = field.ifMissing());
+        while (in.hasNext()) {
+            Field field = shape.fields().get(in.readText());
+            if (field == null) {
+                in.readValue();
+            } else {
+                Object old = before == null || raw(field.type()).isPrimitive() ? null : field.of(before);
+                arguments[field.index()] = readValue(in, field.type(), old);
             }
-            arguments.add(value);
         }
         try {
-            return shape.constructor().newInstance(arguments.toArray());
+            return Arrays.asList(arguments).contains(null) ? null : shape.constructor().newInstance(arguments);
         } catch (ReflectiveOperationException rejected) {
             return null;
         }
@@ -270,16 +322,16 @@ final class RecordCodec {
 
     private static Shape shapeOf(Class<?> type) {
         RecordComponent[] components = type.getRecordComponents();
-        List<Field> fields = new ArrayList<>();
+        Map<String, Field> fields = new LinkedHashMap<>();
         for (RecordComponent component : components) {
             component.getAccessor().setAccessible(true);
-            fields.add(new Field(component.getName(), component.getGenericType(), component.getAccessor()));
+            fields.put(component.getName(), new Field(fields.size(), component.getGenericType(), component.getAccessor(), ifMissing(component.getType())));
         }
         try {
             Constructor<?> constructor = type.getDeclaredConstructor(
                     Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new));
             constructor.setAccessible(true);
-            return new Shape(List.copyOf(fields), constructor);
+            return new Shape(fields, constructor);
         } catch (NoSuchMethodException e) {
             throw new LinkageError(type + " has no canonical constructor", e);
         }

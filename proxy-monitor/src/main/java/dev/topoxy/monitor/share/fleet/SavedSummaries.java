@@ -40,10 +40,8 @@ public record SavedSummaries(List<Saved> summaries) {
         }
 
         static Saved of(Summary summary, Instant time) {
-            Map<String, Record> sections = new TreeMap<>(summary.sections());
-            sections.put(SummarySections.MEMBERSHIP, summary.membership());
             try {
-                String text = Base64.getMimeEncoder().encodeToString(RecordBytes.ofAll(sections));
+                String text = Base64.getMimeEncoder().encodeToString(RecordBytes.ofAll(summary.allSections()));
                 return new Saved(summary.proxy().toString(), time, text.lines().toList());
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -51,7 +49,7 @@ public record SavedSummaries(List<Saved> summaries) {
         }
 
         Summary summary(SummarySections known, long receivedNanos) {
-            Map<String, Record> sections = RecordBytes.readAll(decode(lines), known.types());
+            Map<String, Record> sections = known.withoutReplaced(RecordBytes.readAll(decode(lines), known::typeOf));
             Membership membership =
                     sections.remove(SummarySections.MEMBERSHIP) instanceof Membership read ? read : Membership.NONE;
             return new Summary(Uuid.fromString(proxy), membership, Map.copyOf(sections), receivedNanos, true);

@@ -1,5 +1,6 @@
 package dev.topoxy.monitor.share.fleet;
 
+import java.util.TreeMap;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.monitor.observe.group.Membership;
@@ -33,6 +34,13 @@ final class Summaries {
     record Summary(
             Uuid proxy, Membership membership, Map<String, Record> sections, long receivedNanos, boolean isRestored) {
 
+        /** Returns the sections together with that of the membership, sorted by name. */
+        Map<String, Record> allSections() {
+            Map<String, Record> all = new TreeMap<>(sections);
+            all.put(SummarySections.MEMBERSHIP, membership);
+            return all;
+        }
+
         boolean isEmpty() {
             return sections.isEmpty() && membership.equals(Membership.NONE);
         }
@@ -51,11 +59,15 @@ final class Summaries {
         return summaries.keys().stream().map(Source::groupId).collect(Collectors.toSet());
     }
 
+    Optional<Summary> find(Source source) {
+        return Optional.ofNullable(summaries.get(source));
+    }
+
     /** Returns the summaries of a group, in a new list. */
     List<Summary> of(String groupId) {
         List<Summary> all = new ArrayList<>();
         for (Uuid proxy : Objects.requireNonNullElse(proxiesByGroup.get(groupId), List.<Uuid>of())) {
-            Optional.ofNullable(summaries.get(new Source(groupId, proxy))).ifPresent(all::add);
+            find(new Source(groupId, proxy)).ifPresent(all::add);
         }
         return all;
     }

@@ -1,5 +1,6 @@
 package dev.topoxy.monitor.share.fleet;
 
+import org.jspecify.annotations.Nullable;
 import dev.topoxy.monitor.observe.group.Membership;
 import java.io.IOException;
 import java.time.Duration;
@@ -29,8 +30,8 @@ final class SummarySections {
     private static final Duration MAX_FUTURE = Duration.ofDays(365);
 
     /**
-     * A registered section. It has a successor if a newer section has replaced it. A replaced section is only sent
-     * together with its successor, and is only read from summaries that lack the successor.
+     * A registered section. It has a successor if a newer section has replaced it. A replaced section is only
+     * used from summaries that lack the successor.
      */
     record Section(
             Class<? extends Record> type, SharedSection.Source<? extends Record> source, Optional<String> successor) {}
@@ -64,32 +65,23 @@ final class SummarySections {
     /** Returns this proxy's snapshots of a group by the names of their sections. */
     Map<String, Record> snapshots(String groupId) {
         Map<String, Record> snapshots = new TreeMap<>();
-        sections.forEach((name, section) -> {
-            if (section.successor().isEmpty()) {
-                addSnapshot(snapshots, name, section, groupId);
-            }
-        });
-        sections.forEach((name, section) -> {
-            if (section.successor().filter(snapshots::containsKey).isPresent()) {
-                addSnapshot(snapshots, name, section, groupId);
-            }
-        });
+        sections.forEach((name, section) ->
+                section.source().snapshot().apply(groupId).ifPresent(snapshot -> snapshots.put(name, snapshot)));
         return snapshots;
     }
 
-    private static void addSnapshot(Map<String, Record> snapshots, String name, Section section, String groupId) {
-        section.source().snapshot().apply(groupId).ifPresent(snapshot -> snapshots.put(name, snapshot));
+    /** Returns the type of a section, or null if this proxy does not know the section. */
+    @Nullable
+    Class<? extends Record> typeOf(String name) {
+        Section section = sections.get(name);
+        return name.equals(MEMBERSHIP) ? Membership.class : section == null ? null : section.type();
     }
 
-    /** Returns the types of all sections without a successor, by name. */
-    Map<String, Class<? extends Record>> types() {
-        Map<String, Class<? extends Record>> types = new HashMap<>(Map.of(MEMBERSHIP, Membership.class));
-        sections.forEach((name, section) -> {
-            if (section.successor().isEmpty()) {
-                types.put(name, section.type());
-            }
-        });
-        return types;
+    /** Removes the sections whose successors are present, and returns the map. */
+    Map<String, Record> withoutReplaced(Map<String, Record> snapshots) {
+        sections.forEach((name, section) ->
+                section.successor().filter(snapshots::containsKey).ifPresent(any -> snapshots.remove(name)));
+        return snapshots;
     }
 
     static void write(Map<String, Record> snapshots, Instant now, MessageOutput out) throws IOException {
@@ -97,23 +89,17 @@ final class SummarySections {
         RecordCodec.write(snapshots, out);
     }
 
-    /** Returns the sections that this proxy knows and can read, in a new map. Summaries of older proxies have none. */
-    Map<String, Record> read(MessageInput in, Instant now) throws IOException {
-        Map<String, Record> snapshots = new HashMap<>();
+    /**
+     * Returns the sections that this proxy knows and can read, in a new map. Summaries of older proxies have none.
+     *
+     * @param before the sections of the sender's previous summary, whose unchanged parts are reused
+     */
+    Map<String, Record> read(MessageInput in, Instant now, Map<String, Record> before) throws IOException {
         if (in.available() == 0) {
-            return snapshots;
+            return new HashMap<>();
         }
         Instant sent = Instant.ofEpochMilli(in.readLong());
-        RecordCodec codec = new RecordCodec(time -> localTime(time, sent, now));
-        if (in.readValue() instanceof Map<?, ?> plain) {
-            codec.read(plain.get(MEMBERSHIP), Membership.class).ifPresent(read -> snapshots.put(MEMBERSHIP, read));
-            sections.forEach((name, section) -> {
-                if (section.successor().filter(plain::containsKey).isEmpty()) {
-                    codec.read(plain.get(name), section.type()).ifPresent(read -> snapshots.put(name, read));
-                }
-            });
-        }
-        return snapshots;
+        return withoutReplaced(new RecordCodec(time -> localTime(time, sent, now)).readAll(in, this::typeOf, before));
     }
 
     /**

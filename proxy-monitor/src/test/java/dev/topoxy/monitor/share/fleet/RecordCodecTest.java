@@ -1,5 +1,6 @@
 package dev.topoxy.monitor.share.fleet;
 
+import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -79,10 +80,10 @@ class RecordCodecTest {
             Map.of("orders", List.of(1L, 2L)));
 
     private static <T extends Record> Optional<T> transfer(Record value, Class<T> type) throws IOException {
-        return CODEC.read(input(value).readValue(), type);
+        return CODEC.read(input(value), type);
     }
 
-    private static MessageInput input(Object value) throws IOException {
+    private static MessageInput input(@Nullable Object value) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (MessageOutput out = new MessageOutput(bytes)) {
             RecordCodec.write(value, out);
@@ -96,6 +97,21 @@ class RecordCodecTest {
         RecordCodec.check(Membership.class);
 
         assertThat(transfer(WHOLE, Whole.class)).contains(WHOLE);
+    }
+
+    @Test
+    void the_parts_that_have_not_changed_are_those_of_the_previous_record() throws IOException {
+        record Parts(List<Part> parts, Optional<Instant> since) {}
+        Part same = new Part("a", Color.RED);
+        Parts before = new Parts(List.of(same, new Part("b", Color.RED)), Optional.of(WHOLE.time()));
+        Parts sent = new Parts(List.of(same, new Part("b", Color.GREEN), same), before.since());
+
+        Parts read = (Parts) Objects.requireNonNull(
+                CODEC.readAll(input(Map.of("x", sent)), name -> Parts.class, Map.of("x", before)).get("x"));
+
+        assertThat(read).isEqualTo(sent);
+        assertThat(read.parts().get(0)).isSameAs(same);
+        assertThat(read.since()).containsSame(WHOLE.time());
     }
 
     @Test
@@ -128,11 +144,11 @@ class RecordCodecTest {
     }
 
     @Test
-    void a_record_that_its_constructor_rejects_is_left_out() {
+    void a_record_that_its_constructor_rejects_is_left_out() throws IOException {
         record Parts(List<Part> parts) {}
         var plain = Map.of("parts", List.of(Map.of("color", "RED"), Map.of("name", "b", "color", "RED")));
 
-        assertThat(CODEC.read(plain, Parts.class)).contains(new Parts(List.of(new Part("b", Color.RED))));
+        assertThat(CODEC.read(input(plain), Parts.class)).contains(new Parts(List.of(new Part("b", Color.RED))));
     }
 
     @Test
@@ -170,7 +186,7 @@ class RecordCodecTest {
         Random random = new Random(36);
         int readable = 0;
         for (int i = 0; i < 2_000; i++) {
-            Optional<Whole> read = CODEC.read(damaged(input(WHOLE).readValue(), random), Whole.class);
+            Optional<Whole> read = CODEC.read(input(damaged(input(WHOLE).readValue(), random)), Whole.class);
             if (read.isPresent()) {
                 readable++;
                 assertThat(transfer(read.get(), Whole.class)).isEqualTo(read);

@@ -43,7 +43,7 @@ class ReleasedCheckpointsTest {
         assertThat(checkpoints).isNotEmpty();
         for (byte[] stored : checkpoints) {
             List<String> lost = WrittenValues.in(stored);
-            WrittenValues.in(RecordBytes.ofAll(RecordBytes.readAll(stored, types)))
+            WrittenValues.in(RecordBytes.ofAll(RecordBytes.readAll(stored, types::get)))
                     .forEach(lost::remove);
             assertThat(lost).isEmpty();
         }

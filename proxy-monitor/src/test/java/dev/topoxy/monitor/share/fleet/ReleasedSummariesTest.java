@@ -51,11 +51,7 @@ class ReleasedSummariesTest {
 
         assertThat(summaries).isNotEmpty();
         for (Message summary : summaries) {
-            Map<?, ?> sent =
-                    (Map<?, ?>) Objects.requireNonNull(skipToSections(summary).readValue());
-            Map<String, Record> read = new TreeMap<>();
-            types.forEach(
-                    (name, type) -> codec.read(sent.get(name), type).ifPresent(section -> read.put(name, section)));
+            Map<String, Record> read = codec.readAll(skipToSections(summary), types::get, Map.of());
 
             List<String> lost = WrittenValues.next(skipToSections(summary));
             assertThat(lost).isNotEmpty();
