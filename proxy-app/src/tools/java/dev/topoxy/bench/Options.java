@@ -110,7 +110,10 @@ record Options(
                 list(values.getOrDefault("--routes", "")),
                 Integer.parseInt(values.getOrDefault("--rate", "1000")),
                 Integer.parseInt(values.getOrDefault("--seconds", "20")),
-                list(values.getOrDefault("--applications", "30,300")).stream().map(Integer::valueOf).sorted().toList(),
+                list(values.getOrDefault("--applications", "30,300")).stream()
+                        .map(Integer::valueOf)
+                        .sorted()
+                        .toList(),
                 list(values.getOrDefault("--jdks", System.getProperty("java.home"))).stream()
                         .map(Path::of)
                         .toList(),

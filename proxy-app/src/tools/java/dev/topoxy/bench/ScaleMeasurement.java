@@ -1,9 +1,9 @@
 package dev.topoxy.bench;
 
-import java.util.ArrayList;
 import dev.topoxy.testkit.Coordinators;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +34,9 @@ final class ScaleMeasurement implements AutoCloseable {
         this.samples = samples;
         pairs.add(new BusyGateways(TopoxyVariant.built(), "", load));
         pairs.add(new BusyGateways(TopoxyVariant.built(), TopoxyRoute.MONITORING_OFF, load));
-        testbed.options().baseline().ifPresent(other -> pairs.add(new BusyGateways(other, BusyGateways.BASELINE, load)));
+        testbed.options()
+                .baseline()
+                .ifPresent(other -> pairs.add(new BusyGateways(other, BusyGateways.BASELINE, load)));
         input = new KafkaProducer<>(
                 Map.of("bootstrap.servers", testbed.direct()), new ByteArraySerializer(), new ByteArraySerializer());
     }
@@ -70,14 +72,16 @@ final class ScaleMeasurement implements AutoCloseable {
             add(pair, 1, Map.of(BenchMetric.HEAP_MEBIBYTES, heap));
             int shown = pair.monitors() ? pair.shownApplications() : applications;
             if (shown < applications) {
-                throw new IllegalStateException("The gateway shows only " + shown + " of " + pair.subject() + " completely");
+                throw new IllegalStateException(
+                        "The gateway shows only " + shown + " of " + pair.subject() + " completely");
             }
         }
     }
 
     private void growTo(int applications) {
         pairs.stream()
-                .map(pair -> CompletableFuture.runAsync(() -> pair.growTo(applications), MeasuredApplication.NEW_THREAD))
+                .map(pair ->
+                        CompletableFuture.runAsync(() -> pair.growTo(applications), MeasuredApplication.NEW_THREAD))
                 .toList()
                 .forEach(CompletableFuture::join);
         Awaitility.await("the assignment of all tasks").atMost(TIMEOUT).until(() -> {

@@ -19,7 +19,6 @@ import dev.topoxy.monitor.model.restore.ChangelogReader;
 import dev.topoxy.monitor.model.restore.Restores;
 import dev.topoxy.monitor.observe.group.Membership;
 import dev.topoxy.monitor.observe.offset.ObservedOffsets;
-import dev.topoxy.monitor.observe.telemetry.MetricsHistory;
 import dev.topoxy.monitor.share.fleet.Fleet;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

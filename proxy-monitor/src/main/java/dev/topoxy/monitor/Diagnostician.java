@@ -169,8 +169,7 @@ final class Diagnostician {
         if (offsets.isOnlyListed(name)) {
             found.replaceAll(problem -> problem.adding("Topoxy has not seen this group use a proxy since it started."));
         } else if (risks.isPresent()) {
-            risks.get().note(application);
-            found.addAll(risks.get().lossesAhead(application, found));
+            found.addAll(risks.get().inspect(application, found));
         }
         problems.update(application, found, lineage, offsets.isDeleted(name));
         List<Problem> reported = problems.reported(name);

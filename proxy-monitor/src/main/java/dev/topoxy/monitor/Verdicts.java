@@ -1,18 +1,18 @@
 package dev.topoxy.monitor;
 
-import dev.topoxy.monitor.model.application.Application;
-import java.util.concurrent.TimeUnit;
-import dev.topoxy.core.limit.HeapSize;
-import dev.topoxy.core.limit.Measured;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.HeapSize;
+import dev.topoxy.core.limit.Measured;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.observe.traffic.RejectedClient;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 

@@ -64,12 +64,13 @@ public final class HeapSize {
     }
 
     private long measure(@Nullable Object value) {
-        if (value == null || value instanceof Enum<?> || !seen.add(value)) {
+        if (value instanceof Optional<?> optional) {
+            // An optional is too small to be worth a look into the objects seen, which is the slowest step.
+            return optional.isEmpty() ? 0 : HEADER_BYTES + measure(optional.get());
+        } else if (value == null || value instanceof Enum<?> || !seen.add(value)) {
             return 0;
         } else if (value instanceof String text) {
             return ofText(text);
-        } else if (value instanceof Optional<?> optional) {
-            return HEADER_BYTES + measure(optional.orElse(null));
         } else if (value instanceof ByteBuffer buffer) {
             return CONTAINER_BYTES + (long) buffer.capacity();
         } else if (value instanceof Measured<?> measured) {

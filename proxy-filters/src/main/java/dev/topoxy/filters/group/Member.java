@@ -87,7 +87,7 @@ public record Member(
     }
 
     Member named(String name) {
-        return toBuilder().instance(name).build();
+        return name.equals(instance) ? this : toBuilder().instance(name).build();
     }
 
     /** Returns this member with the given tasks and partitions in place of its current ones. */

@@ -74,6 +74,9 @@ public final class PartialTopologies {
      * repartition topics and output topics that only the earlier one knows.
      */
     public static PartialTopology merge(PartialTopology later, PartialTopology earlier) {
+        if (later.equals(earlier)) {
+            return later;
+        }
         List<String> changelogs =
                 later.changelogsComplete() ? later.changelogs() : union(later.changelogs(), earlier.changelogs());
         Set<String> internal = new HashSet<>(union(changelogs, later.repartitionTopics()));
@@ -132,10 +135,14 @@ public final class PartialTopologies {
     }
 
     private static List<String> union(List<String> one, List<String> other) {
-        return Stream.concat(one.stream(), other.stream()).toList();
+        return other.isEmpty() || other.equals(one)
+                ? one
+                : Stream.concat(one.stream(), other.stream()).toList();
     }
 
     private static List<String> only(List<String> names, Set<String> allowed) {
-        return names.stream().filter(allowed::contains).toList();
+        return allowed.containsAll(names)
+                ? names
+                : names.stream().filter(allowed::contains).toList();
     }
 }

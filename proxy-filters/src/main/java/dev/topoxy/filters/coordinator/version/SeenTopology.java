@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
@@ -45,10 +46,14 @@ public record SeenTopology(
         static final Topics NONE = new Topics(List.of(), List.of(), List.of(), List.of());
 
         public Topics {
-            inputs = inputs.stream().distinct().sorted().toList();
-            outputs = outputs.stream().distinct().sorted().toList();
-            global = global.stream().distinct().sorted().toList();
-            changelogs = changelogs.stream().distinct().sorted().toList();
+            inputs = sorted(inputs);
+            outputs = sorted(outputs);
+            global = sorted(global);
+            changelogs = sorted(changelogs);
+        }
+
+        private static List<String> sorted(List<String> names) {
+            return List.copyOf(names.size() < 2 ? names : new TreeSet<>(names));
         }
     }
 

@@ -273,6 +273,9 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, DeclaredLimits decl
     }
 
     private List<Problem> ranked(Predicate<Entry> condition) {
+        if (entries.isEmpty()) {
+            return List.of();
+        }
         List<Entry> shown =
                 entries.stream().filter(Entry::hasLasted).filter(condition).toList();
         boolean hasCause = shown.stream()

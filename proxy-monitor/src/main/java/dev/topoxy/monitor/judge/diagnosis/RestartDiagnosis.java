@@ -37,7 +37,11 @@ final class RestartDiagnosis {
     }
 
     static List<Problem> of(Application application) {
-        if (application.memberHistory().runs().size() < FailureLoop.ROUNDS) {
+        List<Run> runs = application.memberHistory().runs();
+        if (runs.size() < FailureLoop.ROUNDS
+                || runs.stream()
+                        .allMatch(run -> run.left().isEmpty()
+                                && application.stateOf(run.member()).isAlive())) {
             return List.of();
         }
         RestartDiagnosis diagnosis = new RestartDiagnosis(application);

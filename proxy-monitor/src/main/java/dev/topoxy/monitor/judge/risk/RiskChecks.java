@@ -73,8 +73,9 @@ public final class RiskChecks implements AutoCloseable {
     public static Map<String, RiskReport> checkOnce(
             BrokerQueries queries, List<Application> applications, ModelClock clock) {
         BrokerAnswers facts = new BrokerAnswers(queries, true, HeapShare.unlimited(), clock);
-        Supplier<List<RiskQuestions>> questions = () ->
-                applications.stream().map(each -> RiskQuestions.of(each, facts)).toList();
+        Supplier<List<RiskQuestions>> questions = () -> applications.stream()
+                .map(each -> RiskQuestions.of(new RiskInspection(each, ClientSettings.NONE, facts)))
+                .toList();
         facts.updateRequestedTopics(questions.get());
         facts.update(questions.get());
         Set<String> borrowed =
@@ -97,14 +98,19 @@ public final class RiskChecks implements AutoCloseable {
     /**
      * Notes the queries that an application needs, for the next call of {@link #askBrokers}. The same single thread
      * must call both methods.
+     *
+     * @param found the other problems of the application
+     * @return the risks whose deadline is near, as problems
      */
-    public void note(Application application) {
+    public List<Problem> inspect(Application application, List<Problem> found) {
+        RiskInspection inspection = new RiskInspection(application, ClientSettings.NONE, facts);
         StorageRules.borrowedTopics(application).forEach(notedBorrowed::add);
-        RiskQuestions its = RiskQuestions.of(application, facts);
+        RiskQuestions its = RiskQuestions.of(inspection);
         if (!its.subjects().isEmpty()) {
             sidecars.ifPresent(others -> others.exchange(its));
             questions.add(its);
         }
+        return LossesAhead.of(inspection, found);
     }
 
     /**
@@ -121,15 +127,6 @@ public final class RiskChecks implements AutoCloseable {
         if (mayAsk && asker.isIdle() && !all.isEmpty()) {
             asker.execute(() -> facts.update(all));
         }
-    }
-
-    /**
-     * Returns the risks whose deadline is near, as problems.
-     *
-     * @param found the other problems of the application
-     */
-    public List<Problem> lossesAhead(Application application, List<Problem> found) {
-        return LossesAhead.of(new RiskInspection(application, ClientSettings.NONE, facts), found);
     }
 
     /** Returns the risks of an application, as far as the cached answers show them. Thread-safe; does not block. */

@@ -31,8 +31,8 @@ record RiskQuestions(
         SIZES
     }
 
-    static RiskQuestions of(Application application, BrokerAnswers facts) {
-        RiskInspection inspection = new RiskInspection(application, ClientSettings.NONE, facts);
+    static RiskQuestions of(RiskInspection inspection) {
+        Application application = inspection.application();
         List<UnreadRecords> unread = UnreadRecords.of(application);
         Set<String> withSettings =
                 unread.stream().map(UnreadRecords::topic).collect(Collectors.toCollection(HashSet::new));

@@ -18,9 +18,12 @@ record UnreadRecords(PartitionOffsets partition, long from, long end) {
     static final double USED_UP = 0.5;
 
     static List<UnreadRecords> of(Application application) {
+        boolean isRead = application.hasLiveMembers()
+                || application.offsets().withoutMembers().isPresent();
         return application.offsets().partitions().stream()
                 .filter(each ->
-                        each.commit().filter(commit -> commit.offset() >= 0).isPresent() && !keepsUp(application, each))
+                        each.commit().filter(commit -> commit.offset() >= 0).isPresent()
+                                && !(isRead && keepsUp(application, each)))
                 .flatMap(each -> each
                         .minimumBacklog()
                         .filter(PartitionOffsets.Backlog::holdsRecords)
@@ -35,16 +38,18 @@ record UnreadRecords(PartitionOffsets partition, long from, long end) {
     }
 
     /**
-     * Returns whether the group keeps up with a partition. An application that uses no proxy must also have been seen
+     * Returns whether a running group keeps up with a partition. An application that uses no proxy must also have been seen
      * to advance. The reason is that no record is overdue at the first query, however old it is, and an audit only
      * queries once.
      */
     private static boolean keepsUp(Application application, PartitionOffsets partition) {
-        boolean isRead = application.hasLiveMembers()
-                || application.offsets().withoutMembers().isPresent();
-        boolean isOnTime = partition.minimumBacklog().stream().anyMatch(backlog -> backlog.overdue() == 0);
-        boolean advances = partition.commit().stream().anyMatch(PartitionOffsets.Commit::advanced);
-        return isRead && isOnTime && (application.discovered().isEmpty() || advances);
+        boolean isOnTime = partition
+                .minimumBacklog()
+                .map(backlog -> backlog.overdue() == 0)
+                .orElse(false);
+        boolean advances =
+                partition.commit().map(PartitionOffsets.Commit::advanced).orElse(false);
+        return isOnTime && (application.discovered().isEmpty() || advances);
     }
 
     String topic() {

@@ -1,8 +1,5 @@
 package dev.topoxy.monitor.model.application;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import dev.topoxy.filters.coordinator.version.ObservedTopologyState;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.group.Member;
@@ -43,9 +40,12 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A snapshot of what this proxy knows about one application. Names are untrusted text from clients.
@@ -147,11 +147,12 @@ public record Application(
 
     /** Returns the state of the member with this id, or {@code GONE} if the group does not list it. */
     public MemberState stateOf(String memberId) {
-        return membership.members().stream()
-                .filter(member -> member.id().equals(memberId))
-                .findFirst()
-                .map(this::stateOf)
-                .orElse(MemberState.GONE);
+        for (Member member : membership.members()) {
+            if (member.id().equals(memberId)) {
+                return stateOf(member);
+            }
+        }
+        return MemberState.GONE;
     }
 
     /**
@@ -232,18 +233,22 @@ public record Application(
 
     /** Returns the change of the lag in one topic per minute. */
     public OptionalDouble lagPerMinute(String topic) {
-        return trend(
-                figures(topic::equals), known -> known.lagByTopic().get(topic));
+        return trend(figures(topic::equals), known -> known.lagByTopic().get(topic));
     }
 
     private OptionalDouble trend(LagAndRates figures, Function<MetricsHistory, float @Nullable []> series) {
-        Optional<TimeSeries> lags =
-                history().flatMap(known -> Optional.ofNullable(series.apply(known)).map(values -> new TimeSeries(values, known.interval())));
-        if (figures.lag().isEmpty() || lags.isEmpty()) {
+        if (figures.lag().isEmpty()) {
             return OptionalDouble.empty();
         }
         // Records that merely wait for the next commit do not mean that the lag is growing.
-        return figures.offsets().overdue().equals(OptionalLong.of(0)) ? OptionalDouble.of(0) : lags.get().changePerMinute();
+        if (figures.offsets().overdue().equals(OptionalLong.of(0))) {
+            return OptionalDouble.of(0);
+        }
+        return history()
+                .flatMap(hour ->
+                        Optional.ofNullable(series.apply(hour)).map(lags -> new TimeSeries(lags, hour.interval())))
+                .map(TimeSeries::changePerMinute)
+                .orElse(OptionalDouble.empty());
     }
 
     /**

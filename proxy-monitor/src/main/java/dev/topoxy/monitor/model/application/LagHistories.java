@@ -42,6 +42,6 @@ public final class LagHistories {
     public Optional<MetricsHistory> lastHour(String group, Optional<MetricsHistory> reported) {
         return Optional.ofNullable(histories.get(group))
                 .map(history -> history.lastHour(reported, clock.instant(), clock.nanoTime()))
-.or(() -> reported);
+                .or(() -> reported);
     }
 }

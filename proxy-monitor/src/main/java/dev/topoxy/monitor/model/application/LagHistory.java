@@ -7,7 +7,6 @@ import dev.topoxy.monitor.observe.telemetry.MetricsHistory;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -42,6 +42,9 @@ final class PartitionFigures {
     private final CommitRhythm rhythm;
     private final LearnedBaselines baselines;
     private final MemberState memberState;
+    private final long end;
+    private final long readableEnd;
+    private final double recordShare;
 
     PartitionFigures(
             ReadPartition partition,
@@ -58,6 +61,9 @@ final class PartitionFigures {
         this.rhythm = rhythm;
         this.baselines = baselines;
         memberState = partition.member().map(group.application()::stateOf).orElse(MemberState.GONE);
+        end = facts.log().map(ObservedPartition.Log::end).orElse(-1L);
+        readableEnd = facts.log().map(ObservedPartition.Log::readableEnd).orElse(-1L);
+        recordShare = facts.fetch().map(ObservedPartition.Fetch::recordShare).orElse(1.0);
     }
 
     ReadPartition partition() {
@@ -117,6 +123,9 @@ final class PartitionFigures {
     }
 
     boolean isRestoring() {
+        if (group.application().restores().all().isEmpty()) {
+            return false;
+        }
         Optional<String> member = partition.member().map(Member::id);
         // Allow a margin, because the last fetch of an earlier run may be seen at the same time as the first fetch of
         // the restore, for example after a pause of the proxy.
@@ -154,16 +163,16 @@ final class PartitionFigures {
     }
 
     long readableEnd() {
-        return facts.log().map(ObservedPartition.Log::readableEnd).orElse(-1L);
+        return readableEnd;
     }
 
-    private long recordsBefore(long end) {
-        return progress.offset() < 0 ? 0 : position.records(progress.offset(), end);
+    private long recordsBefore(long offset) {
+        return progress.offset() < 0 ? 0 : position.records(progress.offset(), offset);
     }
 
     /** Returns the number of waiting records up to the last known end of the log. There may be more. */
     long records() {
-        return recordsBefore(facts.log().map(ObservedPartition.Log::end).orElse(-1L));
+        return recordsBefore(end);
     }
 
     long endKnownAt() {
@@ -319,10 +328,10 @@ final class PartitionFigures {
             return false;
         }
         // Use the end of the log at the last commit, which removes the sawtooth from the growth.
-        long end = progress.advancedAt() == ClockReading.NEVER || fetchesShowProgress()
+        long endAtCommit = progress.advancedAt() == ClockReading.NEVER || fetchesShowProgress()
                 ? readableEnd()
                 : (long) progress.ends().at(progress.advancedAt());
-        long arrived = Math.max(0, end - progress.baseEnd());
+        long arrived = Math.max(0, endAtCommit - progress.baseEnd());
         long processed = Math.max(0, progress.offset() - progress.baseOffset());
         double perSecond = Math.max(
                 growthPerSecond(DiagnosisTimeouts.WAITING.duration().toMillis()).orElse(0),
@@ -483,8 +492,7 @@ final class PartitionFigures {
      * Converts offsets per second to records per second. With short transactions, every second offset can be a marker.
      */
     private OptionalDouble inRecords(OptionalDouble offsets) {
-        double share = facts.fetch().map(ObservedPartition.Fetch::recordShare).orElse(1.0);
-        return offsets.isPresent() ? OptionalDouble.of(offsets.getAsDouble() * share) : offsets;
+        return offsets.isPresent() ? OptionalDouble.of(offsets.getAsDouble() * recordShare) : offsets;
     }
 
     /**
@@ -514,9 +522,9 @@ final class PartitionFigures {
 
     /** Returns the recent rates while records are overdue. */
     Optional<Trend> trend() {
-        OptionalDouble arriving = averageInputPerSecond();
-        OptionalDouble consumed = workedOffPerSecond();
-        return progress.holds(Condition.OVERDUE) && arriving.isPresent() && consumed.isPresent()
+        OptionalDouble arriving = progress.holds(Condition.OVERDUE) ? averageInputPerSecond() : OptionalDouble.empty();
+        OptionalDouble consumed = arriving.isPresent() ? workedOffPerSecond() : OptionalDouble.empty();
+        return consumed.isPresent()
                 ? Optional.of(new Trend(
                         group.observedSince(progress.since(Condition.OVERDUE)),
                         arriving.getAsDouble(),

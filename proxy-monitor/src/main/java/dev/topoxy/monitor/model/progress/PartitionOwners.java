@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -49,13 +48,13 @@ final class PartitionOwners {
                             number -> byPartition.merge(new TopicPartition(topic, number), member, this::owner)));
             return;
         }
-        Stream.of(member.id(), member.clientId())
+        List.of(member.id(), member.clientId())
                 .forEach(id ->
                         byId.computeIfAbsent(id, first -> new ArrayList<>(1)).add(member));
         member.active()
                 .forEach(task -> byTaskNumber
                         .computeIfAbsent(
-                                Tasks.partition(task), first -> Collections.newSetFromMap(new IdentityHashMap<>()))
+                                Tasks.partition(task), first -> Collections.newSetFromMap(new IdentityHashMap<>(1)))
                         .add(member));
     }
 
@@ -91,14 +90,22 @@ final class PartitionOwners {
         // Only trust a recent client id. The next version of an application has the same client ids, but may read other
         // topics.
         boolean isRecent = !DiagnosisTimeouts.RESTART.hasPassed(client.at(), observed.to());
-        List<Member> named = new ArrayList<>();
-        for (String id : List.of(previous, committer, isRecent ? client.sender() : "")) {
-            named.addAll(id.isEmpty() ? List.of() : byId.getOrDefault(id, List.of()));
-        }
         Set<Member> withTask = withTaskFor(facts);
-        return named.stream()
-                .filter(member -> member.tasks().isEmpty() || withTask.contains(member))
-                .max(Comparator.comparing((Member member) -> member.clientId().equals(client.sender()))
+        Member best = null;
+        for (String id : List.of(previous, committer, isRecent ? client.sender() : "")) {
+            for (Member member : id.isEmpty() ? List.<Member>of() : byId.getOrDefault(id, List.of())) {
+                if (!member.equals(best) && (member.tasks().isEmpty() || withTask.contains(member))) {
+                    best = best == null ? member : likelier(best, member, client.sender(), committer);
+                }
+            }
+        }
+        return Optional.ofNullable(best);
+    }
+
+    private static Member likelier(Member one, Member other, String clientId, String committer) {
+        return Collections.max(
+                List.of(one, other),
+                Comparator.comparing((Member member) -> member.clientId().equals(clientId))
                         .thenComparing(member -> member.id().equals(committer))
                         .thenComparing(Member::lastSeen));
     }

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
@@ -78,13 +77,9 @@ final class PartitionSelection {
         Optional<PartitionProgress> before = Optional.ofNullable(history.get(facts.name()));
         Optional<Member> owner = owners.find(
                 facts, before.flatMap(PartitionProgress::provenMember).orElse(""));
-        long readAt = LongStream.of(
-                        group.readAt(facts),
-                        before.map(PartitionProgress::readAt).orElse(ClockReading.NEVER),
-                        owner.map(member -> group.now().toMillis(member.lastSeen()))
-                                .orElse(ClockReading.NEVER))
-                .max()
-                .orElseThrow();
+        long readAt = Math.max(
+                Math.max(group.readAt(facts), group.now().toMillis(owner.map(Member::lastSeen))),
+                before.map(PartitionProgress::readAt).orElse(ClockReading.NEVER));
         Optional<Member> guess = owner.isEmpty() && seesAllInstances ? owners.guess(facts) : Optional.empty();
         return new ReadPartition(facts, owner.or(() -> guess), guess.isPresent(), readAt);
     }

@@ -51,7 +51,9 @@ public record Restores(List<Restore> all, List<Attempt> attempts, Optional<Insta
     }
 
     public List<Restore> of(Role role) {
-        return all.stream().filter(restore -> restore.role() == role).toList();
+        return all.isEmpty()
+                ? all
+                : all.stream().filter(restore -> restore.role() == role).toList();
     }
 
     /** Returns the store partitions of active tasks that are not completely restored, by task. */

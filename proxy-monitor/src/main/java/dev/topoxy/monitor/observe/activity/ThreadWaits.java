@@ -3,13 +3,12 @@ package dev.topoxy.monitor.observe.activity;
 import dev.topoxy.monitor.observe.traffic.Failure;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * How one stream thread or consumer has spent the last few seconds, as percentages of time for each {@link WaitCause}
@@ -33,7 +32,14 @@ public record ThreadWaits(
             .thenComparingInt(share -> share.broker.orElse(-1));
 
     /** The percentage of time that was spent on one cause, and the broker that accounts for most of that time. */
-    record Share(WaitCause cause, int percent, OptionalInt broker) {}
+    record Share(WaitCause cause, int percent, OptionalInt broker) {
+
+        private Share withSmaller(Share other) {
+            return cause.addsUp()
+                    ? new Share(cause, (int) Math.min(100, (long) percent + other.percent), broker)
+                    : this;
+        }
+    }
 
     /** A thread's main activity, and the broker that the thread waits for or is throttled by. */
     public record DominantActivity(Activity activity, OptionalInt broker) {
@@ -57,14 +63,11 @@ public record ThreadWaits(
     }
 
     private static ThreadWaits merge(List<ThreadWaits> parts) {
-        List<Share> merged = new ArrayList<>();
-        parts.stream()
-                .flatMap(part -> part.shares.stream())
-                .collect(Collectors.groupingBy(Share::cause, TreeMap::new, Collectors.toList()))
-                .forEach((cause, all) -> {
-                    Share largest = Collections.max(all, BY_SIZE);
-                    merged.add(cause.addsUp() ? new Share(cause, sum(all.stream()), largest.broker) : largest);
-                });
+        List<Share> largestFirst = new ArrayList<>();
+        parts.forEach(part -> largestFirst.addAll(part.shares));
+        largestFirst.sort(BY_SIZE.reversed());
+        Map<WaitCause, Share> merged = new EnumMap<>(WaitCause.class);
+        largestFirst.forEach(share -> merged.merge(share.cause, share, Share::withSmaller));
         ThreadWaits any = parts.get(0);
         return new ThreadWaits(
                 any.clientId,
@@ -72,7 +75,7 @@ public record ThreadWaits(
                 any.instance,
                 parts.stream().anyMatch(ThreadWaits::connected),
                 parts.stream().anyMatch(ThreadWaits::fetches),
-                merged);
+                List.copyOf(merged.values()));
     }
 
     /**
@@ -115,19 +118,21 @@ public record ThreadWaits(
         return percent(WaitCause.POLL, WaitCause.FETCH, WaitCause.BETWEEN_FETCHES) == 0;
     }
 
-    private Stream<Share> of(WaitCause... causes) {
-        return shares.stream().filter(share -> List.of(causes).contains(share.cause));
-    }
-
     private int percent(WaitCause... causes) {
-        return sum(of(causes));
+        long sum = 0;
+        for (WaitCause cause : causes) {
+            for (Share share : shares) {
+                sum += share.cause == cause ? share.percent : 0;
+            }
+        }
+        return (int) Math.min(100, sum);
     }
 
     private OptionalInt brokerOf(WaitCause... causes) {
-        return of(causes).max(BY_SIZE).map(Share::broker).orElse(OptionalInt.empty());
-    }
-
-    private static int sum(Stream<Share> shares) {
-        return (int) Math.min(100, shares.mapToLong(Share::percent).sum());
+        return shares.stream()
+                .filter(share -> List.of(causes).contains(share.cause))
+                .max(BY_SIZE)
+                .map(Share::broker)
+                .orElse(OptionalInt.empty());
     }
 }

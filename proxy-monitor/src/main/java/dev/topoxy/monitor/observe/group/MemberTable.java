@@ -3,6 +3,7 @@ package dev.topoxy.monitor.observe.group;
 import dev.topoxy.core.limit.MeasuredMap;
 import dev.topoxy.filters.group.InstanceNames;
 import dev.topoxy.filters.group.Member;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class MemberTable {
 
     private static final int MAX_MEMBERS = 1_000;
+    private static final Comparator<TrackedMember> BY_LAST_HEARTBEAT =
+            Comparator.comparingLong(tracked -> tracked.session.order());
 
     /** A member and its session. The session, not the member, has the current time of the last heartbeat. */
     record TrackedMember(Member member, MemberSession session) {
@@ -62,10 +65,10 @@ final class MemberTable {
 
     /** Returns a copy of the matching members, in the order of their last heartbeats. */
     List<TrackedMember> matching(Predicate<TrackedMember> condition) {
-        return table.values().stream()
-                .filter(condition)
-                .sorted(Comparator.comparingLong(tracked -> tracked.session.order()))
-                .toList();
+        List<TrackedMember> matching = new ArrayList<>(table.values());
+        matching.removeIf(condition.negate());
+        matching.sort(BY_LAST_HEARTBEAT);
+        return matching;
     }
 
     int size() {

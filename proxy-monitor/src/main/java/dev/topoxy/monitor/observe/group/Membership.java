@@ -207,6 +207,10 @@ public record Membership(
      */
     private static <T extends Comparable<T>> Optional<T> newest(
             List<Membership> parts, Function<Membership, Optional<T>> field) {
+        Optional<T> any = parts.isEmpty() ? Optional.empty() : field.apply(parts.get(0));
+        if (parts.stream().allMatch(part -> field.apply(part).equals(any))) {
+            return any;
+        }
         return parts.stream()
                 .filter(part -> field.apply(part).isPresent())
                 .max(Comparator.comparing((Membership part) -> !part.members.isEmpty())

@@ -6,7 +6,6 @@ import dev.topoxy.monitor.observe.group.RetentionPeriods;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -23,9 +23,11 @@ public record RecentReads(
 
     public RecentReads {
         PartitionScoped.check(topic, partition);
-        beginnings = beginnings.stream()
-                .sorted(Comparator.comparing(Beginning::at).thenComparingLong(Beginning::id))
-                .toList();
+        beginnings = beginnings.size() < 2
+                ? List.copyOf(beginnings)
+                : beginnings.stream()
+                        .sorted(Comparator.comparing(Beginning::at).thenComparingLong(Beginning::id))
+                        .toList();
     }
 
     /** An offset, and when it was reached. */

@@ -92,8 +92,9 @@ final class TrackedReads {
         if (isEmpty()) {
             return Optional.empty();
         }
-        List<Beginning> beginnings =
-                starts.stream().map(each -> each.beginning(now)).toList();
+        List<Beginning> beginnings = starts.isEmpty()
+                ? List.of()
+                : starts.stream().map(each -> each.beginning(now)).toList();
         Point last = point(reached, reachedAt, now);
         return Optional.of(
                 new RecentReads(name.topic(), name.partition(), last, now.toOptional(noCommitAt), beginnings));

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +68,8 @@ public final class ClientAttribution {
         }
     }
 
-    private record Claim(String groupId, long nanos) {}
+    /** A group's claim to a key, and when it was last renewed. */
+    private record Claim(String groupId, AtomicLong nanos) {}
 
     private final BoundedMap<Key, List<Claim>> claims;
     private final LongSupplier nanoTime;
@@ -101,8 +103,14 @@ public final class ClientAttribution {
         long now = nanoTime.getAsLong();
         for (Match match : matches) {
             Key key = Key.of(match, name, member);
+            List<Claim> present = claims.use(key);
+            if (present != null && present.size() == 1 && present.get(0).groupId.equals(groupId)) {
+                present.get(0).nanos.set(now);
+                continue;
+            }
             List<String> before = groups(key);
-            claims.compute(key, known -> renewed(known == null ? List.of() : known, new Claim(groupId, now)));
+            claims.compute(
+                    key, known -> renewed(known == null ? List.of() : known, new Claim(groupId, new AtomicLong(now))));
             if (!before.contains(groupId) || groups(key).size() != before.size()) {
                 version.incrementAndGet();
             }
@@ -112,7 +120,7 @@ public final class ClientAttribution {
     private static List<Claim> renewed(List<Claim> known, Claim claim) {
         List<Claim> renewed = new ArrayList<>(List.of(claim));
         for (Claim other : known) {
-            boolean recent = claim.nanos - other.nanos < HANDOVER_NANOS;
+            boolean recent = claim.nanos.get() - other.nanos.get() < HANDOVER_NANOS;
             if (recent && !other.groupId.equals(claim.groupId) && renewed.size() < MAX_GROUPS_PER_KEY) {
                 renewed.add(other);
             }

@@ -3,8 +3,10 @@ package dev.topoxy.monitor.observe.traffic;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -74,11 +76,13 @@ public record GroupErrors(
      */
     private static <T> List<T> union(
             List<GroupErrors> all, Function<GroupErrors, List<T>> facts, Function<T, Instant> time) {
-        return all.stream()
-                .flatMap(each -> facts.apply(each).stream())
-                .distinct()
-                .sorted(Comparator.comparing(time).thenComparing(Object::toString))
-                .toList();
+        Set<T> union = new HashSet<>();
+        all.forEach(each -> union.addAll(facts.apply(each)));
+        return union.isEmpty()
+                ? List.of()
+                : union.stream()
+                        .sorted(Comparator.comparing(time).thenComparing(Object::toString))
+                        .toList();
     }
 
     private static void merge(List<Failure> failures, Failure later) {

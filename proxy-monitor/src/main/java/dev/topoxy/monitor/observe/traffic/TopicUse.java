@@ -123,10 +123,13 @@ public record TopicUse(
 
     /** Returns the topics that have been used in one way at the given time, or later. */
     public SortedSet<String> topics(Kind kind, Instant since) {
-        return uses.stream()
-                .filter(use -> use.kind == kind && !use.last.isBefore(since))
-                .map(Use::topic)
-                .collect(Collectors.toCollection(TreeSet::new));
+        SortedSet<String> topics = new TreeSet<>();
+        for (Use use : uses) {
+            if (use.kind == kind && !use.last.isBefore(since)) {
+                topics.add(use.topic);
+            }
+        }
+        return topics;
     }
 
     public Optional<Instant> lastUse(String topic, Kind kind) {

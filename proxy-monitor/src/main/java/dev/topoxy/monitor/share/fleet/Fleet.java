@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -361,7 +360,10 @@ public final class Fleet {
 
     /** Returns the sections of the last summary that a proxy has sent about a group. */
     Map<String, Record> lastSections(String groupId, Uuid proxy) {
-        return summaries.find(new Source(groupId, proxy)).map(Summary::allSections).orElse(Map.of());
+        return summaries
+                .find(new Source(groupId, proxy))
+                .map(Summary::allSections)
+                .orElse(Map.of());
     }
 
     Duration interval() {

@@ -1,18 +1,17 @@
 package dev.topoxy.monitor.share.fleet;
 
-import java.io.EOFException;
-import java.nio.ByteBuffer;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +39,7 @@ final class MessageInput extends DataInputStream {
 
     /** Reads one element of a list. */
     @FunctionalInterface
-    interface ElementReader<T extends @Nullable Object> {
+    interface ElementReader<T> {
         T read() throws IOException;
     }
 
@@ -88,7 +87,7 @@ final class MessageInput extends DataInputStream {
         return hasNext;
     }
 
-    <T extends @Nullable Object> List<T> readList(ElementReader<T> element) throws IOException {
+    <T> List<T> readList(ElementReader<T> element) throws IOException {
         List<T> list = new ArrayList<>();
         while (hasNext()) {
             list.add(element.read());
@@ -96,7 +95,7 @@ final class MessageInput extends DataInputStream {
         return list;
     }
 
-    <T extends @Nullable Object> Map<String, T> readMap(ElementReader<T> value) throws IOException {
+    <T> Map<String, T> readMap(ElementReader<T> value) throws IOException {
         Map<String, T> map = new LinkedHashMap<>();
         while (hasNext()) {
             map.put(readText(), value.read());
@@ -105,7 +104,8 @@ final class MessageInput extends DataInputStream {
     }
 
     String readText() throws IOException {
-        ByteBuffer encoded = peek(Short.BYTES + Short.toUnsignedInt(peek(Short.BYTES).getShort()));
+        ByteBuffer encoded =
+                peek(Short.BYTES + Short.toUnsignedInt(peek(Short.BYTES).getShort()));
         String text = texts.get(encoded);
         if (text != null) {
             skipNBytes(encoded.remaining());
@@ -160,9 +160,25 @@ final class MessageInput extends DataInputStream {
             case MessageOutput.LONG -> readLong();
             case MessageOutput.DOUBLE -> readDouble();
             case MessageOutput.TEXT -> readText();
-            case MessageOutput.LIST -> this.<@Nullable Object>readList(() -> readValue(depthLeft - 1));
-            case MessageOutput.MAP -> this.<@Nullable Object>readMap(() -> readValue(depthLeft - 1));
+            case MessageOutput.LIST -> readValues(depthLeft - 1);
+            case MessageOutput.MAP -> readFields(depthLeft - 1);
             default -> throw new IOException("a value has the unknown kind " + kind);
         };
+    }
+
+    private List<@Nullable Object> readValues(int depthLeft) throws IOException {
+        List<@Nullable Object> values = new ArrayList<>();
+        while (hasNext()) {
+            values.add(readValue(depthLeft));
+        }
+        return values;
+    }
+
+    private Map<String, @Nullable Object> readFields(int depthLeft) throws IOException {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        while (hasNext()) {
+            fields.put(readText(), readValue(depthLeft));
+        }
+        return fields;
     }
 }

@@ -1,7 +1,5 @@
 package dev.topoxy.monitor.share.fleet;
 
-import java.util.function.Function;
-import java.util.HashMap;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
@@ -14,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,6 +24,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -72,7 +72,8 @@ final class RecordCodec {
             Map.of(Optional.class, Optional.empty(), List.class, List.of(), Set.class, Set.of(), Map.class, Map.of());
 
     /** A component of a record. Its value in a message that lacks it is {@code ifMissing}, or null if it is required. */
-    private record Field(int index, Type type, Method accessor, @Nullable Object ifMissing) {
+    private record Field(
+            int index, Type type, Method accessor, @Nullable Object ifMissing) {
 
         @Nullable
         Object of(Object record) {
@@ -187,7 +188,9 @@ final class RecordCodec {
      *
      * @param before the previous versions of the records
      */
-    Map<String, Record> readAll(MessageInput in, Function<String, @Nullable Class<? extends Record>> types, Map<String, Record> before) throws IOException {
+    Map<String, Record> readAll(
+            MessageInput in, Function<String, @Nullable Class<? extends Record>> types, Map<String, Record> before)
+            throws IOException {
         Map<String, Record> records = new HashMap<>();
         boolean hasFields = in.skipKind(MessageOutput.MAP);
         while (hasFields && in.hasNext()) {
@@ -249,7 +252,10 @@ final class RecordCodec {
     }
 
     private Map<String, ?> readMap(MessageInput in, Type type) throws IOException {
-        Map<String, @Nullable Object> entries = in.readMap(() -> readValue(in, type, null));
+        Map<String, @Nullable Object> entries = new LinkedHashMap<>();
+        while (in.hasNext()) {
+            entries.put(in.readText(), readValue(in, type, null));
+        }
         entries.values().removeIf(Objects::isNull);
         return Collections.unmodifiableMap(entries);
     }
@@ -280,7 +286,9 @@ final class RecordCodec {
             }
         }
         try {
-            return Arrays.asList(arguments).contains(null) ? null : shape.constructor().newInstance(arguments);
+            return Arrays.asList(arguments).contains(null)
+                    ? null
+                    : shape.constructor().newInstance(arguments);
         } catch (ReflectiveOperationException rejected) {
             return null;
         }
@@ -325,7 +333,13 @@ final class RecordCodec {
         Map<String, Field> fields = new LinkedHashMap<>();
         for (RecordComponent component : components) {
             component.getAccessor().setAccessible(true);
-            fields.put(component.getName(), new Field(fields.size(), component.getGenericType(), component.getAccessor(), ifMissing(component.getType())));
+            fields.put(
+                    component.getName(),
+                    new Field(
+                            fields.size(),
+                            component.getGenericType(),
+                            component.getAccessor(),
+                            ifMissing(component.getType())));
         }
         try {
             Constructor<?> constructor = type.getDeclaredConstructor(

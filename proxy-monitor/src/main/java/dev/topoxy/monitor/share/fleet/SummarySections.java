@@ -1,6 +1,5 @@
 package dev.topoxy.monitor.share.fleet;
 
-import org.jspecify.annotations.Nullable;
 import dev.topoxy.monitor.observe.group.Membership;
 import java.io.IOException;
 import java.time.Duration;
@@ -12,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Registers, writes and reads the named sections of a summary. A summary is the message about one group that a proxy

@@ -207,7 +207,7 @@ public final class SimulatedGroup {
                         known.kind(),
                         nextProbe),
                 Optional.empty(),
-                Optional.empty(),
+                Optional::empty,
                 Optional.empty(),
                 ObservedTopologyState.NONE,
                 offsets.get(),

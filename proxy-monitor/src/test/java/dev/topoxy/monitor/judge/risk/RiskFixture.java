@@ -76,7 +76,7 @@ abstract class RiskFixture {
 
     void diagnose(Application application, int times) {
         for (int i = 0; i < times; i++) {
-            checks.note(application);
+            checks.inspect(application, List.of());
             checks.askBrokers();
             time.advance(Application.INTERVAL.toMillis());
         }

@@ -75,7 +75,7 @@ class SidecarAnswerExchangeTest {
         brokers.asked.clear();
         for (int round = 0; round < 60; round++) {
             for (Sidecar each : sidecars) {
-                each.checks.note(shop());
+                each.checks.inspect(shop(), List.of());
                 each.checks.askBrokers();
                 FleetLink.send(
                         each.exchange, sidecars.stream().map(Sidecar::exchange).toList());

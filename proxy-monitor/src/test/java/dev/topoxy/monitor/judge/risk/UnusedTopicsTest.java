@@ -42,9 +42,11 @@ class UnusedTopicsTest extends RiskFixture {
         Application shop = classic("shop").build();
         assertThat(kinds(classic("shop"))).containsExactly(Kind.UNUSED_TOPICS);
 
-        checks.note(classic("reader")
-                .offsets(Offsets.group(Offsets.partition(old, 0, 1, 1, NOW, NOW)))
-                .build());
+        checks.inspect(
+                classic("reader")
+                        .offsets(Offsets.group(Offsets.partition(old, 0, 1, 1, NOW, NOW)))
+                        .build(),
+                List.of());
         diagnose(shop, 1);
 
         assertThat(checks.report(shop).risks()).isEmpty();

@@ -1,6 +1,5 @@
 package dev.topoxy.monitor.share.fleet;
 
-import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +12,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
@@ -106,8 +106,9 @@ class RecordCodecTest {
         Parts before = new Parts(List.of(same, new Part("b", Color.RED)), Optional.of(WHOLE.time()));
         Parts sent = new Parts(List.of(same, new Part("b", Color.GREEN), same), before.since());
 
-        Parts read = (Parts) Objects.requireNonNull(
-                CODEC.readAll(input(Map.of("x", sent)), name -> Parts.class, Map.of("x", before)).get("x"));
+        Parts read = (Parts)
+                Objects.requireNonNull(CODEC.readAll(input(Map.of("x", sent)), name -> Parts.class, Map.of("x", before))
+                        .get("x"));
 
         assertThat(read).isEqualTo(sent);
         assertThat(read.parts().get(0)).isSameAs(same);
