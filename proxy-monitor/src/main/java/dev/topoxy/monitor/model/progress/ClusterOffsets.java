@@ -122,7 +122,7 @@ public final class ClusterOffsets {
     public static GroupOffsets withoutHistory(Application known, ObservedOffsets polled) {
         ClockReading now = new ClockReading(0, known.time());
         return new GroupProgress(now.millis())
-                .update(new GroupSituation(known, polled, now), Mode.VIEWER, Integer.MAX_VALUE)
+                .update(GroupSituation.of(known, polled, now), Mode.VIEWER, Integer.MAX_VALUE)
                 .offsets();
     }
 
@@ -201,7 +201,7 @@ public final class ClusterOffsets {
     }
 
     private GroupProgress.Result advance(Application known, ObservedOffsets facts) {
-        GroupSituation group = new GroupSituation(known, facts, tracker.now());
+        GroupSituation group = GroupSituation.of(known, facts, tracker.now());
         GroupProgress last = progress.use(known.name());
         GroupProgress next = last == null ? new GroupProgress(group.now().millis()) : last;
         int before = next.size();

@@ -282,25 +282,21 @@ final class GroupProgress {
             List<PartitionFigures> all, GroupSituation group, CommitRhythm rhythm, boolean runsElsewhere) {
         TimelinessAssessment timeliness = new TimelinessAssessment(group, rhythm, schedule.usualPause());
         List<PartitionAssessment> judged = new ArrayList<>();
-        all.stream()
-                .collect(Collectors.groupingBy(each -> each.partition().memberId()))
-                .forEach((member, own) -> {
-                    long advancedAt = own.stream()
-                            .mapToLong(each -> each.progress().advancedAt())
-                            .max()
-                            .orElseThrow();
-                    own.stream()
-                            .map(PartitionFigures::progress)
-                            .forEach(each -> each.memberAdvanced(member.isEmpty() ? each.advancedAt() : advancedAt));
-                    timeliness
-                            .of(own)
-                            .forEach((each, present) -> judged.add(new PartitionAssessment(
-                                    each,
-                                    group,
-                                    rhythm,
-                                    runsElsewhere,
-                                    each.progress().count(present, group))));
-                });
+        var byMember = all.stream()
+                .collect(Collectors.groupingBy(each -> each.partition().memberId()));
+        byMember.forEach((member, own) -> {
+            long advancedAt = own.stream()
+                    .mapToLong(each -> each.progress().advancedAt())
+                    .max()
+                    .orElseThrow();
+            own.stream()
+                    .map(PartitionFigures::progress)
+                    .forEach(each -> each.memberAdvanced(member.isEmpty() ? each.advancedAt() : advancedAt));
+            timeliness.of(own).forEach((each, present) -> {
+                var counted = each.progress().count(present, group);
+                judged.add(new PartitionAssessment(each, each.backlog(), group, rhythm, runsElsewhere, counted));
+            });
+        });
         return judged;
     }
 

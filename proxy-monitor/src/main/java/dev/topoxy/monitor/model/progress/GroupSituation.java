@@ -1,7 +1,6 @@
 package dev.topoxy.monitor.model.progress;
 
 import dev.topoxy.filters.group.GroupKind;
-import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.monitor.model.application.Application;
@@ -25,59 +24,38 @@ import java.util.stream.Collectors;
  * The context that all partitions of a group share during one diagnosis: the states of the members, the restores,
  * whether the group commits, and the time up to which it was observed. Times in milliseconds are readings of the
  * monotonic clock in {@link #now}.
+ *
+ * @param application all that is known besides the offsets
+ * @param facts the merged offset observations of all proxies
+ * @param hasHadMembers false for consumers that assign their partitions themselves
+ * @param commits whether the group commits offsets. If it does not, only its fetches show its progress.
+ * @param restores the restores of active tasks
  */
-final class GroupSituation {
-    private final Application application;
-    private final ObservedOffsets facts;
-    private final ClockReading now;
-    private final boolean hasHadMembers;
-    private final boolean commits;
-    private final Set<MemberState> memberStates;
-    private final List<Restore> restores;
+record GroupSituation(
+        Application application,
+        ObservedOffsets facts,
+        ClockReading now,
+        boolean hasHadMembers,
+        boolean commits,
+        Set<MemberState> memberStates,
+        List<Restore> restores) {
 
-    /**
-     * Creates the situation.
-     *
-     * @param application all that is known besides the offsets
-     * @param facts the merged offset observations of all proxies
-     */
-    GroupSituation(Application application, ObservedOffsets facts, ClockReading now) {
-        this(application, facts, now, false);
-    }
-
-    private GroupSituation(Application application, ObservedOffsets facts, ClockReading now, boolean isKnownToCommit) {
-        this.application = application;
-        this.facts = facts;
-        this.now = now;
-        List<Member> members = application.membership().members();
-        hasHadMembers = facts.hasHadMembers()
-                || facts.isShareGroup()
-                || !application.membership().equals(Membership.NONE);
-        commits = isKnownToCommit
-                || facts.partitions().stream()
+    static GroupSituation of(Application application, ObservedOffsets facts, ClockReading now) {
+        Membership group = application.membership();
+        boolean hasHadMembers = facts.hasHadMembers() || facts.isShareGroup() || !group.equals(Membership.NONE);
+        boolean commits = facts.partitions().stream()
                         .anyMatch(each ->
                                 each.committed() >= 0 || each.committer().isPresent())
-                || members.stream().anyMatch(member -> member.tasks().isPresent())
-                || isStreams();
-        memberStates = members.stream().map(application::stateOf).collect(Collectors.toSet());
-        restores = application.restores().of(Restore.Role.ACTIVE);
+                || group.members().stream().anyMatch(member -> member.tasks().isPresent())
+                || group.kind().equals(Optional.of(GroupKind.STREAMS));
+        var states = group.members().stream().map(application::stateOf).collect(Collectors.toSet());
+        List<Restore> restores = application.restores().of(Restore.Role.ACTIVE);
+        return new GroupSituation(application, facts, now, hasHadMembers, commits, states, restores);
     }
 
     /** Returns this situation for a group that is known to commit, even if no current observation shows a commit. */
     GroupSituation withCommits() {
-        return commits ? this : new GroupSituation(application, facts, now, true);
-    }
-
-    Application application() {
-        return application;
-    }
-
-    ObservedOffsets facts() {
-        return facts;
-    }
-
-    ClockReading now() {
-        return now;
+        return new GroupSituation(application, facts, now, hasHadMembers, true, memberStates, restores);
     }
 
     /**
@@ -106,22 +84,12 @@ final class GroupSituation {
         return application.observed().whyIncomplete().or(facts::whyUnknown);
     }
 
-    /** Returns false for consumers that assign their partitions themselves. */
-    boolean hasHadMembers() {
-        return hasHadMembers;
-    }
-
     /**
      * Returns whether this is a share group. Its members acknowledge records instead of committing offsets, so only
      * queries to the brokers show its progress.
      */
     boolean isShareGroup() {
         return application.membership().protocol().map(Protocol.SHARE::equals).orElse(facts.isShareGroup());
-    }
-
-    /** Returns whether the group commits offsets. If it does not, only its fetches show its progress. */
-    boolean commits() {
-        return commits;
     }
 
     boolean hasMembers() {

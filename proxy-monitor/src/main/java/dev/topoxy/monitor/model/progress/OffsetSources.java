@@ -81,34 +81,25 @@ public final class OffsetSources {
                         .toList());
         own.partitions().forEach(each -> ownPartitions.put(each.name(), each));
         for (ObservedOffsets other : others) {
-            other.partitions().stream()
-                    .filter(each -> exportsRatherThanThisProxy(each, other))
-                    .forEach(each -> exportedByOthers.add(each.name()));
-            other.partitions().stream()
-                    .filter(each -> outranksThisProxy(each, other))
-                    .forEach(each -> {
-                        ofOthers.put(each.name(), each);
-                        if (other.whyUnknown().isEmpty()) {
-                            askedByOthers.add(each.name());
-                        }
-                    });
+            other.partitions().forEach(each -> divideWork(each, other));
         }
     }
 
-    private boolean outranksThisProxy(ObservedPartition partition, ObservedOffsets other) {
-        ObservedPartition here = ownPartitions.get(partition.name());
-        return here == null || Rank.ORDER.compare(Rank.of(partition, other), Rank.of(here, own)) > 0;
-    }
-
-    /**
-     * Returns whether another proxy exports a partition instead of this proxy. The proxy id decides, and not the
-     * closeness. The closest proxy would change with each new connection of a restarting client, faster than the other
-     * proxies notice.
-     */
-    private boolean exportsRatherThanThisProxy(ObservedPartition partition, ObservedOffsets other) {
-        ObservedPartition here = ownPartitions.get(partition.name());
-        return here == null
-                || (partition.isCarried() == here.isCarried() ? other.proxy() > own.proxy() : partition.isCarried());
+    /** Notes which work on a partition this proxy leaves to another proxy. */
+    private void divideWork(ObservedPartition there, ObservedOffsets other) {
+        TopicPartition name = there.name();
+        ObservedPartition here = ownPartitions.get(name);
+        // The proxy id decides who exports, and not the closeness. The closest proxy would change with each new
+        // connection of a restarting client, faster than the other proxies notice.
+        if (here == null || (there.isCarried() == here.isCarried() ? other.proxy() > own.proxy() : there.isCarried())) {
+            exportedByOthers.add(name);
+        }
+        if (here == null || Rank.ORDER.compare(Rank.of(there, other), Rank.of(here, own)) > 0) {
+            ofOthers.put(name, there);
+            if (other.whyUnknown().isEmpty()) {
+                askedByOthers.add(name);
+            }
+        }
     }
 
     public ObservedOffsets merged() {

@@ -22,8 +22,17 @@ import java.util.OptionalDouble;
  * class that makes that decision. It uses three inputs: {@link ObservedPartition} holds the offsets that the proxies
  * have observed, {@link PartitionProgress} remembers how the offsets have changed, and {@link PartitionFigures}
  * computes the lag and the rates from both.
+ *
+ * @param backlog empty unless the offsets are current
+ * @param groupRunsElsewhere whether the group runs, although no live member uses a proxy
  */
-final class PartitionAssessment {
+record PartitionAssessment(
+        PartitionFigures figures,
+        Optional<Backlog> backlog,
+        GroupSituation group,
+        CommitRhythm rhythm,
+        boolean groupRunsElsewhere,
+        PartitionOffsets.Timeliness timeliness) {
     private static final String UNCOMMITTED =
             "The application has not committed an offset in some partitions that have records.";
     private static final String NO_OFFSETS = "Topoxy waits for its offsets.";
@@ -32,35 +41,6 @@ final class PartitionAssessment {
     private static final String NOT_FETCHED = "Nothing fetches its records, and the next commit is not due yet.";
     private static final String NO_MEMBER =
             "Records are overdue, and no member that uses a proxy is known to read them.";
-
-    private final PartitionFigures figures;
-    private final ObservedPartition facts;
-    private final GroupSituation group;
-    private final CommitRhythm rhythm;
-    private final Optional<Backlog> backlog;
-
-    private final boolean groupRunsElsewhere;
-    private final PartitionOffsets.Timeliness timeliness;
-
-    /**
-     * Creates the assessment.
-     *
-     * @param groupRunsElsewhere whether the group runs, although no live member uses a proxy
-     */
-    PartitionAssessment(
-            PartitionFigures figures,
-            GroupSituation group,
-            CommitRhythm rhythm,
-            boolean groupRunsElsewhere,
-            PartitionOffsets.Timeliness timeliness) {
-        this.figures = figures;
-        this.facts = figures.partition().facts();
-        this.group = group;
-        this.rhythm = rhythm;
-        this.backlog = figures.backlog();
-        this.groupRunsElsewhere = groupRunsElsewhere;
-        this.timeliness = timeliness;
-    }
 
     private PartitionState state() {
         if (isUnattended()) {
@@ -139,6 +119,7 @@ final class PartitionAssessment {
 
     /** Returns why the offsets are unknown. Returns empty if they are known, or will be known soon. */
     Optional<String> whyOffsetsStayUnknown() {
+        ObservedPartition facts = figures.partition().facts();
         boolean isUncommitted = facts.commit().isPresent() && facts.log().isPresent() && !figures.isKnown();
         return group.whyUnknown()
                 .or(() -> Optional.of(UNCOMMITTED).filter(any -> isUncommitted))
@@ -147,6 +128,7 @@ final class PartitionAssessment {
 
     /** Returns the state of the partition, together with the offsets and rates that support it. */
     PartitionOffsets snapshot() {
+        ObservedPartition facts = figures.partition().facts();
         PartitionState state = state();
         PartitionProgress progress = figures.progress();
         ClockReading now = group.now();
@@ -164,7 +146,7 @@ final class PartitionAssessment {
                 now.toOptional(progress.readAt()).orElse(Instant.EPOCH),
                 facts.fetch().map(ObservedPartition.Fetch::at),
                 progress.isReadElsewhere(),
-                facts.committed() >= 0 ? facts.commit().map(this::commit) : Optional.empty(),
+                facts.committed() >= 0 ? facts.commit().map(last -> commit(facts, last)) : Optional.empty(),
                 facts.log(),
                 backlog,
                 backlog.or(figures::minimumBacklog),
@@ -177,11 +159,11 @@ final class PartitionAssessment {
                 state == PartitionState.BLOCKED
                         ? Optional.of(new Blockage(progress.offset(), figures.records(), figures.stalled()))
                         : Optional.empty(),
-                state == PartitionState.HELD ? facts.log().map(this::openTransaction) : Optional.empty(),
+                state == PartitionState.HELD ? facts.log().map(log -> openTransaction(facts, log)) : Optional.empty(),
                 facts.loss());
     }
 
-    private Commit commit(ObservedPartition.Commit commit) {
+    private Commit commit(ObservedPartition facts, ObservedPartition.Commit commit) {
         return new Commit(
                 commit.offset(),
                 commit.since(),
@@ -189,7 +171,7 @@ final class PartitionAssessment {
                 facts.committer().map(ObservedPartition.Request::at).filter(commit.since()::isBefore));
     }
 
-    private OpenTransaction openTransaction(Log log) {
+    private OpenTransaction openTransaction(ObservedPartition facts, Log log) {
         return new OpenTransaction(
                 log.readableEnd(),
                 figures.transactionAge(),

@@ -67,7 +67,7 @@ class LedgerTest {
                 Optional.empty());
         GroupOffsets read = Offsets.group(new PartitionBuilder(input.name(), PartitionState.CURRENT).build());
         positionHistory = PositionHistoryUpdate.after(
-                positionHistory, new GroupSituation(application, facts, new ClockReading(0, now)), read, 100);
+                positionHistory, GroupSituation.of(application, facts, new ClockReading(0, now)), read, 100);
         now = now.plusSeconds(10);
     }
 
