@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Computes the numbers of a group in one partition for one diagnosis: how many records wait, how long they have waited,
@@ -518,6 +519,26 @@ final class PartitionFigures {
                 Duration.ZERO,
                 averageInputPerSecond().orElse(Double.POSITIVE_INFINITY),
                 workedOffPerSecond().orElse(0));
+    }
+
+    /**
+     * Returns the best case that the samples of the log allow. Without queries, the end of the log is only seen when the
+     * consumer fetches, and a busy consumer may not fetch for minutes. What has arrived between two such fetches may be
+     * a single burst that is long over. So the input only counts as far as it was steady.
+     */
+    Trend possibleRates() {
+        OffsetCurve ends = progress.ends();
+        Trend proven = provenRates();
+        Duration lastStep = Duration.ofMillis(ends.lastTime() - ends.timeOfPoint(1));
+        if (group.isCurrent(endKnownAt()) && !DiagnosisTimeouts.OFFSETS.isOverAfter(lastStep)) {
+            return proven;
+        }
+        double steady = IntStream.range(0, PartitionProgress.STEADY_STEPS)
+                .mapToObj(back ->
+                        ends.perSecond(ends.timeOfPoint(back) - ends.timeOfPoint(back + 1), ends.timeOfPoint(back)))
+                .flatMapToDouble(step -> inRecords(step).stream())
+                .reduce(proven.arrivingPerSecond(), Math::min);
+        return new Trend(Duration.ZERO, steady, proven.consumedPerSecond());
     }
 
     /** Returns the recent rates while records are overdue. */

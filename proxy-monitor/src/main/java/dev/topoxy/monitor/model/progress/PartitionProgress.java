@@ -22,6 +22,12 @@ final class PartitionProgress {
     /** The longest window over which rates are averaged, unless records have waited for longer. */
     static final long WINDOW_MS = 60_000;
 
+    /**
+     * The input is steady if the log has grown in this many steps between its samples. Two are not enough, because a
+     * sample may split a single burst.
+     */
+    static final int STEADY_STEPS = 3;
+
     /** How the offset up to which the group has processed has changed. */
     enum Move {
         NONE,
@@ -40,6 +46,7 @@ final class PartitionProgress {
     private final OffsetCurve fetches = new OffsetCurve(4);
 
     private String memberId = "";
+    private long memberSince;
     private boolean isMemberGuessed;
     private long readAt = ClockReading.NEVER;
 
@@ -94,6 +101,7 @@ final class PartitionProgress {
     /** Updates the member and the position from the latest observations, and returns how the position has changed. */
     Move move(ReadPartition partition, ProcessedOffset position, GroupSituation group) {
         if (!partition.memberId().equals(memberId)) {
+            memberSince = group.now().millis();
             since.remove(Condition.READING);
             measureAnew();
         }
@@ -239,7 +247,8 @@ final class PartitionProgress {
         }
         long knownAt = group.now().toMillis(log.knownAt());
         ends.add(Math.max(knownAt, ends.lastTime()), log.readableEnd());
-        ends.forgetBefore(Math.min(knownAt - WINDOW_MS, ends.timeAbove(offset, knownAt)));
+        long neededFrom = Math.min(knownAt - WINDOW_MS, ends.timeAbove(offset, knownAt));
+        ends.forgetBefore(Math.min(neededFrom, ends.timeOfPoint(STEADY_STEPS)));
         // Only sample the position at a commit or while no records wait. Between two commits, the real position is
         // unknown.
         if (move == Move.ADVANCED) {
@@ -310,6 +319,11 @@ final class PartitionProgress {
     /** Returns the id of the member that has the partition, or empty if that member is only a guess. */
     Optional<String> provenMember() {
         return Optional.of(memberId).filter(any -> !isMemberGuessed);
+    }
+
+    /** Returns since when this proxy has seen a member have the partition, or {@code now} if it was with another one. */
+    long heldSince(String member, long now) {
+        return member.equals(memberId) ? memberSince : now;
     }
 
     long readAt() {

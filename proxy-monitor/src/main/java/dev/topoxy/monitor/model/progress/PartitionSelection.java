@@ -9,6 +9,7 @@ import dev.topoxy.monitor.observe.offset.ObservedPartition;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
 import dev.topoxy.monitor.share.fleet.Mode;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -57,7 +58,7 @@ final class PartitionSelection {
         this.group = group;
         this.history = history;
         application = group.application();
-        this.companions = new TopicCompanions(application, companions);
+        this.companions = new TopicCompanions(application, companions, this::lastGain);
         owners = new PartitionOwners(application.membership().members(), application.observed());
         seesAllInstances = !group.hasMembers()
                 || (application.membership().processes().isPresent()
@@ -67,6 +68,18 @@ final class PartitionSelection {
                 .filter(name -> LegalTopicNames.isLegal(name.topic()) && name.partition() >= 0)
                 .forEach(name -> known.computeIfAbsent(name, this::unseen));
         lastReadAt = readAt(known.values());
+    }
+
+    /** Returns when this proxy last saw a member get a partition that the member did not have before. */
+    private Instant lastGain(Member member) {
+        long now = group.now().millis();
+        return group.now()
+                .toInstant(known.values().stream()
+                        .filter(each -> each.memberId().equals(member.id()))
+                        .map(each -> history.get(each.name()))
+                        .mapToLong(before -> before == null ? now : before.heldSince(member.id(), now))
+                        .max()
+                        .orElse(now));
     }
 
     private ReadPartition unseen(TopicPartition name) {

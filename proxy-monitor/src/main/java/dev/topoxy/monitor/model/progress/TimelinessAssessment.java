@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Decides whether the records of each partition wait longer than is normal, and whether their consumer is catching up.
@@ -46,30 +47,31 @@ final class TimelinessAssessment {
         List<PartitionFigures> late = ofMember.stream()
                 .filter(each -> judged.get(each) == Timeliness.LATE)
                 .toList();
-        boolean gains = late.stream()
-                .map(PartitionFigures::provenRates)
-                .reduce(Trend::plus)
-                .filter(Trend::shrinks)
-                .isPresent();
-        boolean catchesUp = followWait(judged, gains);
+        boolean gains = shrinks(late.stream().map(PartitionFigures::provenRates));
+        boolean isOnTarget = followWait(judged, gains);
+        boolean mayCatchUp = isOnTarget && shrinks(late.stream().map(PartitionFigures::possibleRates));
         // A delay that the operator has declared is a hard limit, even if the member is catching up.
         for (PartitionFigures each :
                 group.application().declaredLimits().maxDelay().isEmpty() ? late : List.<PartitionFigures>of()) {
             if (awaitsAdvancingRestore(each)) {
                 judged.put(each, Timeliness.CATCHING_UP);
-            } else if (catchesUp) {
+            } else if (isOnTarget && gains) {
                 // Until a group is known to commit rarely, its fetches prove nothing. A client that hangs may fetch
                 // ahead.
                 judged.put(each, each.memberCommits() || rhythm.isRare() ? Timeliness.CATCHING_UP : Timeliness.UNKNOWN);
-            } else if (each.mayBeConstantDelay()) {
+            } else if (mayCatchUp || each.mayBeConstantDelay()) {
                 judged.put(each, Timeliness.UNKNOWN);
             }
         }
         return judged;
     }
 
+    private static boolean shrinks(Stream<Trend> rates) {
+        return rates.reduce(Trend::plus).filter(Trend::shrinks).isPresent();
+    }
+
     /**
-     * Updates the {@link CatchUp} of each partition, and returns whether the member has been catching up over the whole
+     * Updates the {@link CatchUp} of each partition, and returns whether the member has lost no ground over the whole
      * time in which records were late.
      */
     private static boolean followWait(Map<PartitionFigures, Timeliness> ofMember, boolean gains) {
@@ -87,7 +89,7 @@ final class TimelinessAssessment {
             each.progress().catchUp(Optional.of(next));
             target += next.target();
         }
-        return gains && lag <= target;
+        return lag <= target;
     }
 
     private Timeliness byWait(PartitionFigures figures) {

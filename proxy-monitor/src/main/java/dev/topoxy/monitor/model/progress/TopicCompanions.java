@@ -1,6 +1,7 @@
 package dev.topoxy.monitor.model.progress;
 
 import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
@@ -8,8 +9,10 @@ import dev.topoxy.monitor.model.member.MemberHistory.Run;
 import dev.topoxy.monitor.model.member.MemberState;
 import dev.topoxy.monitor.observe.group.RetentionPeriods;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -24,8 +27,9 @@ import java.util.function.Predicate;
  * over the work of other members.
  *
  * @param byTopic the member ids of each topic's companions, which {@link #update} changes
+ * @param lastGain returns when a member last got a partition that it did not have before
  */
-record TopicCompanions(Application application, Map<String, List<String>> byTopic) {
+record TopicCompanions(Application application, Map<String, List<String>> byTopic, Function<Member, Instant> lastGain) {
 
     /** Bounds the memory for a large group. */
     private static final int MAX_MEMBERS = 20;
@@ -75,7 +79,8 @@ record TopicCompanions(Application application, Map<String, List<String>> byTopi
 
     /**
      * Returns whether a member started after the consumers of a topic, and either is idle or may have taken over other
-     * topics.
+     * topics. An interruption after the member's last gain does not count. With an eager assignor, every rebalance
+     * interrupts all members, even those that get their own partitions back.
      */
     private boolean isSuccessor(Member member, String topic, Instant newestReader) {
         Instant start = start(member);
@@ -85,8 +90,11 @@ record TopicCompanions(Application application, Map<String, List<String>> byTopi
                                 .flatMap(rebalance -> rebalance.interruptions().stream())
                                 .filter(pause ->
                                         !pause.to().orElse(Instant.EPOCH).isBefore(start))
-                                .flatMap(pause -> pause.tasks().stream())
-                                .anyMatch(work -> !work.startsWith(topic + "-")));
+                                .filter(pause -> pause.tasks().stream().anyMatch(work -> !work.startsWith(topic + "-")))
+                                .map(Rebalance.Interruption::from)
+                                .min(Comparator.naturalOrder())
+                                .filter(from -> !DiagnosisTimeouts.SIMULTANEOUS.hasPassed(lastGain.apply(member), from))
+                                .isPresent());
     }
 
     /**

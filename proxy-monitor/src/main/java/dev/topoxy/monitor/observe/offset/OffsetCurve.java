@@ -98,7 +98,12 @@ public final class OffsetCurve {
 
     /** Returns the time of the last point, or {@link ClockReading#NEVER}. */
     public long lastTime() {
-        return size == 0 ? ClockReading.NEVER : times[size - 1];
+        return timeOfPoint(0);
+    }
+
+    /** Returns the time of the point this many steps before the last one, or of the first point if there are fewer. */
+    public long timeOfPoint(int stepsBack) {
+        return size == 0 ? ClockReading.NEVER : times[Math.max(0, size - 1 - stepsBack)];
     }
 
     /**

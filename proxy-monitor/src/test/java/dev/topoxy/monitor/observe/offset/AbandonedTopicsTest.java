@@ -109,6 +109,21 @@ class AbandonedTopicsTest {
     }
 
     @Test
+    void a_member_that_gets_its_own_partitions_back_has_taken_nothing_over() {
+        SimulatedConsumer clicks = start(CLICKS);
+        world.run(30);
+        SimulatedConsumer orders = start(ORDERS, MORE_ORDERS);
+        world.run(60);
+        orders.rebalanceEagerly();
+        world.run(10);
+
+        clicks.stop();
+        world.run(180);
+
+        expectAlarm(60);
+    }
+
+    @Test
     void a_member_that_returns_under_a_new_id_is_no_deployment() {
         SimulatedConsumer orders = abandonClicks(1);
 
@@ -167,6 +182,22 @@ class AbandonedTopicsTest {
         world.run(240);
         last.stop();
         successor.reassign(ORDERS, MORE_ORDERS);
+
+        expectDropped();
+    }
+
+    @Test
+    void so_may_one_whose_new_member_takes_over_long_after_its_start() {
+        SimulatedConsumer first = start(ORDERS, MORE_ORDERS);
+        SimulatedConsumer last = start(CLICKS);
+        world.run(120);
+        SimulatedConsumer successor = start();
+        world.run(60);
+        first.stop();
+        successor.reassign(ORDERS, MORE_ORDERS);
+        world.run(5);
+
+        last.stop();
 
         expectDropped();
     }

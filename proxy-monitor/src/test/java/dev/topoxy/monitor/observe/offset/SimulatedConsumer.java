@@ -435,6 +435,23 @@ final class SimulatedConsumer {
         blocked = true;
     }
 
+    /** Gives up all partitions and gets them back, as in each rebalance with an eager assignor. */
+    void rebalanceEagerly() {
+        isJoining = false;
+        blocked = false;
+        var join = new MemberEvent.Join(
+                GroupKind.CONSUMER,
+                RebalanceTrigger.UNKNOWN,
+                MemberEvent.Profile.ofConsumer(Optional.empty(), List.of()),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                false);
+        proxy.groups.record(new MemberEvent.Accepted(
+                origin, 1, Optional.of(join), Optional.empty(), Optional.empty(), Optional.empty(), false));
+        reassign(partitions.toArray(TopicPartition[]::new));
+    }
+
     /** Commits and leaves the group. */
     void stop() {
         commit();
