@@ -8,6 +8,7 @@ import dev.topoxy.monitor.judge.diagnosis.ProblemHistory.Origin;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
+import dev.topoxy.monitor.model.offset.PartitionOffsets.Timeliness;
 import dev.topoxy.monitor.observe.group.RetentionPeriods;
 import dev.topoxy.monitor.share.checkpoint.Checkpoints;
 import dev.topoxy.monitor.share.fleet.ObservedPeriod;
@@ -111,7 +112,8 @@ public final class ProblemTracker {
                                         .orElseGet(() -> lineage.affectedBy(name)))
                                 : problem)
                         .toList(),
-                entry -> lacksObservations(entry, application) && !isRefuted(entry, application, found, isDeleted),
+                entry -> (found.isEmpty() && isStillBehind(entry, application))
+                        || (lacksObservations(entry, application) && !isRefuted(entry, application, found, isDeleted)),
                 earliestStart(application),
                 application.declaredLimits(),
                 application.time());
@@ -148,6 +150,15 @@ public final class ProblemTracker {
                     .ifPresent(credible::add);
         }
         return credible;
+    }
+
+    /**
+     * Returns whether an application that was reported as falling behind has not begun to catch up. The rules find a
+     * growing backlog sooner than one that only stays, so neither may be found for a while after the growth has ended.
+     */
+    private static boolean isStillBehind(Entry entry, Application application) {
+        return entry.problem().kind() == Kind.FALLING_BEHIND
+                && application.offsets().partitions().stream().anyMatch(each -> each.timeliness() == Timeliness.LATE);
     }
 
     /**

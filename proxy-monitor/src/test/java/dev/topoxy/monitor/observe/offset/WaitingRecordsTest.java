@@ -3,6 +3,7 @@ package dev.topoxy.monitor.observe.offset;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.group.GroupKind;
+import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.monitor.Applications.Status;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
@@ -10,6 +11,7 @@ import dev.topoxy.monitor.model.expectation.DeclaredLimits;
 import dev.topoxy.monitor.model.expectation.DeclaredLimitsByPattern;
 import dev.topoxy.monitor.testkit.LastingRecords;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever an application does, records that wait and are not caught up end its health, and then raise an alarm. */
 @Tag("long")
@@ -201,16 +204,78 @@ class WaitingRecordsTest {
         assertThat(world.secondsUntil(() -> status() == Status.HEALTHY)).isLessThan(360);
     }
 
-    @Test
-    void a_restart_of_the_proxy_between_two_batches_is_no_recovery() {
+    @ParameterizedTest
+    @ValueSource(ints = {620, 760})
+    void a_restart_of_the_proxy_between_two_batches_is_no_recovery(int restartAfter) {
         world.checkpoints = Optional.of(LastingRecords.likeFiles(world::now));
         world.restartProxy();
         readingBatches(6_000, 5);
-        world.run(760);
+        world.run(restartAfter);
 
         world.restartProxy();
 
-        world.run(600, () -> assertThat(status()).as("at %s", world.now()).isNotEqualTo(Status.HEALTHY));
+        world.run(5);
+        world.run(600, () -> assertThat(status()).as("at %s", world.now()).isEqualTo(Status.CRITICAL));
+    }
+
+    /** The consumer only fetches when its buffer is almost empty, so minutes pass without news of the log's end. */
+    @ParameterizedTest
+    @ValueSource(ints = {1_500, 6_000})
+    void without_queries_one_batch_is_not_taken_for_a_steady_input(int inFirstFetch) {
+        world.whyUnavailable = Optional.of("No login.");
+        SimulatedConsumer consumer = running(0);
+        world.run(120);
+        world.input(0);
+        consumer.speed = 10;
+
+        world.log(0).append(inFirstFetch);
+        world.run(1);
+        world.log(0).append(6_000 - inFirstFetch);
+
+        world.run(
+                660, () -> assertThat(world.problems()).as("at %s", world.now()).isEmpty());
+        assertThat(status()).isEqualTo(Status.HEALTHY);
+    }
+
+    @Test
+    void without_queries_a_steady_input_still_shows_that_a_reader_falls_behind() {
+        world.whyUnavailable = Optional.of("No login.");
+        SimulatedConsumer consumer = running(0);
+        world.input(50);
+        world.run(120);
+
+        consumer.speed = 5;
+
+        assertThat(expectAlarm().kind()).isEqualTo(Kind.FALLING_BEHIND);
+    }
+
+    /** A closed instance of Kafka Streams stays a member until its session ends. The others wait for it in JoinGroup. */
+    @Test
+    void a_rollout_of_a_classic_application_is_healthy_while_no_record_is_overdue() {
+        world.protocol = Protocol.CLASSIC;
+        List<SimulatedConsumer> members = new ArrayList<>(List.of(running(0), running(1)));
+        members.forEach(each -> each.join(GroupKind.CONSUMER, Duration.ofSeconds(45)));
+        members.forEach(SimulatedConsumer::rebalanceEagerly);
+        world.run(120);
+
+        for (int partition = 0; partition < members.size(); partition++) {
+            List<Status> shown = new ArrayList<>();
+            members.forEach(each -> each.commitInterval = 1);
+            world.run(5);
+            SimulatedConsumer old = members.get(partition);
+            old.crash();
+            members.get(1 - partition).awaitRebalance();
+            world.run(35, () -> shown.add(status()));
+
+            old.stop();
+            members.set(partition, running(partition));
+            members.forEach(SimulatedConsumer::rebalanceEagerly);
+            world.run(60, () -> shown.add(status()));
+
+            // When the member counts as silent, the brokers need one diagnosis to confirm its offsets.
+            shown.remove(Status.UNKNOWN);
+            assertThat(shown).containsOnly(Status.HEALTHY);
+        }
     }
 
     @ParameterizedTest
