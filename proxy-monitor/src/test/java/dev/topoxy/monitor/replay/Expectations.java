@@ -71,8 +71,11 @@ final class Expectations {
     private void checkAlarm(Problem alarm, Shown shown) {
         if (laws.faultsBehind(shown).isEmpty() && !isInFirstDelay(shown)) {
             report(shown, Violation.Type.FALSE_ALARM, "no alarm", alarm);
-        } else if (alarm.kind() == Kind.STOPPED && !laws.isExplained(alarm, shown) && !leavesCauseOpen(alarm, shown)) {
-            report(shown, Violation.Type.WRONG_CAUSE, "that it may also hang", alarm);
+        } else if (isOnlyEmptyGroup(alarm, shown)
+                && !laws.isExplained(alarm, shown)
+                && !(alarm.title().equals("No instance is reading")
+                        && alarm.text().contains(" hang"))) {
+            report(shown, Violation.Type.WRONG_WORDS, "that it may also hang", alarm);
         }
     }
 
@@ -86,19 +89,19 @@ final class Expectations {
                 && backlog.firstPassage(sight.remembersSince(shown)).orElse(Long.MAX_VALUE) > laws.lately(shown);
     }
 
-    /** A proxy that has never known a member passes on that the brokers list none, and leaves open whether one hangs. */
-    private boolean leavesCauseOpen(Problem alarm, Shown shown) {
-        return alarm.kind() == Kind.STOPPED
-                && sight.hasOnlyFoundEmptyGroup(shown)
-                && alarm.title().equals("No instance is reading")
-                && alarm.text().contains(" hang");
+    /**
+     * Returns whether a problem only passes on that the brokers list no member. A proxy that has never known one cannot
+     * tell a consumer that has ended from one that hangs and has left its group.
+     */
+    private boolean isOnlyEmptyGroup(Problem problem, Shown shown) {
+        return problem.kind() == Kind.STOPPED && sight.hasOnlyFoundEmptyGroup(shown);
     }
 
     /** A script rules out a kind of problem that could be an effect of its fault, but is not. */
     private void checkRuledOut(Problem problem, Shown shown) {
         recording.marks(Mark.Never.class).stream()
                 .filter(never -> never.at() <= shown.at() && shown.at() <= never.until())
-                .filter(never -> Plan.word(problem.kind()).equals(never.kind()) && !leavesCauseOpen(problem, shown))
+                .filter(never -> Plan.word(problem.kind()).equals(never.kind()) && !isOnlyEmptyGroup(problem, shown))
                 .forEach(never -> report(shown, Violation.Type.WRONG_CAUSE, "never " + never.kind(), problem));
     }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -48,6 +49,23 @@ final class FullFetch {
                 fetch.response()
                         .map(response -> session.complete((FetchResponseData) response.body()))
                         .orElse(null));
+    }
+
+    /** Returns the time of the last Fetch on a connection whose session had a partition, for each such partition. */
+    static Map<TopicPartition, Long> lastTimes(List<RoundTrip> trips, Map<Uuid, String> topicNames, long until) {
+        FullFetch session = new FullFetch();
+        Map<TopicPartition, Long> times = new HashMap<>();
+        for (RoundTrip trip : trips) {
+            if (trip.api() == ApiKeys.FETCH && trip.request().at() <= until) {
+                session.add((FetchRequestData) trip.request().body());
+                session.wanted.forEach((topic, partitions) -> partitions
+                        .keySet()
+                        .forEach(number -> times.put(
+                                new TopicPartition(topicNames.getOrDefault(topic.id, topic.name), number),
+                                trip.request().at())));
+            }
+        }
+        return times;
     }
 
     private void add(FetchRequestData request) {

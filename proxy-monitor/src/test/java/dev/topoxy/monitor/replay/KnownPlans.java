@@ -9,6 +9,8 @@ final class KnownPlans {
 
     /** Each of these has found a fault. */
     private static final List<String> HARD = List.of(
+            "batches-too-large:29549", // a proxy that may not ask only sees a batch at the next fetch
+            "batches-too-large:59549", // a gateway restarts while the backlog still grows
             "blocked-processor:374", // a restarted proxy has not seen the last commit
             "brokers-down:939", // the brokers return just after a restart, and the proxy may not ask
             "closed-a:270", // a restarted proxy may not ask about a stopped application
@@ -29,6 +31,7 @@ final class KnownPlans {
             "js-slow-handler:71970", // a client returns through gateways that do not know it
             "killed-in-outage:434", // no client shows a new gateway that the brokers are back
             "large-record-b:144", // one partition advances, and another has not since the proxy started
+            "listener-ends:83281", // a gateway sees the rebalance before it hears that the listener has left
             "long-rolling-restart:584", // a new gateway has not seen the members that wait for a rebalance
             "long-rolling-restart:867", // the same for a viewer, when the old member's session ends
             "long-transaction-timeout:167", // a restart, when no member has ever joined

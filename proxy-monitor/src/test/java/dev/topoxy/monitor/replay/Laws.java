@@ -89,7 +89,8 @@ final class Laws {
         }
         long since = neglectSeenSince.computeIfAbsent(shown.proxy(), first -> shown.at());
         if (shown.at() - Math.max(since, sight.unbrokenSince(shown)) >= LONGEST_SILENCE
-                && shown.alarms().isEmpty()) {
+                && shown.alarms().isEmpty()
+                && sight.knowsOverdueEnd(shown)) {
             violations.accept(shown.violates(
                     Violation.Type.SILENT, "an alarm, as records are overdue since " + Plan.seconds(since)));
         }

@@ -214,6 +214,13 @@ final class Sight {
                 && tape.lastResponse(OFFSET_APIS, shown.at()) > unbrokenSince(shown) + RECONNECTING;
     }
 
+    /** Returns whether a proxy may ask for the end of a partition with overdue records, or a fetch has ever shown it one. */
+    boolean knowsOverdueEnd(Shown shown) {
+        return mayQuery()
+                || tape.hasFetchOf(
+                        tape.backlog().overdue(shown.at()), shown.proxy().startedAt(), shown.at());
+    }
+
     /** Returns whether any proxy has been away so recently that partitions may still change hands. */
     boolean isSettling(long at) {
         return plan.disturbances().stream().anyMatch(each -> each.at() <= at && at < each.until() + SETTLING);

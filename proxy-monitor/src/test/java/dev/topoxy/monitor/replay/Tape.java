@@ -18,6 +18,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** A recording whose requests have been paired with their responses. */
@@ -109,6 +111,15 @@ final class Tape {
                 .sorted()
                 .toArray();
         return gaps.length == 0 ? 0 : gaps[gaps.length / 2];
+    }
+
+    /** Returns whether a consumer has fetched any of some partitions in a period. This reads all fetches. */
+    boolean hasFetchOf(List<TopicPartition> partitions, long from, long until) {
+        Map<Uuid, String> topicNames = new HashMap<>();
+        recording.truthAt(until).topics().forEach((name, topic) -> topicNames.put(topic.id(), name));
+        return tripsOfConnection.values().stream()
+                .flatMap(trips -> FullFetch.lastTimes(trips, topicNames, until).entrySet().stream())
+                .anyMatch(last -> partitions.contains(last.getKey()) && last.getValue() >= from);
     }
 
     /** Returns the time of the last response of some APIs up to a time, or 0. */

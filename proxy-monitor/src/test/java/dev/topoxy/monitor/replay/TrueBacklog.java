@@ -46,7 +46,7 @@ final class TrueBacklog {
     private record Offsets(long committed, long committedAt, long lastStable, long end) {}
 
     /** The offsets of a partition in each second. */
-    private record Input(String topic, List<Offsets> seconds) {
+    private record Input(TopicPartition partition, List<Offsets> seconds) {
 
         Offsets at(long time) {
             return seconds.get((int) Math.max(0, Math.min(time / SECOND, seconds.size() - 1)));
@@ -66,13 +66,23 @@ final class TrueBacklog {
             return Math.max(readable, olderThan(limit + TRANSACTION_TIMEOUT, time)) > MARKERS;
         }
 
-        /** Returns the growth of the lag per millisecond, from commit to commit if a period has two. */
-        double growth(long period, long time) {
-            long last = at(time).committedAt;
-            long first = last;
-            while (first > 0 && at(first - SECOND).committedAt >= Math.max(SECOND, last - period)) {
+        /** Returns the first commit from a time on, or else the last one before another time. */
+        long firstCommit(long from, long time) {
+            long first = at(time).committedAt;
+            while (first > 0 && at(first - SECOND).committedAt >= Math.max(SECOND, from)) {
                 first = at(first - SECOND).committedAt;
             }
+            return first;
+        }
+
+        /**
+         * Returns the growth of the lag per millisecond, from commit to commit if a period has two. As soon as two have
+         * been watched, earlier ones do not count.
+         */
+        double growth(long period, long time, long watchedFrom) {
+            long last = at(time).committedAt;
+            long firstWatched = firstCommit(Math.max(watchedFrom, last - period), time);
+            long first = firstWatched < last ? firstWatched : firstCommit(last - period, time);
             return first < last && last > time - period
                     ? (double) (lag(last) - lag(first)) / (last - first)
                     : (double) (lag(time) - lag(time - period)) / period;
@@ -124,7 +134,7 @@ final class TrueBacklog {
             }
             seconds.add(new Offsets(Math.max(committed, log.start()), committedAt, log.lastStable(), log.end()));
         }
-        return new Input(partition.topic(), seconds);
+        return new Input(partition, seconds);
     }
 
     /**
@@ -141,7 +151,7 @@ final class TrueBacklog {
 
     private BitSet findNeglect(long watchedFrom) {
         List<Input> known = inputs.stream()
-                .filter(input -> !wasLeftBy(watchedFrom, input.topic))
+                .filter(input -> !wasLeftBy(watchedFrom, input.partition.topic()))
                 .toList();
         BitSet seconds = new BitSet();
         Wait wait = new Wait();
@@ -157,7 +167,7 @@ final class TrueBacklog {
             boolean hasLostGround =
                     wait.add(known.stream().mapToLong(input -> input.lag(time)).sum(), time);
             double growth = overdue.stream()
-                    .mapToDouble(input -> input.growth(overdueAfter, time))
+                    .mapToDouble(input -> input.growth(overdueAfter, time, watchedFrom))
                     .sum();
             seconds.set((int) time / SECOND, !overdue.isEmpty() && (growth >= 0 || hasLostGround));
         }
@@ -210,6 +220,14 @@ final class TrueBacklog {
     /** Returns whether anything has waited for longer than a default commit interval, even if that is usual here. */
     boolean hasWaited(long time) {
         return inputs.stream().anyMatch(input -> input.olderThan(COMMIT_INTERVAL, time) > 0);
+    }
+
+    /** Returns the partitions that have overdue records. */
+    List<TopicPartition> overdue(long time) {
+        return inputs.stream()
+                .filter(input -> input.hasOverdue(overdueAfter, time))
+                .map(Input::partition)
+                .toList();
     }
 
     /** Returns whether more waits than markers. */

@@ -59,7 +59,17 @@ class TrueBacklogTest {
     }
 
     @Test
-    void so_does_one_that_has_never_committed() {
+    void a_batch_that_came_before_the_watching_began_does_not_count() {
+        TrueBacklog batches = reader(10, 5, everyFiveMinutes(6_000));
+
+        assertThat(batches.isNeglected(620_000, 620_000, 603_000)).isFalse();
+        assertThat(batches.isNeglected(902_000, END, 603_000)).isTrue();
+        assertThat(reader(95, 30, second -> 100).isNeglected(1_203_000, END, 1_203_000))
+                .isTrue();
+    }
+
+    @Test
+    void a_reader_that_has_never_committed_neglects_everything() {
         assertThat(reader(10, SECONDS + 1, second -> 1).isNeglected(60_000, END, 0))
                 .isTrue();
     }
