@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>{@code -Dtopoxy.week=true} runs 50 for a whole week. In the other 23 hours, clients fetch every 15 seconds, and
  * the proxy diagnoses every two minutes instead of every five seconds. No time is skipped, and each verdict is checked.
+ * {@code -Dtopoxy.week.applications=6} takes a sample of them, which still has each incident.
  */
 @Tag("long")
 class SimulatedWeekTest {
@@ -27,7 +28,8 @@ class SimulatedWeekTest {
     private static final Logger log = LoggerFactory.getLogger(SimulatedWeekTest.class);
 
     private static final boolean IS_WHOLE = Boolean.getBoolean("topoxy.week");
-    private static final int APPLICATIONS = IS_WHOLE ? 50 : Incident.values().length;
+    private static final int APPLICATIONS =
+            Integer.getInteger("topoxy.week.applications", IS_WHOLE ? 50 : Incident.values().length);
     private static final int HOUR = 3_600;
     private static final int DAY = IS_WHOLE ? 24 * HOUR : HOUR;
     private static final int DAYS = 7;
