@@ -18,10 +18,6 @@ import java.util.stream.Collectors;
  */
 public record SharedProblem(Problem.Kind kind, String title, Instant since, List<String> applications) {
 
-    public SharedProblem {
-        applications = List.copyOf(applications);
-    }
-
     /** Returns the shared problems in these diagnosis results. */
     public static List<SharedProblem> in(List<Verdict> verdicts) {
         SortedMap<String, Problem> leading = new TreeMap<>();
@@ -51,10 +47,7 @@ public record SharedProblem(Problem.Kind kind, String title, Instant since, List
                 .map(Map.Entry::getValue)
                 .min(Comparator.comparing(Problem::since))
                 .orElseThrow();
-        return new SharedProblem(
-                first.kind(),
-                first.title(),
-                first.since(),
-                alike.stream().map(Map.Entry::getKey).toList());
+        List<String> applications = alike.stream().map(Map.Entry::getKey).toList();
+        return new SharedProblem(first.kind(), first.title(), first.since(), applications);
     }
 }

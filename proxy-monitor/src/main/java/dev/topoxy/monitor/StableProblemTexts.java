@@ -27,7 +27,6 @@ final class StableProblemTexts {
     /** Returns a problem with its frozen title and text, or empty if there is no memory to keep them. */
     Optional<Problem> of(String application, Problem problem) {
         Key key = new Key(application, problem.kind(), problem.subject(), problem.since());
-        return Optional.ofNullable(kept.get(key))
-                .or(() -> Optional.of(problem).filter(any -> kept.tryPutQuietly(key, problem)));
+        return kept.find(key).or(() -> Optional.of(problem).filter(any -> kept.tryPutQuietly(key, problem)));
     }
 }

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
@@ -143,6 +144,20 @@ public final class BoundedMap<K, V> {
             dropExpired();
             Entry<V> entry = entries.get(key);
             return entry == null ? null : entry.value;
+        }
+    }
+
+    /** Like {@link #get}, for code that does not run for every request. */
+    public Optional<V> find(K key) {
+        return Optional.ofNullable(get(key));
+    }
+
+    /** Removes an entry, and returns its value. */
+    public Optional<V> take(K key) {
+        synchronized (evictionGroup) {
+            Optional<V> value = find(key);
+            remove(key);
+            return value;
         }
     }
 

@@ -30,7 +30,6 @@ public sealed interface MemberEvent {
      * @param assignment the tasks or partitions that the coordinator has assigned
      * @param owned the tasks or partitions that the member now works on
      * @param statuses all conditions that keep the member from working normally; an empty list clears earlier statuses
-     * @param requestsShutdown whether this member asks all instances of its application to stop
      */
     record Accepted(
             Origin origin,
@@ -38,13 +37,11 @@ public sealed interface MemberEvent {
             Optional<Join> join,
             Optional<Assignment> assignment,
             Optional<Work> owned,
-            Optional<List<Status>> statuses,
-            boolean requestsShutdown)
+            Optional<List<Status>> statuses)
             implements MemberEvent {
         /** Returns the event for a heartbeat that only shows that the member is alive. */
         public static Accepted alive(Origin origin, int epoch) {
-            return new Accepted(
-                    origin, epoch, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false);
+            return new Accepted(origin, epoch, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
         }
 
         public boolean hasNews() {

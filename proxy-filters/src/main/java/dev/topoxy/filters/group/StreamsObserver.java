@@ -57,8 +57,7 @@ public final class StreamsObserver
                     request.memberEpoch() == 0 ? Optional.of(join(request)) : Optional.empty(),
                     response.activeTasks() == null ? Optional.empty() : Optional.of(assignment(response)),
                     request.activeTasks() == null ? Optional.empty() : Optional.of(Work.of(owned(request))),
-                    Optional.ofNullable(response.status()).map(StreamsObserver::statuses),
-                    request.shutdownApplication()));
+                    Optional.ofNullable(response.status()).map(StreamsObserver::statuses)));
         }
     }
 

@@ -117,13 +117,7 @@ public final class TrafficScene implements InstantSource {
                 Optional.empty(),
                 false);
         traffic.record(new MemberEvent.Accepted(
-                origin(group, member),
-                1,
-                Optional.of(join),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                false));
+                origin(group, member), 1, Optional.of(join), Optional.empty(), Optional.empty(), Optional.empty()));
     }
 
     private static MemberEvent.Origin origin(String group, RelayedConnection member) {
@@ -162,8 +156,7 @@ public final class TrafficScene implements InstantSource {
                     Optional.empty(),
                     Optional.of(assignment),
                     Optional.empty(),
-                    Optional.of(List.of(statuses)),
-                    false));
+                    Optional.of(List.of(statuses))));
             return this;
         }
 

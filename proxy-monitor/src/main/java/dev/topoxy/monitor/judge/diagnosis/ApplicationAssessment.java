@@ -147,13 +147,10 @@ final class ApplicationAssessment {
     private boolean mayBeCutOff() {
         return !hasLeft()
                 && hasOutlivedMembers()
-                && application
-                        .activity()
-                        .lastOutage()
+                && application.activity().lastOutage().stream()
                         .filter(outage -> outage.to().isAfter(goneSince()))
-                        .filter(outage -> Advice.isConnected(application, member -> true)
-                                || !application.obstacles().haveEndedSince(outage.to()))
-                        .isPresent();
+                        .anyMatch(outage -> Advice.isConnected(application, member -> true)
+                                || !application.obstacles().haveEndedSince(outage.to()));
     }
 
     /**

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * Finds the problems that show in the errors and throttle times that brokers have returned to an application.
  * {@link ErrorCatalog} says what each error means.
  */
-final class ErrorDiagnosis {
+record ErrorDiagnosis(Application application, GroupErrors errors) {
 
     /** The limit on the problems of one kind. One cause often affects many topics. */
     private static final int MAX_PER_KIND = 3;
@@ -30,12 +30,8 @@ final class ErrorDiagnosis {
     /** A quota is reported if clients are throttled for at least a quarter of the time. This is the divisor. */
     private static final int THROTTLED_PART = 4;
 
-    private final Application application;
-    private final GroupErrors errors;
-
     private ErrorDiagnosis(Application application) {
-        this.application = application;
-        this.errors = application.errors();
+        this(application, application.errors());
     }
 
     static List<Problem> of(Application application) {

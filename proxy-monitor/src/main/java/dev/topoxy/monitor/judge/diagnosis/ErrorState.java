@@ -157,12 +157,8 @@ public enum ErrorState {
         boolean groupIsGone = failure.error().equals("GROUP_ID_NOT_FOUND") && failure.operation() != Operation.JOIN;
         // The coordinator returns this while it completes the previous transaction, which is normal if they commit.
         boolean committing = failure.error().equals("CONCURRENT_TRANSACTIONS")
-                && application
-                        .errors()
-                        .transactions()
-                        .lastCommit()
-                        .filter(commit -> !DiagnosisTimeouts.TRANSIENT.hasPassed(commit, failure.last()))
-                        .isPresent();
+                && application.errors().transactions().lastCommit().stream()
+                        .anyMatch(commit -> !DiagnosisTimeouts.TRANSIENT.hasPassed(commit, failure.last()));
         // A failed purge does not stop the application. It only lets the repartition topic grow.
         return looking || deploying || groupIsGone || committing || failure.operation() == Operation.PURGE;
     }

@@ -13,6 +13,7 @@ import dev.topoxy.monitor.model.offset.PartitionOffsets.OpenTransaction;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Timeliness;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Trend;
 import dev.topoxy.monitor.model.offset.PartitionState;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -212,17 +213,15 @@ final class LagDiagnosis {
         Trend trend = Trend.sum(behind).orElseThrow();
         int total = inTopic.partitions().size();
         String scope = behind.size() < total ? ", counting " + behind.size() + " of " + total + " partitions" : "";
-        String text = (inTopic.lag().isPresent() ? "" : "At least ") + waiting(records)
-                + inTopic.age()
-                        .map(age -> ", the oldest for " + HumanReadable.duration(age))
-                        .orElse("") + ". "
+        String oldest = inTopic.age()
+                .map(age -> ", the oldest for " + HumanReadable.duration(age))
+                .orElse("");
+        Optional<Duration> maxDelay = application.declaredLimits().maxDelay();
+        String text = (inTopic.lag().isPresent() ? "" : "At least ") + waiting(records) + oldest + ". "
                 + rate(trend.arrivingPerSecond()) + " arrive per second, and " + rate(trend.consumedPerSecond())
                 + " are processed" + scope + ". "
                 + (trend.shrinks() ? "That has not made up for the earlier input. " : "")
-                + application
-                        .declaredLimits()
-                        .maxDelay()
-                        .map(max -> "They may wait for " + HumanReadable.duration(max) + ". ")
+                + maxDelay.map(max -> "They may wait for " + HumanReadable.duration(max) + ". ")
                         .orElse("");
         Instant since = application.time().minus(trend.behind());
         problems.add(withAdvice(

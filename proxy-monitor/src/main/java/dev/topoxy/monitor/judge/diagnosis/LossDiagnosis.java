@@ -110,14 +110,13 @@ final class LossDiagnosis {
                             + " A store that is restored from it lacks their keys. Keep the local state of the instances, which may be the only copy. "
                             + Advice.REBUILD);
         } else if (first.effect() == Effect.REPEATED) {
+            String title = records + " of " + topic + " are processed a second time";
+            String stores = " Its stores may now count these records twice. " + Advice.REBUILD;
             return problem(
                     Kind.RECORDS_REPEATED,
-                    records + " of " + topic + " are processed a second time",
+                    title,
                     "repeats",
-                    reason()
-                            + (TaskTime.hasStores(application)
-                                    ? " Its stores may now count these records twice. " + Advice.REBUILD
-                                    : ""));
+                    reason() + (TaskTime.hasStores(application) ? stores : ""));
         } else if (first.cause() == Cause.TRUNCATED) {
             return problem(
                     Kind.RECORDS_LOST,

@@ -87,16 +87,11 @@ final class MembershipDiagnosis {
         application.membership().members().stream()
                 .filter(member -> returned.contains(member.id()))
                 .forEach(member -> instances.remove(member.instance()));
-        return new Rebalance(
-                removal.number(),
-                removal.time(),
-                removal.cause(),
-                members,
-                // If no instance is left, keep them all. Some threads of an instance may be missing while others
-                // continue.
-                instances.isEmpty() ? removal.instances() : instances,
-                // It is unknown which tasks belonged to the missing members.
-                List.of());
+        // If no instance is left, keep them all. Some threads of an instance may be missing while others
+        // continue.
+        List<String> named = instances.isEmpty() ? removal.instances() : instances;
+        // It is unknown which tasks belonged to the missing members.
+        return new Rebalance(removal.number(), removal.time(), removal.cause(), members, named, List.of());
     }
 
     /**

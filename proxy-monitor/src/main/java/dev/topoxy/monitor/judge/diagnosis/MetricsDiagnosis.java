@@ -137,13 +137,10 @@ final class MetricsDiagnosis {
             long failed = process.failedThreads().orElse(0);
             boolean hasNoThreads = process.aliveThreads().orElse(1) == 0 && process.state() != State.STOPPING;
             if (process.state() == State.FAILED || (failed > 0 && hasNoThreads && !hasJustFailed(process))) {
-                problems.add(Problem.of(
-                        Kind.INSTANCE_FAILED,
-                        process.processId(),
-                        "An instance has stopped after an error",
-                        "All threads of " + instanceOf(process)
-                                + " have ended. Look for an exception in its log, and restart it.",
-                        application.time()));
+                String title = "An instance has stopped after an error";
+                String text = "All threads of " + instanceOf(process)
+                        + " have ended. Look for an exception in its log, and restart it.";
+                problems.add(Problem.of(Kind.INSTANCE_FAILED, process.processId(), title, text, application.time()));
             } else if (failed > 0 && hasJustFailed(process)) {
                 problems.add(Problem.of(
                         Kind.THREAD_DIED,
@@ -201,19 +198,15 @@ final class MetricsDiagnosis {
                 return;
             }
             String partition = Tasks.partition(hottest.task());
-            problems.add(Problem.of(
-                            Kind.HOT_PARTITION,
-                            topic,
-                            "Partition " + partition + " of " + topic + " has most of the load",
-                            "Task " + hottest.task() + " reads " + Math.round(100 * rate.apply(hottest) / total)
-                                    + " % of the records, and its thread is " + Math.round(100 * load)
-                                    + " % busy. More instances cannot share a partition. Check whether a few keys have most of the records.",
-                            application.time())
+            String title = "Partition " + partition + " of " + topic + " has most of the load";
+            String text = "Task " + hottest.task() + " reads " + Math.round(100 * rate.apply(hottest) / total)
+                    + " % of the records, and its thread is " + Math.round(100 * load)
+                    + " % busy. More instances cannot share a partition. Check whether a few keys have most of the records.";
+            OptionalInt number =
+                    partition.matches("\\d{1,9}") ? OptionalInt.of(Integer.parseInt(partition)) : OptionalInt.empty();
+            problems.add(Problem.of(Kind.HOT_PARTITION, topic, title, text, application.time())
                     .inTopic(topic)
-                    .inPartition(
-                            partition.matches("\\d{1,9}")
-                                    ? OptionalInt.of(Integer.parseInt(partition))
-                                    : OptionalInt.empty())
+                    .inPartition(number)
                     .inTask(Optional.of(hottest.task()))
                     .atMember(Optional.of(member)));
         });

@@ -143,13 +143,10 @@ final class PartitionCountDiagnosis {
                 .orElse(
                         "If a new version has changed the input or its repartitioning, roll it back, which keeps the state."
                                 + " Otherwise the input has got more partitions, so");
-        return Problem.of(
-                        Problem.Kind.PARTITION_MISMATCH,
-                        topic,
-                        (topic.endsWith("-changelog") ? "Changelog " : "Topic ") + topic + " has "
-                                + HumanReadable.plural(partitions, "partition") + " and needs " + needed,
-                        cause + " keys have moved to other tasks. " + Advice.REBUILD,
-                        since)
+        String title = (topic.endsWith("-changelog") ? "Changelog " : "Topic ") + topic + " has "
+                + HumanReadable.plural(partitions, "partition") + " and needs " + needed;
+        String text = cause + " keys have moved to other tasks. " + Advice.REBUILD;
+        return Problem.of(Problem.Kind.PARTITION_MISMATCH, topic, title, text, since)
                 .inTopic(topic)
                 .withCommand(ShellCommand.DESCRIBE_TOPIC, topic);
     }

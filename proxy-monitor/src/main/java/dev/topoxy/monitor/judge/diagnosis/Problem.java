@@ -35,11 +35,6 @@ public record Problem(
         List<String> affects,
         List<MentionedName> mentions) {
 
-    public Problem {
-        affects = List.copyOf(affects);
-        mentions = List.copyOf(mentions);
-    }
-
     /** Severities, most urgent first. */
     public enum Severity {
         CRITICAL,

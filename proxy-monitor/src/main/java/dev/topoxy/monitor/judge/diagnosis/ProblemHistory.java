@@ -83,13 +83,8 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, DeclaredLimits decl
             Instant since = hasLasted() || problem.since().isBefore(found.since()) ? problem.since() : found.since();
             // If the clock was set back, shift the start too, so that the duration of the problem stays the same.
             Instant start = now.isBefore(last) ? first.minus(Duration.between(now, last)) : first;
-            return new Entry(
-                    found.startingAt(since),
-                    start,
-                    now,
-                    now,
-                    hasReturned,
-                    origin == Origin.NEW ? origin : Origin.FOUND_AGAIN);
+            Origin next = origin == Origin.NEW ? origin : Origin.FOUND_AGAIN;
+            return new Entry(found.startingAt(since), start, now, now, hasReturned, next);
         }
 
         private Entry notBefore(Instant earliest) {

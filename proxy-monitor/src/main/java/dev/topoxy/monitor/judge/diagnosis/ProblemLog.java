@@ -32,31 +32,23 @@ public final class ProblemLog implements Consumer<ProblemEvent> {
     @Override
     public void accept(ProblemEvent event) {
         Problem problem = event.problem();
-        String key = event.application() + problem.kind() + problem.subject();
+        String key = event.type() + event.application() + problem.kind() + problem.subject();
         String kind = problem.kind().name().toLowerCase(Locale.ROOT);
-        switch (event.type()) {
+        String title = problem.title();
+        Duration lasted = Duration.between(problem.since(), event.time()).abs();
+        String news = switch (event.type()) {
             case STARTED ->
-                log.log(
-                        Level.INFO,
-                        key,
-                        "Problem {} of application {} in cluster {} has started: {}. {}{}",
-                        kind,
-                        event.application(),
-                        cluster,
-                        problem.title(),
-                        problem.text(),
-                        problem.command().map(command -> " Run: " + command).orElse(""));
-            case ENDED ->
-                log.log(
-                        Level.INFO,
-                        key,
-                        "Problem {} of application {} in cluster {} has ended after {}: {}.",
-                        kind,
-                        event.application(),
-                        cluster,
-                        HumanReadable.duration(
-                                Duration.between(problem.since(), event.time()).abs()),
-                        problem.title());
-        }
+                "started: " + title + ". " + problem.text()
+                        + problem.command().map(" Run: "::concat).orElse("");
+            case ENDED -> "ended after " + HumanReadable.duration(lasted) + ": " + title + ".";
+        };
+        log.log(
+                Level.INFO,
+                key,
+                "Problem {} of application {} in cluster {} has {}",
+                kind,
+                event.application(),
+                cluster,
+                news);
     }
 }

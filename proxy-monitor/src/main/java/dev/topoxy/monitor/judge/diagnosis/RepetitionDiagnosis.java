@@ -23,10 +23,7 @@ import java.util.stream.Stream;
  * Finds failures that repeat while an application's clients keep running: members that leave and join again, aborted
  * transactions, and probing rebalances that move no task.
  */
-final class RepetitionDiagnosis {
-
-    private final Application application;
-    private final Optional<Stall> stall;
+record RepetitionDiagnosis(Application application, Optional<Stall> stall) {
 
     /**
      * A loop of failures that is still going on.
@@ -35,17 +32,10 @@ final class RepetitionDiagnosis {
      */
     private record Found(long times, Instant since, Optional<Stall> stall) {}
 
-    private RepetitionDiagnosis(Application application) {
-        this.application = application;
-        this.stall = Stall.of(application);
-    }
-
     static List<Problem> of(Application application) {
-        RepetitionDiagnosis diagnosis = new RepetitionDiagnosis(application);
-        return Stream.of(
-                        diagnosis.slowProcessing().or(diagnosis::lostMembership),
-                        diagnosis.abortedTransactions(),
-                        diagnosis.futileProbing())
+        RepetitionDiagnosis diagnosis = new RepetitionDiagnosis(application, Stall.of(application));
+        Optional<Problem> rejoins = diagnosis.slowProcessing().or(diagnosis::lostMembership);
+        return Stream.of(rejoins, diagnosis.abortedTransactions(), diagnosis.futileProbing())
                 .flatMap(Optional::stream)
                 .toList();
     }
@@ -129,14 +119,13 @@ final class RepetitionDiagnosis {
                 .filter(loop ->
                         loop.stall.isPresent() || !application.membership().isPlainConsumer())
                 .findFirst()
-                .map(loop -> problem(
-                        Kind.TRANSACTION_LOOP,
-                        loop,
-                        loop.times + " transactions were aborted",
-                        "Their records are processed again. Look for an exception in the log of "
-                                + application
-                                        .instances()
-                                        .nameOf(aborts.get(aborts.size() - 1).instance()) + "."));
+                .map(loop -> abortedTransactions(loop, aborts.get(aborts.size() - 1)));
+    }
+
+    private Problem abortedTransactions(Found loop, Abort last) {
+        String instance = application.instances().nameOf(last.instance());
+        String text = "Their records are processed again. Look for an exception in the log of " + instance + ".";
+        return problem(Kind.TRANSACTION_LOOP, loop, loop.times + " transactions were aborted", text);
     }
 
     /**

@@ -88,15 +88,12 @@ final class RestoreDiagnosis {
     private static Problem stuck(Application application, Restore restore) {
         String who = restore.instance()
                 + (restore.thread().isPresent() ? ", thread " + restore.thread().getAsInt() + "," : "");
-        return Problem.of(
-                        Kind.RESTORE_STUCK,
-                        who,
-                        "The restore of " + HumanReadable.names(restore.stores()) + " is stuck",
-                        who + " has asked for no further records for "
-                                + HumanReadable.duration(restore.movedAt(), application.time())
-                                + ", with " + HumanReadable.plural(restore.remaining(), "record")
-                                + " left. Unless the application has paused it, a thread dump shows what it waits for.",
-                        restore.movedAt())
+        String title = "The restore of " + HumanReadable.names(restore.stores()) + " is stuck";
+        String text = who + " has asked for no further records for "
+                + HumanReadable.duration(restore.movedAt(), application.time()) + ", with "
+                + HumanReadable.plural(restore.remaining(), "record")
+                + " left. Unless the application has paused it, a thread dump shows what it waits for.";
+        return Problem.of(Kind.RESTORE_STUCK, who, title, text, restore.movedAt())
                 .inTask(restore.tasks().stream().findFirst())
                 .atMember(restore.member());
     }

@@ -141,11 +141,9 @@ record StopDiagnosis(Application application, GroupOffsets offsets, ApplicationA
      */
     private boolean hasRecordsButNoCommit(PartitionOffsets partition) {
         return partition.backlog().isEmpty()
-                && partition
-                        .log()
-                        .filter(log -> !DiagnosisTimeouts.OFFSETS.hasPassed(
-                                log.knownAt(), application.observed().to()))
-                        .isPresent();
+                && partition.log().stream()
+                        .anyMatch(log -> !DiagnosisTimeouts.OFFSETS.hasPassed(
+                                log.knownAt(), application.observed().to()));
     }
 
     private Problem withAdvice(Problem stopped) {

@@ -39,11 +39,8 @@ final class StreamTimeDiagnosis {
      */
     private static boolean isStateless(Application application) {
         return !TaskTime.hasStores(application)
-                && application
-                        .topology()
-                        .topology()
-                        .filter(known -> known.stores(application.name()).isEmpty())
-                        .isPresent();
+                && application.topology().topology().stream()
+                        .anyMatch(known -> known.stores(application.name()).isEmpty());
     }
 
     private static String place(Jump jump) {

@@ -68,10 +68,9 @@ final class TransactionDiagnosis {
                 || (!partitions.isEmpty()
                         && partitions.stream()
                                 .allMatch(each -> each.lag().orElse(1) == 0
-                                        || each.commit()
-                                                .filter(commit -> commit.advanced()
-                                                        && commit.since().isAfter(timeout.time()))
-                                                .isPresent()));
+                                        || each.commit().stream()
+                                                .anyMatch(commit -> commit.advanced()
+                                                        && commit.since().isAfter(timeout.time()))));
     }
 
     private static boolean hasCommittedAfter(Application application, Instant time) {

@@ -67,8 +67,7 @@ public final class ClientSettingsTracker implements ObservingFeature {
         HeapShare share = groups.part(MonitorHeapParts.RISKS).part(MonitorHeapParts.CLIENT_SETTINGS);
         here = new BoundedMap<>(share, RetentionPeriods.BEYOND_OFFSETS, clock::nanoTime);
         restores = new BoundedMap<>(share, RESTORE_PAUSE, clock::nanoTime);
-        elsewhere = fleet.share(
-                "clients", ClientSettings.class, new SharedSection.Source<>(id -> Optional.ofNullable(here.get(id))));
+        elsewhere = fleet.share("clients", ClientSettings.class, new SharedSection.Source<>(here::find));
 
         // Only the created changelogs are saved. Clients reveal all other settings again after a restart of the proxy,
         // but they create a topic only once.

@@ -182,23 +182,18 @@ final class ExpiryRules {
         // A classic group keeps all offsets for the whole retention after it has become empty.
         boolean goesByCommits = inspection.hasStreamsProtocol();
         Instant deadline = (goesByCommits ? oldestCommit(application, emptySince) : emptySince).plus(retention);
-        return Risk.of(
-                        Kind.OFFSETS_EXPIRE,
-                        "The committed offsets expire " + RiskText.within(application.time(), deadline),
-                        "The brokers keep the offsets of a group without members for "
-                                + HumanReadable.duration(retention)
-                                + (goesByCommits
-                                        ? " after the last commit in each partition. That may be earlier than Topoxy has seen."
-                                        : " at most.")
-                                + (stopped.isEmpty()
-                                        ? " Topoxy has not seen when this one stopped, so much of that time may be over."
-                                        : "")
-                                + " After that, the application starts where auto.offset.reset says. By default, it processes all input again,"
-                                + " on top of the state that it has kept. Start it in time, raise offsets.retention.minutes on the brokers, or"
-                                + " save the offsets. The command only prints them.")
-                .by(deadline)
-                .withCommand(
-                        inspection.hasStreamsProtocol() ? ShellCommand.SHOW_STREAMS_OFFSETS : ShellCommand.SHOW_OFFSETS,
-                        application.name());
+        String title = "The committed offsets expire " + RiskText.within(application.time(), deadline);
+        String text = "The brokers keep the offsets of a group without members for " + HumanReadable.duration(retention)
+                + (goesByCommits
+                        ? " after the last commit in each partition. That may be earlier than Topoxy has seen."
+                        : " at most.")
+                + (stopped.isEmpty()
+                        ? " Topoxy has not seen when this one stopped, so much of that time may be over."
+                        : "")
+                + " After that, the application starts where auto.offset.reset says. By default, it processes all input again,"
+                + " on top of the state that it has kept. Start it in time, raise offsets.retention.minutes on the brokers, or"
+                + " save the offsets. The command only prints them.";
+        ShellCommand command = goesByCommits ? ShellCommand.SHOW_STREAMS_OFFSETS : ShellCommand.SHOW_OFFSETS;
+        return Risk.of(Kind.OFFSETS_EXPIRE, title, text).by(deadline).withCommand(command, application.name());
     }
 }

@@ -38,12 +38,8 @@ final class ReplicationRules {
                 Kind.WEAK_ACKS);
         if (brokers.orElse(0) >= MIN_BROKERS) {
             topics(inspection);
-            inspection
-                    .clients()
-                    .acks()
-                    .filter(ClientSettings.Acks::isWeak)
-                    .map(ReplicationRules::weakAcks)
-                    .ifPresent(inspection::found);
+            Optional<ClientSettings.Acks> acks = inspection.clients().acks();
+            acks.filter(ClientSettings.Acks::isWeak).ifPresent(weak -> inspection.found(weakAcks(weak)));
         }
     }
 

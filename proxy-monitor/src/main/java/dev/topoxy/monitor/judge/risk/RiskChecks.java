@@ -9,7 +9,6 @@ import dev.topoxy.monitor.judge.risk.UncheckedRisks.Cause;
 import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.offset.OffsetBreak;
-import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.observe.offset.BrokerQueries;
 import dev.topoxy.monitor.observe.offset.QueryBudget;
 import dev.topoxy.monitor.share.fleet.Fleet;
@@ -150,9 +149,7 @@ public final class RiskChecks implements AutoCloseable {
 
     /** Returns the shortest known time for which an input of an application keeps its records. */
     public Optional<Duration> inputRetention(Application application) {
-        return application.offsets().partitions().stream()
-                .map(PartitionOffsets::topic)
-                .distinct()
+        return application.offsets().topics().stream()
                 .flatMap(topic -> facts.settings(topic).value().stream())
                 .flatMap(settings -> settings.cleanup().retention().stream())
                 .min(Comparator.naturalOrder());

@@ -4,7 +4,6 @@ import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.monitor.judge.risk.Risk.Kind;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.discovery.DiscoveredGroup;
 import dev.topoxy.monitor.observe.offset.LogSettings;
 import dev.topoxy.monitor.observe.offset.RequestedTopics;
 import java.util.ArrayList;
@@ -60,10 +59,8 @@ final class RiskInspection {
      * topics.
      */
     boolean isStreams() {
-        return application
-                .membership()
-                .kind()
-                .map(GroupKind.STREAMS::equals)
+        Optional<GroupKind> kind = application.membership().kind();
+        return kind.map(GroupKind.STREAMS::equals)
                 .orElseGet(() -> application.topology().topology().isPresent()
                         || !roles.written().isEmpty());
     }
@@ -79,10 +76,8 @@ final class RiskInspection {
     boolean canAskForTopology() {
         return hasStreamsProtocol()
                 && (application.hasActiveTasks()
-                        || application
-                                .discovered()
-                                .flatMap(DiscoveredGroup::topology)
-                                .isPresent());
+                        || application.discovered().stream()
+                                .anyMatch(group -> group.topology().isPresent()));
     }
 
     BrokerAnswer<RequestedTopics> requestedTopics() {

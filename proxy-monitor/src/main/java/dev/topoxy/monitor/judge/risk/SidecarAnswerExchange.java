@@ -56,8 +56,7 @@ final class SidecarAnswerExchange {
         this.facts = facts;
         started = ChronoUnit.MICROS.between(Instant.EPOCH, clock.instant());
         here = new BoundedMap<>(share, EXPIRY, clock::nanoTime);
-        elsewhere = fleet.share(
-                "risk-facts", Offer.class, new SharedSection.Source<>(id -> Optional.ofNullable(here.get(id))));
+        elsewhere = fleet.share("risk-facts", Offer.class, new SharedSection.Source<>(here::find));
     }
 
     /** Returns whether other sidecars have had no time yet to send their answers. */

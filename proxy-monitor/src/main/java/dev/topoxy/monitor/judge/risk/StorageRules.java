@@ -11,6 +11,7 @@ import dev.topoxy.monitor.observe.traffic.TopicUse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,10 +66,7 @@ final class StorageRules {
         int instances = Math.max(
                 application.instances().count(),
                 application.membership().processes().orElse(1));
-        double bytes = inspection.roles().changelogs().stream()
-                        .mapToDouble(topic -> sizes.getOrDefault(topic, 0L))
-                        .sum()
-                / instances;
+        double bytes = sum(sizes, inspection.roles().changelogs()) / instances;
         Optional<Double> measured = inspection.clients().lastRestore().map(ClientSettings.Restore::bytesPerSecond);
         double rate = measured.orElse(ASSUMED_BYTES_PER_SECOND);
         Duration restore = Duration.ofSeconds((int) (bytes / rate));
@@ -138,13 +136,8 @@ final class StorageRules {
         if (unused.isEmpty()) {
             return;
         }
-        String size = inspection
-                .facts()
-                .sizes(name)
-                .value()
-                .map(sizes -> RiskText.bytes(unused.stream()
-                                .mapToDouble(topic -> sizes.getOrDefault(topic, 0L))
-                                .sum()) + " in each replica")
+        Optional<Map<String, Long>> sizes = inspection.facts().sizes(name).value();
+        String size = sizes.map(all -> RiskText.bytes(sum(all, unused)) + " in each replica")
                 .orElse("disk space");
         Risk risk = Risk.of(
                         Kind.UNUSED_TOPICS,
@@ -159,12 +152,9 @@ final class StorageRules {
     }
 
     private static boolean wasInTopology(Application application, String topic) {
-        return application
-                .topology()
-                .replaced()
-                .filter(earlier -> earlier.changelogs().contains(topic)
-                        || earlier.repartitionTopics().contains(topic))
-                .isPresent();
+        return application.topology().replaced().stream()
+                .anyMatch(old -> old.changelogs().contains(topic)
+                        || old.repartitionTopics().contains(topic));
     }
 
     private static boolean isUnused(RiskInspection inspection, String topic) {
@@ -174,21 +164,22 @@ final class StorageRules {
         Instant since = application.topology().replaced().isPresent()
                 ? application.topology().since()
                 : Instant.MIN;
-        boolean isSeen = application.topicUse().uses().stream()
-                        .anyMatch(use -> use.topic().equals(topic) && use.last().isAfter(since))
-                || application
-                        .topology()
-                        .topology()
-                        .filter(known -> Stream.of(
-                                        known.inputs(), known.outputs(), known.changelogs(), known.repartitionTopics())
-                                .anyMatch(names -> names.contains(topic)))
-                        .isPresent()
-                || application
-                        .discovered()
-                        .filter(group -> group.topics().contains(topic))
-                        .isPresent();
-        return !isSeen
+        boolean isUsed = application.topicUse().uses().stream()
+                .anyMatch(use -> use.topic().equals(topic) && use.last().isAfter(since));
+        boolean isInTopology = application.topology().topology().stream()
+                .flatMap(known ->
+                        Stream.of(known.inputs(), known.outputs(), known.changelogs(), known.repartitionTopics()))
+                .anyMatch(names -> names.contains(topic));
+        boolean isRead = application.discovered().stream()
+                .anyMatch(group -> group.topics().contains(topic));
+        return !(isUsed || isInTopology || isRead)
                 && !roles.written().contains(topic)
                 && (roles.complete() || !InternalTopics.isChangelog(application.name(), topic));
+    }
+
+    private static double sum(Map<String, Long> sizes, Collection<String> topics) {
+        return topics.stream()
+                .mapToDouble(topic -> sizes.getOrDefault(topic, 0L))
+                .sum();
     }
 }

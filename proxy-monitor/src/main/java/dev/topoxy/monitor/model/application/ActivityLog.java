@@ -52,7 +52,7 @@ public final class ActivityLog {
     /** Adds the time since the last update to the log of an application, and returns that log. */
     public GroupActivity update(Application application, GroupWaits waits) {
         String name = application.name();
-        GroupActivity before = Optional.ofNullable(log.get(name)).orElse(GroupActivity.NONE);
+        GroupActivity before = log.find(name).orElse(GroupActivity.NONE);
         // Measurements right after a pause of the proxy are not used, because the proxy itself has kept the clients
         // waiting.
         ObservedPeriod observed = application.observed();

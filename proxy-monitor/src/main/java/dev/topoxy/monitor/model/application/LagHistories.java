@@ -40,7 +40,8 @@ public final class LagHistories {
      * history if the lag of the group has never been known.
      */
     public Optional<MetricsHistory> lastHour(String group, Optional<MetricsHistory> reported) {
-        return Optional.ofNullable(histories.get(group))
+        return histories
+                .find(group)
                 .map(history -> history.lastHour(reported, clock.instant(), clock.nanoTime()))
                 .or(() -> reported);
     }

@@ -1,7 +1,5 @@
 package dev.topoxy.monitor.model.application;
 
-import dev.topoxy.monitor.model.offset.GroupOffsets;
-import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.monitor.observe.telemetry.MetricsHistory;
 import java.time.Duration;
@@ -39,11 +37,8 @@ final class LagHistory {
         application.lag().ifPresent(lag -> total.add((double) lag, nanos));
         application.recordsPerSecond(Direction.CONSUMED).ifPresent(rate -> consumed.add(rate, nanos));
         application.recordsPerSecond(Direction.PRODUCED).ifPresent(rate -> produced.add(rate, nanos));
-        GroupOffsets offsets = application.offsets();
-        List<String> names = offsets.partitions().stream()
-                .map(PartitionOffsets::topic)
-                .distinct()
-                .toList();
+
+        List<String> names = application.offsets().topics();
         onlyTopic = names.size() == 1 && topics.isEmpty() ? Optional.of(names.get(0)) : Optional.empty();
         Map<String, Long> lags = new HashMap<>();
         if (onlyTopic.isEmpty()) {
@@ -74,15 +69,11 @@ final class LagHistory {
         Map<String, float[]> byTopic = new TreeMap<>();
         topics.forEach((topic, ring) -> byTopic.put(topic, ring.read(nanos)));
         onlyTopic.ifPresent(topic -> byTopic.put(topic, total.read(nanos)));
+        Instant end = now.minusNanos(Math.floorMod(nanos - Ring.DELAY_NANOS, STEP.toNanos()))
+                .truncatedTo(ChronoUnit.SECONDS);
+        float[] latency = reported.map(MetricsHistory::latency).orElseGet(() -> new Ring().read(nanos));
         return new MetricsHistory(
-                now.minusNanos(Math.floorMod(nanos - Ring.DELAY_NANOS, STEP.toNanos()))
-                        .truncatedTo(ChronoUnit.SECONDS),
-                STEP,
-                consumed.read(nanos),
-                produced.read(nanos),
-                total.read(nanos),
-                reported.map(MetricsHistory::latency).orElseGet(() -> new Ring().read(nanos)),
-                byTopic);
+                end, STEP, consumed.read(nanos), produced.read(nanos), total.read(nanos), latency, byTopic);
     }
 
     /** A time series that keeps the last value of each 10-second step of the monotonic clock. */

@@ -349,7 +349,7 @@ public final class RestoreAssessment {
         long start = Math.max(0, read.start());
         String store = InternalTopics.store(application.name(), read.topic());
         long remaining = Math.max(0, end - Math.max(start, read.position()));
-        return new Part(store, read.topic(), read.partition(), tasks, remaining, Math.max(0, end - start), reason);
+        return new Part(store, read.partition(), tasks, remaining, Math.max(0, end - start), reason);
     }
 
     private Restore restore(Role role, Optional<Member> member, List<Part> parts, Instant since, boolean isAllKnown) {
@@ -358,19 +358,14 @@ public final class RestoreAssessment {
                 DiagnosisTimeouts.BLOCKED.orLonger(speed.longestStep().multipliedBy(2));
         boolean isStuck = application.observed().since(speed.movedAt()).compareTo(timeout) >= 0;
         Instant now = application.time();
+        String instance = member.map(Member::instance).orElse(connections.get(0).instance());
+        OptionalInt thread = owner.isGlobal() ? OptionalInt.empty() : OptionalInt.of(owner.thread());
+        Optional<Duration> timeLeft = speed.endOf(Restore.remaining(parts))
+                .filter(end -> isAllKnown && !isStuck && end.isAfter(now))
+                .map(end -> Duration.between(now, end));
+        Optional<String> id = member.map(Member::id);
         return new Restore(
-                role,
-                member.map(Member::instance).orElse(connections.get(0).instance()),
-                owner.isGlobal() ? OptionalInt.empty() : OptionalInt.of(owner.thread()),
-                member.map(Member::id),
-                owner.blocksThread(),
-                parts,
-                since,
-                speed.movedAt(),
-                isStuck,
-                speed.endOf(Restore.remaining(parts))
-                        .filter(end -> isAllKnown && !isStuck && end.isAfter(now))
-                        .map(end -> Duration.between(now, end)));
+                role, instance, thread, id, owner.blocksThread(), parts, since, speed.movedAt(), isStuck, timeLeft);
     }
 
     static Instant earliest(List<Read> reads) {

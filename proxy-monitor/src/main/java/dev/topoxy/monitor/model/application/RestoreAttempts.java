@@ -131,26 +131,22 @@ record RestoreAttempts(Application application, Map<Integer, List<ObservedPartit
         ChangelogReader last = run.get(run.size() - 1);
         Instant start = start(run.get(0));
         List<Read> reads = unfinished(run);
-        return new Attempt(
-                runsOf(last)
-                        .reduce((one, next) -> next)
-                        .map(each -> each.client().instance())
-                        .orElse(last.instance()),
-                replica(last),
-                reads.stream()
-                        .map(read -> InternalTopics.store(application.name(), read.topic()))
-                        .distinct()
-                        .sorted()
-                        .toList(),
-                start,
-                run.stream().anyMatch(ChangelogReader::isOpen)
-                        ? Optional.empty()
-                        : run.stream().flatMap(each -> each.closedAt().stream()).max(Comparator.naturalOrder()),
-                remaining(run),
+        Optional<Run> lastRun = runsOf(last).reduce((one, next) -> next);
+        String instance = lastRun.map(each -> each.client().instance()).orElse(last.instance());
+        List<String> stores = reads.stream()
+                .map(read -> InternalTopics.store(application.name(), read.topic()))
+                .distinct()
+                .sorted()
+                .toList();
+        Optional<Instant> closed =
+                run.stream().flatMap(each -> each.closedAt().stream()).max(Comparator.naturalOrder());
+        Optional<Instant> end = run.stream().anyMatch(ChangelogReader::isOpen) ? Optional.empty() : closed;
+        Optional<Duration> needed =
                 run.stream().collect(Collectors.groupingBy(ChangelogReader::owner)).values().stream()
                         .flatMap(ofThread -> new RestoreSpeed(ofThread, start).endOf(remaining(ofThread)).stream())
                         .max(Comparator.naturalOrder())
-                        .map(end -> Duration.between(start, end)));
+                        .map(done -> Duration.between(start, done));
+        return new Attempt(instance, replica(last), stores, start, end, remaining(run), needed);
     }
 
     private static long remaining(List<ChangelogReader> readers) {

@@ -69,10 +69,8 @@ public record TaskTime(String task, List<TopicPartition> partitions, Instant tim
     }
 
     private static Optional<String> subtopologyOf(Application application, String topic) {
-        return application
-                .taskOf(topic, 0)
-                .map(Tasks::subtopology)
-                .or(() -> application.topology().topology().stream()
+        Optional<String> reported = application.taskOf(topic, 0).map(Tasks::subtopology);
+        return reported.or(() -> application.topology().topology().stream()
                         .flatMap(topology -> topology.subtopologies().stream())
                         .filter(each -> each.sourceTopics().contains(topic)
                                 || each.repartitionSources().contains(topic))

@@ -197,21 +197,14 @@ public final class TopologyWatcher implements RunningTopologies {
                 && !members.isEmpty()
                 && discovered.find(groupId).isEmpty()
                 && (!members.contains(leader)
-                        || here(groupId)
-                                .filter(own -> own.leader().equals(leader))
-                                .isPresent());
+                        || here(groupId).stream().anyMatch(own -> own.leader().equals(leader)));
     }
 
     @Override
     public Set<String> members(String groupId) {
-        return discovered
-                .find(groupId)
-                .map(DiscoveredGroup::membership)
-                .orElseGet(() -> fleet.membership(groupId))
-                .members()
-                .stream()
-                .map(Member::id)
-                .collect(Collectors.toSet());
+        Membership membership =
+                discovered.find(groupId).map(DiscoveredGroup::membership).orElseGet(() -> fleet.membership(groupId));
+        return membership.members().stream().map(Member::id).collect(Collectors.toSet());
     }
 
     @Override
@@ -309,12 +302,8 @@ public final class TopologyWatcher implements RunningTopologies {
         List<String> inputs = group.topics().stream()
                 .filter(topic -> !InternalTopics.isRepartitionTopic(groupId, topic))
                 .toList();
-        return new SeenTopology(
-                group.topology(),
-                group.lastRunning().orElse(Instant.EPOCH),
-                "",
-                List.of(),
-                new Topics(inputs, List.of(), List.of(), group.changelogs()));
+        Topics topics = new Topics(inputs, List.of(), List.of(), group.changelogs());
+        return new SeenTopology(group.topology(), group.lastRunning().orElse(Instant.EPOCH), "", List.of(), topics);
     }
 
     private SeenTopology ofStreams(StreamsGroupView group) {

@@ -49,15 +49,10 @@ public record DiscoveredGroup(
             Instant now) {
         boolean runs = !membership.members().isEmpty();
         Optional<Instant> lastRunning = runs ? Optional.of(now) : before.flatMap(DiscoveredGroup::lastRunning);
-        Instant emptySince = before.flatMap(DiscoveredGroup::emptySince).orElse(now);
-        return new DiscoveredGroup(
-                now,
-                membership,
-                lastRunning,
-                runs ? Optional.empty() : Optional.of(emptySince),
-                topology,
-                topics,
-                List.of());
+        Optional<Instant> emptySince = runs
+                ? Optional.empty()
+                : before.flatMap(DiscoveredGroup::emptySince).or(() -> Optional.of(now));
+        return new DiscoveredGroup(now, membership, lastRunning, emptySince, topology, topics, List.of());
     }
 
     DiscoveredGroup withChangelogs(List<String> names) {

@@ -79,7 +79,7 @@ final class GroupScan {
     }
 
     Optional<DiscoveredGroup> find(String id) {
-        return Optional.ofNullable(groups.get(id)).flatMap(ListedGroup::application);
+        return groups.find(id).flatMap(ListedGroup::application);
     }
 
     List<String> ids() {
@@ -324,7 +324,7 @@ final class GroupScan {
 
     /** Returns the group if the broker has described it, and otherwise records the error. */
     private Optional<ListedGroup> answered(String id, short errorCode) {
-        Optional<ListedGroup> group = Optional.ofNullable(groups.get(id));
+        Optional<ListedGroup> group = groups.find(id);
         long now = clock.nanoTime();
         switch (Errors.forCode(errorCode)) {
             case NONE -> {

@@ -75,8 +75,7 @@ public final class MemberLog {
     }
 
     private Optional<Section> section(String group) {
-        return Optional.ofNullable(groups.get(group))
-                .map(facts -> new Section(Optional.of(facts), List.of(), List.of(), Instant.EPOCH));
+        return groups.find(group).map(facts -> new Section(Optional.of(facts), List.of(), List.of(), Instant.EPOCH));
     }
 
     private void record(MemberEvent event) {
@@ -105,25 +104,21 @@ public final class MemberLog {
         boolean leavesOnClose = origin.protocol() != Protocol.CLASSIC
                 || (join.kind() != GroupKind.STREAMS
                         && join.profile().instanceId().isEmpty());
+        Client client = client(origin, join.profile());
+        Duration maxPoll = join.rebalanceTimeout().orElse(Duration.ZERO);
         return new MemberChange(
                 MemberChange.Type.JOINED,
                 join.trigger(),
-                client(origin, join.profile()),
+                client,
                 origin.memberId(),
                 clock.instant(),
                 leavesOnClose,
-                join.rebalanceTimeout().orElse(Duration.ZERO));
+                maxPoll);
     }
 
     private MemberChange departure(Origin origin, MemberChange.Type type, RebalanceTrigger trigger) {
-        return new MemberChange(
-                type,
-                trigger,
-                client(origin, Profile.UNKNOWN),
-                origin.memberId(),
-                clock.instant(),
-                true,
-                Duration.ZERO);
+        Client client = client(origin, Profile.UNKNOWN);
+        return new MemberChange(type, trigger, client, origin.memberId(), clock.instant(), true, Duration.ZERO);
     }
 
     private void add(Origin origin, MemberChange change) {
@@ -161,12 +156,9 @@ public final class MemberLog {
 
     private static Client client(Origin origin, Profile profile) {
         String id = shortened(origin.client().id());
-        return new Client(
-                id,
-                origin.client().address().getHostAddress(),
-                Member.instance(origin.client(), profile),
-                profile.processId().map(MemberLog::shortened),
-                Member.thread(id));
+        String address = origin.client().address().getHostAddress();
+        String instance = Member.instance(origin.client(), profile);
+        return new Client(id, address, instance, profile.processId().map(MemberLog::shortened), Member.thread(id));
     }
 
     private static String shortened(String name) {

@@ -45,23 +45,19 @@ final class OlderProxyOffsets {
     private static ObservedPartition factsOf(PartitionOffsets shared) {
         Instant knownAt =
                 shared.unknownSince().or(() -> shared.log().map(Log::knownAt)).orElse(shared.readAt());
+        var commit =
+                shared.commit().map(last -> new ObservedPartition.Commit(last.offset(), -1, last.since(), knownAt));
+        Instant committedAt = commit.map(ObservedPartition.Commit::since).orElse(Instant.EPOCH);
+        Optional<Long> position =
+                shared.backlog().map(Backlog::offset).or(() -> commit.map(ObservedPartition.Commit::offset));
         return new ObservedPartition(
                 shared.topic(),
                 shared.partition(),
-                shared.commit()
-                        .map(commit -> new ObservedPartition.Commit(commit.offset(), -1, commit.since(), knownAt)),
-                shared.member()
-                        .map(member -> new Request(
-                                member,
-                                shared.commit()
-                                        .map(PartitionOffsets.Commit::since)
-                                        .orElse(Instant.EPOCH))),
+                commit,
+                shared.member().map(member -> new Request(member, committedAt)),
                 Optional.empty(),
                 Optional.of(new Request("", shared.readAt())),
-                shared.backlog()
-                        .map(Backlog::offset)
-                        .or(() -> shared.commit().map(PartitionOffsets.Commit::offset))
-                        .map(offset -> fetchFrom(offset, shared)),
+                position.map(offset -> fetchFrom(offset, shared)),
                 shared.log(),
                 shared.loss(),
                 shared.openTransaction()
@@ -76,15 +72,7 @@ final class OlderProxyOffsets {
     private static ObservedPartition.Fetch fetchFrom(long offset, PartitionOffsets shared) {
         long order =
                 shared.member().isPresent() ? Long.MAX_VALUE : shared.readAt().toEpochMilli();
-        return new ObservedPartition.Fetch(
-                "",
-                offset,
-                shared.readAt(),
-                order,
-                new ObservedPartition.Seek(offset, shared.readAt(), false),
-                -1,
-                1,
-                false,
-                0);
+        var seek = new ObservedPartition.Seek(offset, shared.readAt(), false);
+        return new ObservedPartition.Fetch("", offset, shared.readAt(), order, seek, -1, 1, false, 0);
     }
 }

@@ -56,7 +56,7 @@ final class PositionHistories {
     }
 
     Optional<PositionHistory> find(String name) {
-        return Optional.ofNullable(entries.get(name)).map(Entry::positionHistory);
+        return entries.find(name).map(Entry::positionHistory);
     }
 
     private void replace(String name, PositionHistory positionHistory) {

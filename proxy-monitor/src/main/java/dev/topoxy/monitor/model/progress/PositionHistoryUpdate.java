@@ -76,11 +76,8 @@ final class PositionHistoryUpdate {
             found.addAll(continuity.follow(Optional.ofNullable(topics.get(name.topic())), readHere.contains(name)));
             PartitionPosition position = continuity.position();
             boolean isUsed = facts.containsKey(name) || topics.containsKey(name.topic());
-            if (isUsed
-                    || position.reached()
-                            .at()
-                            .plus(RetentionPeriods.BEYOND_OFFSETS)
-                            .isAfter(application.time())) {
+            Instant expiry = position.reached().at().plus(RetentionPeriods.BEYOND_OFFSETS);
+            if (isUsed || expiry.isAfter(application.time())) {
                 next.add(position);
             }
         });

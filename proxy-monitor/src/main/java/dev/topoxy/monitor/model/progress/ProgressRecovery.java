@@ -63,7 +63,7 @@ final class ProgressRecovery {
      * would lose it.
      */
     Optional<SavedProgress> unused(String group) {
-        return Optional.ofNullable(restored.get(group)).map(Restored::progress);
+        return restored.find(group).map(Restored::progress);
     }
 
     /** Adds the saved state of a group, and the record ages that the brokers have returned, to the group's progress. */

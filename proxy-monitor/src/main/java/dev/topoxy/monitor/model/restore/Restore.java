@@ -31,10 +31,6 @@ public record Restore(
         boolean isStuck,
         Optional<Duration> timeLeft) {
 
-    public Restore {
-        parts = List.copyOf(parts);
-    }
-
     /** What the state stores are restored for. */
     public enum Role {
         /** Active tasks, which process nothing until the restore is complete. */
@@ -75,13 +71,7 @@ public record Restore(
      * @param tasks the task that the partition belongs to, or all tasks that it may belong to
      * @param size the length of the log
      */
-    public record Part(
-            String store, String topic, int partition, List<String> tasks, long remaining, long size, Reason reason) {
-
-        public Part {
-            tasks = List.copyOf(tasks);
-        }
-    }
+    public record Part(String store, int partition, List<String> tasks, long remaining, long size, Reason reason) {}
 
     public List<Part> unfinished() {
         return parts.stream().filter(part -> part.remaining > 0).toList();

@@ -24,11 +24,6 @@ public record Restores(List<Restore> all, List<Attempt> attempts, Optional<Insta
 
     public static final Restores NONE = new Restores(List.of(), List.of(), Optional.empty());
 
-    public Restores {
-        all = List.copyOf(all);
-        attempts = List.copyOf(attempts);
-    }
-
     /**
      * The unfinished restore during one run of an instance.
      *
@@ -43,12 +38,7 @@ public record Restores(List<Restore> all, List<Attempt> attempts, Optional<Insta
             Instant start,
             Optional<Instant> end,
             long remaining,
-            Optional<Duration> needed) {
-
-        public Attempt {
-            stores = List.copyOf(stores);
-        }
-    }
+            Optional<Duration> needed) {}
 
     public List<Restore> of(Role role) {
         return all.isEmpty()

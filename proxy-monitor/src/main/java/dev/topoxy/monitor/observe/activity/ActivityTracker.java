@@ -160,7 +160,7 @@ public final class ActivityTracker implements ObservingFeature {
 
     /** Returns the last sample of an application. */
     public Optional<GroupWaits> waits(String groupId) {
-        return Optional.ofNullable(groups.get(groupId)).map(Measured::waits);
+        return groups.find(groupId).map(Measured::waits);
     }
 
     /** The readings of the connections of one application. */

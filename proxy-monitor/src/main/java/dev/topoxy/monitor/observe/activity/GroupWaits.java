@@ -13,11 +13,6 @@ import java.util.stream.Collectors;
  */
 public record GroupWaits(List<ThreadWaits> threads, List<BrokerTime> brokers) {
 
-    public GroupWaits {
-        threads = List.copyOf(threads);
-        brokers = List.copyOf(brokers);
-    }
-
     /** Combines the measurements of several proxies. Their order does not matter. */
     public static GroupWaits merge(List<GroupWaits> parts) {
         if (parts.size() == 1) {

@@ -48,10 +48,6 @@ public record ThreadWaits(
         }
     }
 
-    public ThreadWaits {
-        shares = List.copyOf(shares);
-    }
-
     /** Combines the parts that belong to the same thread. Their order does not matter. */
     public static List<ThreadWaits> byThread(Collection<ThreadWaits> parts) {
         return parts.stream()

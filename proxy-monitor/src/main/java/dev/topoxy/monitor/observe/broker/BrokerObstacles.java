@@ -20,10 +20,6 @@ public record BrokerObstacles(List<Outage> outages, Optional<Instant> lastReturn
 
     public static final BrokerObstacles NONE = new BrokerObstacles(List.of(), Optional.empty(), ProxyStalls.NONE);
 
-    public BrokerObstacles {
-        outages = List.copyOf(outages);
-    }
-
     /** Returns whether all brokers are back, and the last outage has ended after the given time. */
     public boolean haveEndedSince(Instant time) {
         return outages.isEmpty() && lastReturn.filter(time::isBefore).isPresent();

@@ -46,11 +46,7 @@ final class StallLog {
                 .mapToLong(stall -> Math.min(stall.to - stall.from, stall.to - start))
                 .filter(length -> length > 0)
                 .summaryStatistics();
-        return lengths.getCount() == 0
-                ? ProxyStalls.NONE
-                : new ProxyStalls(
-                        (int) lengths.getCount(),
-                        Duration.ofNanos(lengths.getSum()),
-                        Duration.ofNanos(lengths.getMax()));
+        Duration longest = Duration.ofNanos(Math.max(0, lengths.getMax()));
+        return new ProxyStalls((int) lengths.getCount(), Duration.ofNanos(lengths.getSum()), longest);
     }
 }

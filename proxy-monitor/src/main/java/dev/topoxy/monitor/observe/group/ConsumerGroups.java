@@ -81,7 +81,7 @@ public record ConsumerGroups(GroupRegistry groups, Function<Uuid, Optional<Strin
             Optional<Work> owned = Optional.ofNullable(request.topicPartitions())
                     .flatMap(all -> partitions(all, each -> Map.entry(each.topicId(), each.partitions())))
                     .map(Work::of);
-            record(new Accepted(origin, response.memberEpoch(), join, assignment, owned, Optional.empty(), false));
+            record(new Accepted(origin, response.memberEpoch(), join, assignment, owned, Optional.empty()));
         }
 
         void ofShareConsumer(
@@ -98,8 +98,7 @@ public record ConsumerGroups(GroupRegistry groups, Function<Uuid, Optional<Strin
                     .map(all -> partitions(all.topicPartitions(), each -> Map.entry(each.topicId(), each.partitions())))
                     .map(partitions ->
                             assignment(partitions.map(Partitions::asShared), response.heartbeatIntervalMs()));
-            record(new Accepted(
-                    origin, response.memberEpoch(), join, assignment, Optional.empty(), Optional.empty(), false));
+            record(new Accepted(origin, response.memberEpoch(), join, assignment, Optional.empty(), Optional.empty()));
         }
 
         /** Records a heartbeat that was rejected or that leaves the group. Returns false for any other heartbeat. */

@@ -10,6 +10,7 @@ import dev.topoxy.filters.group.MemberEvent.Origin;
 import dev.topoxy.filters.group.MemberEvent.Profile;
 import dev.topoxy.filters.group.MemberEvent.Work;
 import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.group.Rebalance.Cause;
 import dev.topoxy.filters.group.Rebalance.Reason;
 import dev.topoxy.filters.group.RebalanceTrigger;
@@ -372,12 +373,9 @@ public final class GroupMembers {
         removeExpired(now);
         List<Member> members = InstanceNames.distinct(
                 Stream.concat(table.view().stream(), pending.view().stream()).toList());
+        List<Rebalance> history = InstanceNames.current(rebalances.newestFirst(), members);
+        Optional<Instant> probe = members.isEmpty() ? Optional.empty() : nextProbe;
         return new Membership(
-                members,
-                InstanceNames.current(rebalances.newestFirst(), members),
-                schedule.processes(),
-                Optional.ofNullable(protocol),
-                knownKind(),
-                nextProbe.filter(any -> !members.isEmpty()));
+                members, history, schedule.processes(), Optional.ofNullable(protocol), knownKind(), probe);
     }
 }

@@ -2,6 +2,7 @@ package dev.topoxy.monitor.observe.group;
 
 import dev.topoxy.core.filter.Client;
 import dev.topoxy.core.filter.MessageObserver;
+import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.log.ConnectionId;
 import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.MemberEvent.Origin;
@@ -27,7 +28,7 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
  * sending member is alive. To save work, heartbeats are not decoded for a configured interval after the broker has
  * accepted a sampled heartbeat.
  */
-public final class HeartbeatSampler implements MessageObserver<ApiMessage, ApiMessage> {
+public final class HeartbeatSampler {
     /** The APIs that this class can observe. */
     public static final List<ApiKeys> APIS =
             List.of(ApiKeys.HEARTBEAT, ApiKeys.CONSUMER_GROUP_HEARTBEAT, ApiKeys.SHARE_GROUP_HEARTBEAT);
@@ -35,47 +36,34 @@ public final class HeartbeatSampler implements MessageObserver<ApiMessage, ApiMe
     /** What the heartbeats of all protocols have in common. */
     private record Heartbeat(Protocol protocol, String groupId, String memberId, int epoch, boolean isAccepted) {}
 
-    private final ApiKeys api;
     private final ConnectionId connection;
-    private final BooleanSupplier isNeeded;
+
     private final Duration interval;
     private final LongSupplier nanoTime;
     private final Consumer<MemberEvent> listener;
     private long dueNanos;
 
-    /**
-     * Creates the observer of one API on one connection.
-     *
-     * @param isNeeded returns whether the listener has any use for the events of this connection
-     */
+    /** Creates the sampler of one API on one connection. */
     public HeartbeatSampler(
-            ApiKeys api,
-            ConnectionId connection,
-            BooleanSupplier isNeeded,
-            Duration interval,
-            LongSupplier nanoTime,
-            Consumer<MemberEvent> listener) {
-        this.api = api;
+            ConnectionId connection, Duration interval, LongSupplier nanoTime, Consumer<MemberEvent> listener) {
         this.connection = connection;
-        this.isNeeded = isNeeded;
         this.interval = interval;
         this.nanoTime = nanoTime;
         this.listener = listener;
         this.dueNanos = nanoTime.getAsLong();
     }
 
-    @Override
-    public ApiKeys apiKey() {
-        return api;
+    /**
+     * Returns the observer that feeds this sampler.
+     *
+     * @param isNeeded returns whether the listener has any use for the events of this connection
+     */
+    public Observer observer(ApiKeys api, BooleanSupplier isNeeded) {
+        BooleanSupplier isDue = () -> nanoTime.getAsLong() - dueNanos >= 0 && isNeeded.getAsBoolean();
+        return MessageObserver.of(api, isDue, this::observe);
     }
 
-    @Override
-    public boolean isInterested() {
-        return nanoTime.getAsLong() - dueNanos >= 0 && isNeeded.getAsBoolean();
-    }
-
-    @Override
-    public void observe(ApiMessage request, ApiMessage response, AuthorizableRequestContext client) {
+    private void observe(ApiMessage request, ApiMessage response, AuthorizableRequestContext client) {
         Heartbeat heartbeat = read(request, response);
         if (heartbeat.isAccepted && !heartbeat.memberId.isEmpty()) {
             dueNanos = nanoTime.getAsLong() + interval.toNanos();

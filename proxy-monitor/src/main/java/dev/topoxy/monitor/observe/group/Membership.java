@@ -99,13 +99,8 @@ public record Membership(
         // If other members remain, the removal is recorded by the proxy that sees one of them take over the tasks.
         List<Rebalance> withRemoval =
                 members.isEmpty() ? withTimedOut(bySession.getOrDefault(false, List.of())) : rebalances;
-        return new Membership(
-                InstanceNames.distinct(latest(Stream.concat(members.stream(), remaining.stream()))),
-                withRemoval,
-                processes,
-                protocol,
-                kind,
-                nextProbe);
+        List<Member> present = InstanceNames.distinct(latest(Stream.concat(members.stream(), remaining.stream())));
+        return new Membership(present, withRemoval, processes, protocol, kind, nextProbe);
     }
 
     private boolean hasDeparted(Member member) {

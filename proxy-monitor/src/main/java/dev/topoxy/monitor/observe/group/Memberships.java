@@ -207,7 +207,7 @@ final class Memberships {
 
     /** Like {@link #find}, but takes no lock of the group. Its times are not corrected for clock jumps and pauses. */
     Optional<Entry> peek(String groupId) {
-        return Optional.ofNullable(applications.get(groupId)).or(() -> Optional.ofNullable(others.get(groupId)));
+        return applications.find(groupId).or(() -> others.find(groupId));
     }
 
     /** Changes the layout of a known group, unless the new layout is too large. */

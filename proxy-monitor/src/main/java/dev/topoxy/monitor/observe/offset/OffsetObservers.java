@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -108,13 +109,9 @@ record OffsetObservers(
         List<CommittedOffset> committed = only(accepted, offsets);
         tracker.committed(request.groupId(), request.memberId(), committed);
         if (request.memberId().isEmpty() && !committed.isEmpty() && tracker.isWithoutMembers(request.groupId())) {
-            traffic.committedWithoutMember(
-                    request.groupId(),
-                    connection.client(),
-                    committed.stream()
-                            .map(CommittedOffset::topic)
-                            .filter(LegalTopicNames::isLegal)
-                            .collect(Collectors.toSet()));
+            Stream<String> topics =
+                    committed.stream().map(CommittedOffset::topic).filter(LegalTopicNames::isLegal);
+            traffic.committedWithoutMember(request.groupId(), connection.client(), topics.collect(Collectors.toSet()));
         }
     }
 

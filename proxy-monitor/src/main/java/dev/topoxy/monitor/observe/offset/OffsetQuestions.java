@@ -38,16 +38,12 @@ public record OffsetQuestions(
     /** Returns these questions without those that have failed recently and must not be repeated yet. */
     OffsetQuestions allowedBy(QueryHistory history, long now) {
         boolean ofGroup = history.mayAsk(QueryHistory.GROUP, now);
+        boolean all = ofGroup && allCommits && !history.isListed();
+        Set<TopicPartition> some = ofGroup ? commits : Set.of();
+        Set<TopicPartition> allowedEnds = ends.stream()
+                .filter(each -> ofGroup && history.mayAsk(each.topic(), now))
+                .collect(Collectors.toSet());
         return new OffsetQuestions(
-                ofGroup && allCommits && !history.isListed(),
-                ofGroup ? commits : Set.of(),
-                ends.stream()
-                        .filter(each -> ofGroup && history.mayAsk(each.topic(), now))
-                        .collect(Collectors.toSet()),
-                starts,
-                transactions,
-                ofGroup && members,
-                readsCommitted,
-                isShareGroup);
+                all, some, allowedEnds, starts, transactions, ofGroup && members, readsCommitted, isShareGroup);
     }
 }

@@ -119,7 +119,7 @@ public final class OffsetTracker {
 
     /** Returns when a group was last found to be deleted or expired. */
     public Optional<Instant> deletedAt(String groupId) {
-        return Optional.ofNullable(deletions.get(groupId)).map(now()::toInstant);
+        return deletions.find(groupId).map(now()::toInstant);
     }
 
     /** Drops what is known about some partitions of a group. */

@@ -24,18 +24,16 @@ final class PendingCommits {
 
     record Committer(String groupId, String memberId) {}
 
-    private record Pending(Producer producer, Map<Committer, List<CommittedOffset>> offsets) {}
+    private record Pending(Producer producer, Map<Committer, List<CommittedOffset>> offsets) {
+        List<String> groupIds() {
+            return offsets.keySet().stream().map(Committer::groupId).toList();
+        }
+    }
 
     private final BoundedMap<String, Pending> transactions;
 
     PendingCommits(HeapShare share, LongSupplier nanoTime) {
-        transactions = BoundedMap.firstCome(
-                share,
-                EXPIRY,
-                nanoTime,
-                (id, pending) -> pending.offsets.keySet().stream()
-                        .map(Committer::groupId)
-                        .toList());
+        transactions = BoundedMap.firstCome(share, EXPIRY, nanoTime, (id, pending) -> pending.groupIds());
     }
 
     /** Adds offsets that the broker has accepted. */
@@ -58,8 +56,7 @@ final class PendingCommits {
 
     /** Ends the transaction of a producer, and returns its offsets. */
     Map<Committer, List<CommittedOffset>> end(Producer producer) {
-        Pending pending = transactions.get(producer.transactionalId);
-        transactions.remove(producer.transactionalId);
+        Pending pending = transactions.take(producer.transactionalId).orElse(null);
         return pending != null && pending.producer.equals(producer) ? pending.offsets : Map.of();
     }
 }

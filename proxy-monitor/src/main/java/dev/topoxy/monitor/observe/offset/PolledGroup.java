@@ -75,16 +75,10 @@ final class PolledGroup {
      * @param whyNoQueries why the brokers cannot be asked at all
      */
     synchronized ObservedOffsets snapshot(Optional<String> whyNoQueries, ClockReading now) {
+        List<ObservedPartition> read =
+                partitions.values().stream().map(each -> each.snapshot(now)).toList();
+        Optional<String> why = whyIncomplete.or(() -> whyNoQueries);
         return new ObservedOffsets(
-                0,
-                partitions.values().stream().map(each -> each.snapshot(now)).toList(),
-                List.of(),
-                List.of(),
-                false,
-                true,
-                false,
-                Optional.empty(),
-                whyIncomplete.isPresent(),
-                whyIncomplete.or(() -> whyNoQueries));
+                0, read, List.of(), List.of(), false, true, false, Optional.empty(), whyIncomplete.isPresent(), why);
     }
 }

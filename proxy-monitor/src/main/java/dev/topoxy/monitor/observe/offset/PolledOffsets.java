@@ -63,7 +63,7 @@ public final class PolledOffsets {
 
     /** Returns the offsets of a group, or why they are unknown. */
     public ObservedOffsets find(String groupId) {
-        return Optional.ofNullable(groups.get(groupId))
+        return groups.find(groupId)
                 .map(group -> group.snapshot(brokers.whyUnavailable(), now()))
                 .orElse(ObservedOffsets.NONE);
     }
@@ -121,7 +121,7 @@ public final class PolledOffsets {
         Map<String, PolledGroup> polled = new HashMap<>();
         Set<TopicPartition> standing = new HashSet<>();
         for (Reading reading : readings) {
-            PolledGroup group = Optional.ofNullable(groups.get(reading.groupId)).orElseGet(PolledGroup::new);
+            PolledGroup group = groups.find(reading.groupId).orElseGet(PolledGroup::new);
             boolean isDenied =
                     reading.isDenied || commits.errors().get(reading.groupId) instanceof AuthorizationException;
             standing.addAll(group.update(
@@ -141,8 +141,8 @@ public final class PolledOffsets {
 
     private List<Reading> choose(Collection<String> due, Function<String, Reading> readingOf) {
         List<String> longestFirst = new ArrayList<>(due);
-        longestFirst.sort(Comparator.comparingLong(id ->
-                Optional.ofNullable(groups.get(id)).map(PolledGroup::polledAt).orElse(ClockReading.NEVER)));
+        longestFirst.sort(Comparator.comparingLong(
+                id -> groups.find(id).map(PolledGroup::polledAt).orElse(ClockReading.NEVER)));
         List<Reading> chosen = new ArrayList<>();
         for (int partitions = 0; chosen.size() < due.size() && partitions < MAX_PARTITIONS_PER_POLL; ) {
             Reading next = readingOf.apply(longestFirst.get(chosen.size()));

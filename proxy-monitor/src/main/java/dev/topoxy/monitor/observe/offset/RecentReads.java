@@ -63,13 +63,10 @@ public record RecentReads(
 
     /** Combines what two proxies have seen of a partition. Their order does not matter, and neither do repeats. */
     RecentReads and(RecentReads other) {
-        return new RecentReads(
-                topic,
-                partition,
-                reached.orLater(other.reached),
-                Stream.concat(noCommitAt.stream(), other.noCommitAt.stream()).max(Comparator.naturalOrder()),
-                Stream.concat(beginnings.stream(), other.beginnings.stream())
-                        .distinct()
-                        .toList());
+        Optional<Instant> noCommit =
+                Stream.concat(noCommitAt.stream(), other.noCommitAt.stream()).max(Comparator.naturalOrder());
+        Stream<Beginning> all =
+                Stream.concat(beginnings.stream(), other.beginnings.stream()).distinct();
+        return new RecentReads(topic, partition, reached.orLater(other.reached), noCommit, all.toList());
     }
 }

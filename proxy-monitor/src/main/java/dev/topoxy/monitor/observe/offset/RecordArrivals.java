@@ -8,8 +8,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -72,13 +71,10 @@ public final class RecordArrivals {
         Map<Place, Instant> times = RecordTimestampSearch.find(
                 brokers, asked.values().stream().flatMap(List::stream).toList(), priority, now);
         Map<String, List<Arrival>> found = new HashMap<>();
-        asked.forEach((group, places) -> found.put(
-                group,
-                places.stream()
-                        .flatMap(place -> Optional.ofNullable(times.get(place))
-                                .map(time -> new Arrival(place.partition(), place.offset(), time))
-                                .stream())
-                        .toList()));
+        Function<Place, Stream<Arrival>> arrival = place ->
+                Stream.ofNullable(times.get(place)).map(time -> new Arrival(place.partition(), place.offset(), time));
+        asked.forEach((group, places) ->
+                found.put(group, places.stream().flatMap(arrival).toList()));
         return found;
     }
 
@@ -89,8 +85,6 @@ public final class RecordArrivals {
     }
 
     private synchronized <T> List<T> remove(BoundedMap<String, List<T>> lists, String group) {
-        List<T> all = Objects.requireNonNullElse(lists.get(group), List.of());
-        lists.remove(group);
-        return all;
+        return lists.take(group).orElse(List.of());
     }
 }

@@ -1,5 +1,6 @@
 package dev.topoxy.monitor.observe.offset;
 
+import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
@@ -159,17 +160,15 @@ final class TrackedPartition {
                 commit.offeredAt(now),
                 now.toOptional(lookupAt).map(time -> new ObservedPartition.Request(lookupClient, time)),
                 fetch.fetch(now),
-                end < 0
-                        ? Optional.empty()
-                        : Optional.of(new ObservedPartition.Log(
-                                known(start),
-                                known(lastStable),
-                                end,
-                                now.toInstant(endKnownAt()),
-                                now.toOptional(openSince))),
+                end < 0 ? Optional.empty() : Optional.of(log(now)),
                 Optional.ofNullable(gap)
                         .map(each -> new ObservedPartition.Loss(each.from, each.to, now.toInstant(each.noticedAt))),
                 Optional.ofNullable(transaction));
+    }
+
+    private ObservedPartition.Log log(ClockReading now) {
+        Instant knownAt = now.toInstant(endKnownAt());
+        return new ObservedPartition.Log(known(start), known(lastStable), end, knownAt, now.toOptional(openSince));
     }
 
     private static OptionalLong known(long offset) {

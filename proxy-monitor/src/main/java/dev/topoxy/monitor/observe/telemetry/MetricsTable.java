@@ -119,7 +119,7 @@ public final class MetricsTable implements LiveMetrics {
     public synchronized void markSharedMissing(String groupId, long messageBytes) {
         share.reject(messageBytes);
         droppedNanos = clock.nanoTime();
-        find(groupId).ifPresent(GroupMetrics::markSharedMissing);
+        groups.find(groupId).ifPresent(GroupMetrics::markSharedMissing);
     }
 
     private GroupMetrics findOrCreate(String groupId) {
@@ -195,7 +195,7 @@ public final class MetricsTable implements LiveMetrics {
 
     /** Returns the current reports of a group that this proxy received, or empty if the group is not used here. */
     public synchronized Optional<MetricsReports> reportsReceivedHere(String groupId) {
-        return find(groupId).filter(GroupMetrics::isUsedHere).map(GroupMetrics::receivedHere);
+        return groups.find(groupId).filter(GroupMetrics::isUsedHere).map(GroupMetrics::receivedHere);
     }
 
     @Override
@@ -220,12 +220,12 @@ public final class MetricsTable implements LiveMetrics {
 
     @Override
     public synchronized Optional<MetricsHistory> history(String groupId) {
-        return find(groupId).map(GroupMetrics::history);
+        return groups.find(groupId).map(GroupMetrics::history);
     }
 
     @Override
     public synchronized List<ApplicationMetrics.Total> totals(String groupId) {
-        return find(groupId)
+        return groups.find(groupId)
                 .filter(GroupMetrics::isCompleteHere)
                 .map(GroupMetrics::totals)
                 .orElse(List.of());
@@ -235,16 +235,12 @@ public final class MetricsTable implements LiveMetrics {
     private Optional<ApplicationMetrics> combine(String groupId, Function<GroupMetrics, MetricsReports> selection) {
         Optional<MetricsReports> reports;
         synchronized (this) {
-            reports = find(groupId).map(selection);
+            reports = groups.find(groupId).map(selection);
         }
         long now = clock.nanoTime();
         Instant time = clock.instant();
         return reports.filter(each -> !each.isEmpty())
                 .map(each -> ApplicationMetricsBuilder.build(each, nanos -> time.minusNanos(now - nanos)));
-    }
-
-    private Optional<GroupMetrics> find(String groupId) {
-        return Optional.ofNullable(groups.get(groupId));
     }
 
     private List<String> ids(Predicate<GroupMetrics> condition) {

@@ -4,7 +4,6 @@ import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.monitor.observe.telemetry.PushedMetrics.Sender;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
@@ -74,9 +73,7 @@ final class ReportAuthorizer {
         if (!named.equals(Sender.OTHER)) {
             return named;
         }
-        return Optional.ofNullable(processes.get(instanceId))
-                .or(() -> clients.processOf(client))
-                .orElse(named);
+        return processes.find(instanceId).or(() -> clients.processOf(client)).orElse(named);
     }
 
     /** Returns whether the client may report. Fails if the broker cannot be asked. */

@@ -65,7 +65,8 @@ public final class VerifiedClients {
             }
         }));
         for (ApiKeys api : HeartbeatSampler.APIS) {
-            observers.add(new HeartbeatSampler(api, connection.id(), reports, interval, nanoTime, this::record));
+            observers.add(
+                    new HeartbeatSampler(connection.id(), interval, nanoTime, this::record).observer(api, reports));
         }
         return observers;
     }
@@ -96,10 +97,11 @@ public final class VerifiedClients {
 
     /** Returns the process that an admin client belongs to, if its threads send their heartbeats through this proxy. */
     Optional<Sender> processOf(AuthorizableRequestContext client) {
-        return Optional.ofNullable(adminGroups.get(fingerprint(
+        return adminGroups
+                .find(fingerprint(
                         Sender.OTHER,
                         client.principal().getName(),
-                        Client.of(client).id())))
+                        Client.of(client).id()))
                 .filter(groupId -> !groupId.isEmpty())
                 .map(groupId -> new Sender(groupId, ""));
     }

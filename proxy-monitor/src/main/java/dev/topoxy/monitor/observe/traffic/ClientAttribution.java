@@ -59,12 +59,8 @@ public final class ClientAttribution {
             boolean anyAddress = match == Match.SAME_NAME
                     || match == Match.SAME_READER
                     || (match == Match.SAME_PROCESS && name.isUnique());
-            return new Key(
-                    match,
-                    source.user(),
-                    name.isStreams(),
-                    match == Match.SAME_PROCESS ? name.process() : name.stem(),
-                    anyAddress ? "" : source.address());
+            String id = match == Match.SAME_PROCESS ? name.process() : name.stem();
+            return new Key(match, source.user(), name.isStreams(), id, anyAddress ? "" : source.address());
         }
     }
 

@@ -57,17 +57,14 @@ public record GroupErrors(
                     .map(failure::succeededAt)
                     .orElse(failure));
         }
-        return new GroupErrors(
-                failures,
-                union(all, GroupErrors::throttling, Throttling::since),
-                Transactions.of(all.stream().map(GroupErrors::transactions).toList()),
-                instances,
-                lastAssigned,
-                all.stream()
-                        .flatMap(each -> each.unassignedSince.stream())
-                        .filter(since -> lastAssigned.filter(since::isBefore).isEmpty())
-                        .min(Comparator.naturalOrder()),
-                successes);
+        var throttling = union(all, GroupErrors::throttling, Throttling::since);
+        var transactions =
+                Transactions.of(all.stream().map(GroupErrors::transactions).toList());
+        Optional<Instant> unassigned = all.stream()
+                .flatMap(each -> each.unassignedSince.stream())
+                .filter(since -> lastAssigned.filter(since::isBefore).isEmpty())
+                .min(Comparator.naturalOrder());
+        return new GroupErrors(failures, throttling, transactions, instances, lastAssigned, unassigned, successes);
     }
 
     /**

@@ -53,7 +53,7 @@ public final class OpenTransactions {
     }
 
     Optional<Producer> find(Key key) {
-        return Optional.ofNullable(producers.get(key));
+        return producers.find(key);
     }
 
     /** Learns from other proxies for which group a producer commits offsets. */
@@ -66,7 +66,7 @@ public final class OpenTransactions {
      * commits, at any proxy.
      */
     Optional<String> groupOf(String transactionalId, Producer producer) {
-        return producer.groupId.or(() -> Optional.ofNullable(groupsElsewhere.get(transactionalId)));
+        return producer.groupId.or(() -> groupsElsewhere.find(transactionalId));
     }
 
     /**

@@ -10,11 +10,8 @@ public record Success(Failure.Target target, String user, Instant time) {
 
     /** Returns whether this success has the same operation, user, topic and partition as a failure. */
     boolean isOf(Failure failure) {
+        int partition = target.partition().orElse(FailureLog.NO_PARTITION);
         return user.equals(failure.source().user())
-                && FailureLog.matches(
-                        failure,
-                        target.operation(),
-                        target.topic(),
-                        target.partition().orElse(FailureLog.NO_PARTITION));
+                && FailureLog.matches(failure, target.operation(), target.topic(), partition);
     }
 }

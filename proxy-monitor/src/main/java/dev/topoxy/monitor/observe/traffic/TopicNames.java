@@ -77,7 +77,7 @@ public final class TopicNames {
     }
 
     Optional<Topic> topic(String name) {
-        return Optional.ofNullable(byName.get(name));
+        return byName.find(name);
     }
 
     /**

@@ -84,15 +84,11 @@ public record TopicUse(
 
     /** Merges what several proxies have seen. The result depends neither on their order nor on repeats. */
     public static TopicUse of(List<TopicUse> all) {
+        Stream<Use> uses = all.stream().flatMap(each -> each.uses.stream());
+        Stream<Size> sizes = all.stream().flatMap(each -> each.sizes.stream()).sorted(Size.OLDEST_FIRST);
         return new TopicUse(
-                merged(
-                        all.stream().flatMap(each -> each.uses.stream()),
-                        use -> use.topic + " " + use.kind,
-                        BinaryOperator.maxBy(Comparator.comparing(Use::last))),
-                merged(
-                        all.stream().flatMap(each -> each.sizes.stream()).sorted(Size.OLDEST_FIRST),
-                        Size::topic,
-                        Size::replacedBy),
+                merged(uses, use -> use.topic + " " + use.kind, BinaryOperator.maxBy(Comparator.comparing(Use::last))),
+                merged(sizes, Size::topic, Size::replacedBy),
                 all.stream().flatMap(each -> each.adminSeen.stream()).max(Comparator.naturalOrder()),
                 all.stream()
                         .flatMap(each -> each.subscription.stream())

@@ -177,11 +177,10 @@ final class TrafficRegistry {
     void adopt(ClientName client, Failure.Source member, TopicNames names, Instant now) {
         ClientAttribution.Key key = ClientAttribution.Key.of(Match.SAME_PROCESS, client, member);
 
-        GroupTraffic unknownClient = unknownClients.get(key);
+        GroupTraffic unknownClient = unknownClients.take(key).orElse(null);
         if (unknownClient == null) {
             return;
         }
-        unknownClients.remove(key);
         for (Failure failure : unknownClient.failures()) {
             if (!(failure.succeededSince() && ErrorCategories.isRetriable(failure))
                     && !failure.operation().precedesMembership()

@@ -201,13 +201,11 @@ public final class TrafficTracker implements ObservingFeature {
      * outdated number.
      */
     private boolean knowsBetter(String topic, TopicUse elsewhere) {
-        return names.topic(topic)
-                .filter(here -> elsewhere
-                        .size(topic)
-                        .filter(size -> size.partitions() == here.partitions()
-                                || size.seen().toEpochMilli() > here.learnedMillis())
-                        .isEmpty())
-                .isPresent();
+        TopicNames.Topic here = names.topic(topic).orElse(null);
+        return here != null
+                && elsewhere.size(topic).stream()
+                        .noneMatch(size -> size.partitions() == here.partitions()
+                                || size.seen().toEpochMilli() > here.learnedMillis());
     }
 
     /** Returns whether an address is a loopback address. Such an address refers to a different host at each sidecar. */

@@ -14,10 +14,6 @@ import java.util.List;
  */
 public record Announcement(Event event, Instant time, List<Incident> incidents) {
 
-    public Announcement {
-        incidents = List.copyOf(incidents);
-    }
-
     /** What has happened. Receivers get the names in lower case. */
     public enum Event {
         STARTED,

@@ -148,16 +148,12 @@ public record TimelineEvent(
      */
     TimelineEvent and(TimelineEvent other, int total) {
         TimelineEvent later = last.isAfter(other.last) ? this : other;
-        return new TimelineEvent(
-                type,
-                kind,
-                subject,
-                time.isBefore(other.time) ? time : other.time,
-                later.last,
-                Stream.concat(end.stream(), other.end.stream()).max(Comparator.naturalOrder()),
-                total,
-                Stream.concat(instances.stream(), other.instances.stream()).toList(),
-                later.account);
+        Instant first = time.isBefore(other.time) ? time : other.time;
+        Optional<Instant> lastEnd =
+                Stream.concat(end.stream(), other.end.stream()).max(Comparator.naturalOrder());
+        List<String> all =
+                Stream.concat(instances.stream(), other.instances.stream()).toList();
+        return new TimelineEvent(type, kind, subject, first, later.last, lastEnd, total, all, later.account);
     }
 
     TimelineEvent repeatedBy(TimelineEvent next) {

@@ -64,6 +64,7 @@ final class TimelineEvents {
         String place = failure.topic().isEmpty()
                 ? ""
                 : " (" + failure.topic() + (partition.isPresent() ? ", partition " + partition.getAsInt() : "") + ")";
+        String text = instance + " tried to " + attempt(failure.operation()) + place + ".";
         return new TimelineEvent(
                 Category.ERROR,
                 failure.error(),
@@ -73,10 +74,7 @@ final class TimelineEvents {
                 Optional.empty(),
                 (int) Math.min(failure.count(), Integer.MAX_VALUE),
                 List.of(instance),
-                Account.of(
-                        Severity.WARNING,
-                        "The broker returned " + failure.error() + ".",
-                        instance + " tried to " + attempt(failure.operation()) + place + "."));
+                Account.of(Severity.WARNING, "The broker returned " + failure.error() + ".", text));
     }
 
     private static String attempt(Operation operation) {

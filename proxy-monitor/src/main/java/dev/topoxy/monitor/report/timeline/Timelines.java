@@ -151,7 +151,7 @@ final class Timelines {
     }
 
     Optional<Entry> find(String application) {
-        return Optional.ofNullable(entries.get(application));
+        return entries.find(application);
     }
 
     List<Map.Entry<String, Entry>> all() {

@@ -17,7 +17,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -118,7 +117,7 @@ final class CheckpointWriter {
     }
 
     private State stateOf(String application) {
-        return Objects.requireNonNullElse(states.get(application), State.NEW);
+        return states.find(application).orElse(State.NEW);
     }
 
     /** Forgets which checkpoints were written, because the description store may no longer have them. */

@@ -378,7 +378,7 @@ public final class Fleet {
         for (Summary summary : all) {
             T value = type.cast(summary.sections().get(section));
             if (value != null) {
-                snapshots.add(new SharedSection.Snapshot<>(value, age(summary), !isCurrent(summary)));
+                snapshots.add(new SharedSection.Snapshot<>(value, !isCurrent(summary)));
             }
         }
         return snapshots;

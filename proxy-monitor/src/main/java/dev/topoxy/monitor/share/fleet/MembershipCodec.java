@@ -75,14 +75,12 @@ final class MembershipCodec {
                 .instanceId(in.readOptionalText())
                 .lastSeen(past(now.toEpochMilli() - in.readLong(), now))
                 .tasksChanged(past(now.toEpochMilli() - in.readLong(), now))
-                .tasks(
-                        in.readBoolean()
-                                ? Optional.of(new Tasks(
-                                        in.readList(in::readText),
-                                        in.readList(in::readText),
-                                        in.readList(in::readText)))
-                                : Optional.empty())
+                .tasks(in.readBoolean() ? Optional.of(readTasks(in)) : Optional.empty())
                 .build();
+    }
+
+    private static Tasks readTasks(MessageInput in) throws IOException {
+        return new Tasks(in.readList(in::readText), in.readList(in::readText), in.readList(in::readText));
     }
 
     private static void write(Rebalance rebalance, MessageOutput out) throws IOException {

@@ -1,6 +1,5 @@
 package dev.topoxy.monitor.share.fleet;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -43,10 +42,9 @@ public final class SharedSection<T extends Record> {
     /**
      * The last snapshot of one other proxy.
      *
-     * @param age time since it arrived
      * @param old whether the proxy has stopped sending summaries of the group, for example because it has crashed
      */
-    public record Snapshot<T>(T value, Duration age, boolean old) {}
+    public record Snapshot<T>(T value, boolean old) {}
 
     private final String name;
     private final Class<T> type;

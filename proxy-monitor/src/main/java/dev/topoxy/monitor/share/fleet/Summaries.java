@@ -7,7 +7,6 @@ import dev.topoxy.monitor.observe.group.RetentionPeriods;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -60,13 +59,13 @@ final class Summaries {
     }
 
     Optional<Summary> find(Source source) {
-        return Optional.ofNullable(summaries.get(source));
+        return summaries.find(source);
     }
 
     /** Returns the summaries of a group, in a new list. */
     List<Summary> of(String groupId) {
         List<Summary> all = new ArrayList<>();
-        for (Uuid proxy : Objects.requireNonNullElse(proxiesByGroup.get(groupId), List.<Uuid>of())) {
+        for (Uuid proxy : proxiesByGroup.find(groupId).orElse(List.<Uuid>of())) {
             find(new Source(groupId, proxy)).ifPresent(all::add);
         }
         return all;

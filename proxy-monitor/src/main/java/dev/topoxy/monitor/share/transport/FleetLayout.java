@@ -77,12 +77,8 @@ final class FleetLayout {
     /** Returns the pointer to a message that has been written. */
     static ProducerRecord<String, byte[]> pointer(String topic, int partition, TopicRecord message) {
         var pointer = new ProducerRecord<String, byte[]>(topic, partition, message.key(), null);
-        pointer.headers()
-                .add(
-                        AT,
-                        ByteBuffer.allocate(Long.BYTES)
-                                .putLong(message.offset())
-                                .array());
+        ByteBuffer offset = ByteBuffer.allocate(Long.BYTES).putLong(message.offset());
+        pointer.headers().add(AT, offset.array());
         return pointer;
     }
 

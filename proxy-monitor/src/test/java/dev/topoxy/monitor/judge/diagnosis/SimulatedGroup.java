@@ -146,7 +146,7 @@ public final class SimulatedGroup {
                 Optional.of(MAX_POLL_INTERVAL),
                 false);
         groups.record(new MemberEvent.Accepted(
-                member, 1, Optional.of(join), Optional.empty(), Optional.empty(), Optional.empty(), false));
+                member, 1, Optional.of(join), Optional.empty(), Optional.empty(), Optional.empty()));
         running.remove(member);
         running.add(member);
     }

@@ -201,7 +201,7 @@ final class SimulatedConsumer {
     MemberEvent alive() {
         Optional<MemberEvent.Work> owned =
                 Optional.of(MemberEvent.Work.of(Partitions.of(partitions))).filter(any -> namesPartitions);
-        return new MemberEvent.Accepted(origin, 1, Optional.empty(), Optional.empty(), owned, Optional.empty(), false);
+        return new MemberEvent.Accepted(origin, 1, Optional.empty(), Optional.empty(), owned, Optional.empty());
     }
 
     private void findPosition(TopicPartition each) {
@@ -405,7 +405,7 @@ final class SimulatedConsumer {
         var work = MemberEvent.Work.of(Partitions.of(partitions));
         var assignment = new MemberEvent.Assignment(work, Optional.of(Duration.ofSeconds(3)), Optional.empty());
         proxy.groups.record(new MemberEvent.Accepted(
-                origin, 1, Optional.empty(), Optional.of(assignment), Optional.of(work), Optional.empty(), false));
+                origin, 1, Optional.empty(), Optional.of(assignment), Optional.of(work), Optional.empty()));
     }
 
     private void join(GroupKind kind, RebalanceTrigger trigger, Duration session, String... topics) {
@@ -418,14 +418,14 @@ final class SimulatedConsumer {
                 Optional.of(session),
                 false);
         proxy.groups.record(new MemberEvent.Accepted(
-                origin, 1, Optional.of(join), Optional.empty(), Optional.empty(), Optional.empty(), false));
+                origin, 1, Optional.of(join), Optional.empty(), Optional.empty(), Optional.empty()));
     }
 
     /** Tells the coordinator which active tasks it runs. */
     void reportTasks(String... active) {
         var work = MemberEvent.Work.of(new Tasks(List.of(active), List.of(), List.of()));
         proxy.groups.record(new MemberEvent.Accepted(
-                origin, 1, Optional.empty(), Optional.empty(), Optional.of(work), Optional.empty(), false));
+                origin, 1, Optional.empty(), Optional.empty(), Optional.of(work), Optional.empty()));
     }
 
     /** Asks to join again, and gets no answer. */
@@ -448,7 +448,7 @@ final class SimulatedConsumer {
                 Optional.empty(),
                 false);
         proxy.groups.record(new MemberEvent.Accepted(
-                origin, 1, Optional.of(join), Optional.empty(), Optional.empty(), Optional.empty(), false));
+                origin, 1, Optional.of(join), Optional.empty(), Optional.empty(), Optional.empty()));
         reassign(partitions.toArray(TopicPartition[]::new));
     }
 

@@ -85,7 +85,7 @@ class SharedSectionTest {
         assertThat(viewer.fleet.groupIds()).containsExactly("shop");
         assertThat(viewer.shared.current("shop")).isEmpty();
         assertThat(viewer.shared.snapshots("shop"))
-                .containsExactly(new SharedSection.Snapshot<>(new Commit(1, START), Duration.ofMinutes(59), true));
+                .containsExactly(new SharedSection.Snapshot<>(new Commit(1, START), true));
         pass(Duration.ofMinutes(2));
         assertThat(viewer.fleet.groupIds()).isEmpty();
     }

@@ -10,7 +10,6 @@ import dev.topoxy.filters.group.classic.MemberSubscription;
 import dev.topoxy.monitor.limit.MonitorHeapParts;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -60,7 +59,7 @@ final class AssignmentDrafts {
 
     /** Returns the draft of a connection, or a blank draft if there is none. The caller must not change the draft. */
     Draft get(ConnectionId connection) {
-        return Objects.requireNonNullElseGet(drafts.get(connection), Draft::new);
+        return drafts.find(connection).orElseGet(Draft::new);
     }
 
     boolean isLeader(ConnectionId connection) {
@@ -70,8 +69,6 @@ final class AssignmentDrafts {
 
     /** Removes the draft of a connection, and returns it. Returns a blank draft if there was none. */
     Draft remove(ConnectionId connection) {
-        Draft draft = get(connection);
-        drafts.remove(connection);
-        return draft;
+        return drafts.take(connection).orElseGet(Draft::new);
     }
 }

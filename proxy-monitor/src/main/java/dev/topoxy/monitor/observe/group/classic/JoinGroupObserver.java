@@ -205,26 +205,18 @@ final class JoinGroupObserver implements FieldObserver {
         arrival = Optional.empty();
         lastTopics = sent.isPresent() ? topics : 0;
         Join join = join(exchange, MemberSubscription.kind(exchange.text(ASSIGNOR)), trigger, subscription);
+        int generation = (int) exchange.number(GENERATION);
         connection.accepted(new Accepted(
-                origin,
-                (int) exchange.number(GENERATION),
-                Optional.of(join),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                subscription.requestsShutdown()));
+                origin, generation, Optional.of(join), Optional.empty(), Optional.empty(), Optional.empty()));
     }
 
     private static Join join(
             Exchange exchange, GroupKind kind, RebalanceTrigger trigger, MemberSubscription subscription) {
-        return new Join(
-                kind,
-                trigger,
-                subscription.profile(Optional.of(exchange.text(INSTANCE)).filter(id -> !id.isEmpty())),
-                Optional.empty(),
-                Optional.of(Duration.ofMillis(exchange.number(SESSION_TIMEOUT))),
-                Optional.of(Duration.ofMillis(
-                        exchange.number(exchange.has(REBALANCE_TIMEOUT) ? REBALANCE_TIMEOUT : SESSION_TIMEOUT))),
-                subscription.ownsPartitions());
+        var profile = subscription.profile(Optional.of(exchange.text(INSTANCE)).filter(id -> !id.isEmpty()));
+        Optional<Duration> session = Optional.of(Duration.ofMillis(exchange.number(SESSION_TIMEOUT)));
+        Optional<Duration> rebalance = exchange.has(REBALANCE_TIMEOUT)
+                ? Optional.of(Duration.ofMillis(exchange.number(REBALANCE_TIMEOUT)))
+                : session;
+        return new Join(kind, trigger, profile, Optional.empty(), session, rebalance, subscription.ownsPartitions());
     }
 }

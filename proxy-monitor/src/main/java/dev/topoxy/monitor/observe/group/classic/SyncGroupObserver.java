@@ -122,13 +122,14 @@ final class SyncGroupObserver implements FieldObserver {
 
     private static Accepted event(Origin origin, int generation, Optional<MemberAssignment> assignment) {
         Work work = assignment.map(MemberAssignment::work).orElse(Work.UNKNOWN);
+        var assigned = new Assignment(work, Optional.empty(), assignment.flatMap(MemberAssignment::nextProbe));
+        var statuses = assignment.flatMap(MemberAssignment::statuses);
         return new Accepted(
                 origin,
                 generation,
                 Optional.empty(),
-                Optional.of(new Assignment(work, Optional.empty(), assignment.flatMap(MemberAssignment::nextProbe))),
+                Optional.of(assigned),
                 Optional.of(work).filter(Work::isKnown),
-                assignment.flatMap(MemberAssignment::statuses),
-                false);
+                statuses);
     }
 }
