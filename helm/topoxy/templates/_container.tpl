@@ -38,6 +38,7 @@ runAsGroup: 65532
 {{- if eq .Values.mode "sidecar" }}
 {{- /* As in lib/options/sidecar, which older images lack. */}}
 - -XX:NewSize=2m
+- -XX:SurvivorRatio=8
 - -XX:MinHeapFreeRatio=20
 - -XX:TrimNativeHeapInterval=30000
 - -Xlog:trimnative=off
