@@ -168,9 +168,14 @@ final class ApplicationSnapshots {
         return share.shortage(name, withMembers::contains, clock.nanoTime());
     }
 
-    /** Takes a snapshot of an application, and adds the current values to the application's history. */
-    Snapshot advance(String name) {
-        Membership membership = fleet.membership(name);
+    /**
+     * Takes a snapshot of an application, and adds the current values to the application's history.
+     *
+     * @param last the application's last result, whose unchanged parts are reused
+     */
+    Snapshot advance(String name, Optional<Verdict> last) {
+        Membership membership = fleet.membership(name)
+                .reusing(last.map(each -> each.application().membership()).orElse(Membership.NONE));
         OffsetSources seen = offsets.sources(name);
         traffic.learnMembers(name, membership);
         Application application = take(name, membership, seen);

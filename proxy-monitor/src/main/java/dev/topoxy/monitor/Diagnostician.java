@@ -159,7 +159,7 @@ final class Diagnostician {
 
     /** Updates the problems and the timeline of an application, and returns the result of its diagnosis. */
     private Verdict diagnose(String name, Lineage lineage) {
-        ApplicationSnapshots.Snapshot snapshot = snapshots.advance(name);
+        ApplicationSnapshots.Snapshot snapshot = snapshots.advance(name, verdicts.find(name));
         Application application = snapshot.application();
         Optional<String> whyMembersUnknown = snapshots.whyMembersUnknown(name);
         List<Problem> found = new ArrayList<>(Diagnosis.of(application, whyMembersUnknown.isEmpty()));
@@ -271,7 +271,7 @@ final class Diagnostician {
         timelines.close(
                 fleet.groups().groupIds(),
                 name -> timelines.recordLast(
-                        snapshots.advance(name).application(),
+                        snapshots.advance(name, Optional.empty()).application(),
                         problems.reported(name),
                         snapshots.sources().catalog()));
     }

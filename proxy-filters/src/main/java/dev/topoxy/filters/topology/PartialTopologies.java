@@ -74,7 +74,7 @@ public final class PartialTopologies {
      * repartition topics and output topics that only the earlier one knows.
      */
     public static PartialTopology merge(PartialTopology later, PartialTopology earlier) {
-        if (later.equals(earlier)) {
+        if (later.equals(earlier) || addsNothing(earlier, later)) {
             return later;
         }
         List<String> changelogs =
@@ -90,6 +90,14 @@ public final class PartialTopologies {
                 union(later.outputs(), earlier.outputs()),
                 union(later.globalTopics(), earlier.globalTopics()),
                 later.classic());
+    }
+
+    private static boolean addsNothing(PartialTopology earlier, PartialTopology later) {
+        return earlier.subtopologies().isEmpty()
+                && !earlier.changelogsComplete()
+                && union(later.changelogs(), earlier.changelogs()).equals(later.changelogs())
+                && union(later.outputs(), earlier.outputs()).equals(later.outputs())
+                && union(later.globalTopics(), earlier.globalTopics()).equals(later.globalTopics());
     }
 
     private static Subtopology merge(Subtopology later, Subtopology earlier, Set<String> internal) {

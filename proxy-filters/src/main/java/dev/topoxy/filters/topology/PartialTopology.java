@@ -4,6 +4,8 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
@@ -91,8 +93,8 @@ public record PartialTopology(
 
     public PartialTopology {
         subtopologies = subtopologies.stream().sorted(BY_NUMBER).toList();
-        changelogs = sorted(Stream.concat(changelogs.stream(), all(subtopologies, Subtopology::changelogs)));
-        outputs = sorted(Stream.concat(outputs.stream(), all(subtopologies, Subtopology::outputs)));
+        changelogs = union(changelogs, subtopologies, Subtopology::changelogs);
+        outputs = union(outputs, subtopologies, Subtopology::outputs);
         globalTopics = sorted(globalTopics);
     }
 
@@ -178,6 +180,13 @@ public record PartialTopology(
 
     private static Stream<String> all(List<Subtopology> subtopologies, Function<Subtopology, List<String>> names) {
         return subtopologies.stream().map(names).flatMap(Collection::stream);
+    }
+
+    private static List<String> union(
+            List<String> own, List<Subtopology> subtopologies, Function<Subtopology, List<String>> names) {
+        SortedSet<String> all = new TreeSet<>(own);
+        subtopologies.forEach(each -> all.addAll(names.apply(each)));
+        return List.copyOf(all);
     }
 
     private static List<String> sorted(List<String> names) {

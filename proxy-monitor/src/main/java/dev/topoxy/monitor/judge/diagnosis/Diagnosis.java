@@ -92,9 +92,11 @@ public final class Diagnosis {
      */
     private static List<Problem> apply(Stream<Rule> rules, Application application) {
         List<Problem> found = new ArrayList<>();
-        rules.forEach(rule -> found.addAll(rule.find(application).stream()
-                .filter(problem -> found.stream().noneMatch(problem::isSameAs))
-                .toList()));
+        rules.forEach(rule -> {
+            List<Problem> more = new ArrayList<>(rule.find(application));
+            more.removeIf(problem -> found.stream().anyMatch(problem::isSameAs));
+            found.addAll(more);
+        });
         WaitingDiagnosis.of(application, found).ifPresent(found::add);
         return found;
     }

@@ -76,7 +76,7 @@ record GroupSituation(
 
     /** Returns whether an offset that was last confirmed at the given time is recent enough to count as known. */
     boolean isCurrent(long confirmedAt) {
-        return !DiagnosisTimeouts.OFFSETS.isOverAfter(Duration.ofMillis(observedUntil() - confirmedAt));
+        return observedUntil() - confirmedAt < DiagnosisTimeouts.OFFSETS.duration().toMillis();
     }
 
     /** Returns why Topoxy cannot find out the offsets that are missing. */
@@ -89,7 +89,8 @@ record GroupSituation(
      * queries to the brokers show its progress.
      */
     boolean isShareGroup() {
-        return application.membership().protocol().map(Protocol.SHARE::equals).orElse(facts.isShareGroup());
+        Optional<Protocol> protocol = application.membership().protocol();
+        return protocol.isPresent() ? protocol.get() == Protocol.SHARE : facts.isShareGroup();
     }
 
     boolean hasMembers() {

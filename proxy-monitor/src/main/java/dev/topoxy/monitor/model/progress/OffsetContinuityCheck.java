@@ -77,9 +77,8 @@ final class OffsetContinuityCheck {
         isChangelog = InternalTopics.isChangelog(group.application().name(), last.topic())
                 && facts.commit().isEmpty();
         judged = last.judged();
-        beginnings = reads.beginnings().stream()
-                .filter(each -> judged.contains(each.id()) || isObservedByAllProxies(each.at()))
-                .toList();
+        beginnings = new ArrayList<>(reads.beginnings());
+        beginnings.removeIf(each -> !judged.contains(each.id()) && !isObservedByAllProxies(each.at()));
         topicId = last.topicId();
         recreatedAt = notInFuture(last.recreatedAt());
         reached = notInFuture(last.reached());
@@ -152,7 +151,9 @@ final class OffsetContinuityCheck {
                 deletedTo,
                 end,
                 recordShare,
-                beginnings.stream().map(Beginning::id).collect(Collectors.toSet()),
+                beginnings.isEmpty()
+                        ? Set.of()
+                        : beginnings.stream().map(Beginning::id).collect(Collectors.toSet()),
                 time);
     }
 

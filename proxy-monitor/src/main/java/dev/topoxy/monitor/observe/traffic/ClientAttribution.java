@@ -101,6 +101,7 @@ public final class ClientAttribution {
             Key key = Key.of(match, name, member);
             List<Claim> present = claims.use(key);
             if (present != null && present.size() == 1 && present.get(0).groupId.equals(groupId)) {
+                // The usual case, which needs no new objects.
                 present.get(0).nanos.set(now);
                 continue;
             }

@@ -93,6 +93,9 @@ public record Transactions(
 
     /** Merges what several proxies have seen. */
     static Transactions of(List<Transactions> all) {
+        if (all.stream().allMatch(NONE::equals)) {
+            return NONE;
+        }
         Map<String, Instant> commits = all.stream()
                 .flatMap(each -> each.lastCommits.entrySet().stream())
                 .collect(Collectors.toMap(

@@ -137,12 +137,11 @@ public record Timeline(List<TimelineEvent> events, Instant omittedUntil) {
     Timeline at(Instant now) {
         Instant first = now.minus(LENGTH);
         Instant limit = now.plus(MAX_FUTURE);
-        return new Timeline(
-                events.stream()
-                        .filter(event ->
-                                event.last().isAfter(first) && event.last().isBefore(limit))
-                        .toList(),
-                omittedUntil.isAfter(first) && omittedUntil.isBefore(limit) ? omittedUntil : Instant.EPOCH);
+        Predicate<Instant> isKept = time -> time.isAfter(first) && time.isBefore(limit);
+        Instant omitted = isKept.test(omittedUntil) ? omittedUntil : Instant.EPOCH;
+        List<TimelineEvent> kept = new ArrayList<>(events);
+        boolean hasDropped = kept.removeIf(event -> !isKept.test(event.last()));
+        return hasDropped || !omitted.equals(omittedUntil) ? new Timeline(kept, omitted) : this;
     }
 
     /**

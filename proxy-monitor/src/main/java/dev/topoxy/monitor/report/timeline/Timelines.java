@@ -3,6 +3,7 @@ package dev.topoxy.monitor.report.timeline;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.HeapSize;
+import dev.topoxy.core.limit.Measured;
 import dev.topoxy.monitor.judge.diagnosis.ProblemEvent;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.report.timeline.TimelineEvent.Category;
@@ -40,13 +41,14 @@ final class Timelines {
     /**
      * The timeline and the lag of one application.
      *
+     * @param measured the timeline with its size, because it is large and rarely changes
      * @param watchedSince time of the first snapshot. Only the saved timeline knows which problems were shown before
      *     that time.
      * @param readUntil events up to this time have been taken from snapshots
      * @param unsaved whether the timeline has changes that should be saved
      */
     record Entry(
-            Timeline timeline,
+            Measured<Timeline> measured,
             DayOfLag lag,
             Optional<Instant> watchedSince,
             Instant readUntil,
@@ -54,24 +56,48 @@ final class Timelines {
             TimelineArchive.State archived) {
 
         static final Entry NEW = new Entry(
-                Timeline.EMPTY, DayOfLag.UNKNOWN, Optional.empty(), Instant.EPOCH, false, TimelineArchive.State.UNREAD);
+                Measured.of(Timeline.EMPTY),
+                DayOfLag.UNKNOWN,
+                Optional.empty(),
+                Instant.EPOCH,
+                false,
+                TimelineArchive.State.UNREAD);
+
+        Timeline timeline() {
+            return measured.value();
+        }
+
+        private Measured<Timeline> measure(Timeline next) {
+            return next.equals(timeline()) ? measured : Measured.of(next);
+        }
 
         private Entry shortened() {
-            Timeline shorter = timeline.limitedTo(timeline.events().size() * 9 / 10);
-            return new Entry(shorter, lag, watchedSince, readUntil, unsaved, archived);
+            Timeline shorter = timeline().limitedTo(timeline().events().size() * 9 / 10);
+            return new Entry(measure(shorter), lag, watchedSince, readUntil, unsaved, archived);
         }
 
         private Entry with(Timeline next) {
-            return new Entry(next, lag, watchedSince, readUntil, unsaved || timeline.lacks(next), archived);
+            return new Entry(
+                    measure(next),
+                    lag,
+                    watchedSince,
+                    readUntil,
+                    unsaved || timeline().lacks(next),
+                    archived);
         }
 
         Entry with(boolean isUnsaved, TimelineArchive.State state) {
-            return new Entry(timeline, lag, watchedSince, readUntil, isUnsaved, state);
+            return new Entry(measured, lag, watchedSince, readUntil, isUnsaved, state);
         }
 
         Entry with(Timeline more, DayOfLag moreLag, Instant now) {
             return new Entry(
-                    timeline.with(more).at(now), lag.with(moreLag, now), watchedSince, readUntil, unsaved, archived);
+                    measure(timeline().with(more).at(now)),
+                    lag.with(moreLag, now),
+                    watchedSince,
+                    readUntil,
+                    unsaved,
+                    archived);
         }
 
         /**
@@ -85,14 +111,15 @@ final class Timelines {
                     .filter(event -> event.last().isAfter(readUntil) || !isEcho(event))
                     .toList();
             Instant watched = watchedSince.filter(now::isAfter).orElse(now);
-            Timeline next = timeline.with(settled)
+            Timeline next = timeline()
+                    .with(settled)
                     .with(others.stream().map(event -> event.notBefore(watched)).toList())
                     .at(now);
             OptionalLong records = application.lag();
             DayOfLag current =
                     records.isPresent() ? DayOfLag.of(now, List.of((float) records.getAsLong())) : DayOfLag.UNKNOWN;
-            boolean hasNews = unsaved || timeline.lacks(next);
-            return new Entry(next, lag.with(current, now), Optional.of(watched), until, hasNews, archived);
+            boolean hasNews = unsaved || timeline().lacks(next);
+            return new Entry(measure(next), lag.with(current, now), Optional.of(watched), until, hasNews, archived);
         }
 
         /**
@@ -100,9 +127,9 @@ final class Timelines {
          * a rebalance that the timeline already has.
          */
         private boolean isEcho(TimelineEvent event) {
-            return timeline.events().stream().noneMatch(event::overlaps)
-                    && (!event.last().isAfter(timeline.omittedUntil())
-                            || timeline.events().stream().anyMatch(known -> includes(known, event)));
+            return timeline().events().stream().noneMatch(event::overlaps)
+                    && (!event.last().isAfter(timeline().omittedUntil())
+                            || timeline().events().stream().anyMatch(known -> includes(known, event)));
         }
 
         private static boolean includes(TimelineEvent known, TimelineEvent event) {
