@@ -16,6 +16,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
 /**
@@ -30,6 +33,7 @@ final class BusyGateways implements AutoCloseable {
 
     private static final int GATEWAYS = 2;
     private static final int MEMBERS_EACH = 5;
+    private static final int JOINING_AT_ONCE = 5;
     private static final Duration SCRAPE_INTERVAL = Duration.ofSeconds(15);
     private static final String CLUSTER_API = "/api/v1/clusters/main";
 
@@ -52,7 +56,7 @@ final class BusyGateways implements AutoCloseable {
     private final String name;
     private final BackgroundLoad load;
     private final List<Gateway> gateways = new ArrayList<>();
-    private final List<WorkingMember> members = new ArrayList<>();
+    private final List<WorkingMember> members = new CopyOnWriteArrayList<>();
     private int applications;
 
     /**
@@ -109,21 +113,28 @@ final class BusyGateways implements AutoCloseable {
                     .ignoreExceptions()
                     .untilAsserted(() -> gateway.download("/readyz"));
         }
+        int first = applications;
+        applications = size;
+        IntStream.range(0, JOINING_AT_ONCE)
+                .mapToObj(lane -> CompletableFuture.runAsync(
+                        () -> IntStream.iterate(first + lane, next -> next < size, next -> next + JOINING_AT_ONCE)
+                                .forEach(this::startApplication),
+                        MeasuredApplication.NEW_THREAD))
+                .toList()
+                .forEach(CompletableFuture::join);
+    }
+
+    private void startApplication(int index) {
         try {
-            while (applications < size) {
-                startApplication(name + "-" + applications++);
+            for (int number = 0; number < MEMBERS_EACH; number++) {
+                String bootstrap =
+                        gateways.get((index + number) % GATEWAYS).route.bootstrap();
+                WorkingMember member = new WorkingMember(bootstrap, name + "-" + index, number, INPUT);
+                members.add(member);
+                load.repeat(WorkingMember.STEP, member::step);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    private void startApplication(String group) throws IOException {
-        for (int number = 0; number < MEMBERS_EACH; number++) {
-            String bootstrap = gateways.get(members.size() % GATEWAYS).route.bootstrap();
-            WorkingMember member = new WorkingMember(bootstrap, group, number, INPUT);
-            members.add(member);
-            load.repeat(WorkingMember.STEP, member::step);
         }
     }
 
