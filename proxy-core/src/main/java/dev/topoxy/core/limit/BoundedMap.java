@@ -5,10 +5,11 @@ import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -43,15 +44,22 @@ public final class BoundedMap<K, V> {
      */
     private static final long STALE_NANOS = Duration.ofMinutes(15).toNanos();
 
-    private static final class Entry<V> {
-        private final V value;
-        private final long bytes;
+    /**
+     * An entry, which is linked to its neighbors in the order of their last use. It is changed in place, because a new
+     * object for each use would live long enough to be copied by the garbage collector.
+     */
+    private static final class Entry<K, V> {
+        private final K key;
+        private V value;
+        private long bytes;
         private long usedNanos;
         private long use;
+        private @Nullable Entry<K, V> older;
+        private @Nullable Entry<K, V> newer;
 
-        private Entry(V value, long bytes) {
+        private Entry(K key, V value) {
+            this.key = key;
             this.value = value;
-            this.bytes = bytes;
         }
     }
 
@@ -86,8 +94,9 @@ public final class BoundedMap<K, V> {
     /** Returns whose data an entry holds. Null if the map is a cache. */
     private final @Nullable BiFunction<K, V, List<String>> owners;
 
-    /** Entries in the order of their last use. */
-    private final LinkedHashMap<K, Entry<V>> entries = new LinkedHashMap<>();
+    private final Map<K, Entry<K, V>> entries = new HashMap<>();
+    private @Nullable Entry<K, V> eldest;
+    private @Nullable Entry<K, V> newest;
 
     /** Creates an empty map whose entries do not expire. */
     public BoundedMap(HeapShare share) {
@@ -142,7 +151,7 @@ public final class BoundedMap<K, V> {
     public @Nullable V get(K key) {
         synchronized (evictionGroup) {
             dropExpired();
-            Entry<V> entry = entries.get(key);
+            Entry<K, V> entry = entries.get(key);
             return entry == null ? null : entry.value;
         }
     }
@@ -165,11 +174,11 @@ public final class BoundedMap<K, V> {
     public @Nullable V use(K key) {
         synchronized (evictionGroup) {
             dropExpired();
-            Entry<V> entry = entries.remove(key);
+            Entry<K, V> entry = entries.get(key);
             if (entry == null) {
                 return null;
             }
-            putLast(key, entry);
+            markUsed(entry);
             return entry.value;
         }
     }
@@ -185,7 +194,7 @@ public final class BoundedMap<K, V> {
         synchronized (evictionGroup) {
             dropExpired();
             releaseCollected();
-            Entry<V> known = entries.get(key);
+            Entry<K, V> known = entries.get(key);
             V changed = change.apply(known == null ? null : known.value);
             if (changed == null) {
                 remove(key);
@@ -237,7 +246,7 @@ public final class BoundedMap<K, V> {
 
     /** Adds or replaces an entry if it fits. An entry that has not grown always fits. */
     private boolean tryStore(K key, V value, long bytes) {
-        Entry<V> known = entries.get(key);
+        Entry<K, V> known = entries.get(key);
         long more = bytes - (known == null ? 0 : known.bytes);
         if (more <= 0) {
             share.release(-more);
@@ -245,8 +254,11 @@ public final class BoundedMap<K, V> {
                 && !(mayUseReserve(key, value) && share.tryAcquireQuietly(more))) {
             return false;
         }
-        entries.remove(key);
-        putLast(key, new Entry<>(value, bytes));
+        Entry<K, V> entry = known == null ? new Entry<>(key, value) : known;
+        entry.value = value;
+        entry.bytes = bytes;
+        entries.put(key, entry);
+        markUsed(entry);
         member.bytes += more;
         evictionGroup.members.add(member);
         return true;
@@ -265,10 +277,34 @@ public final class BoundedMap<K, V> {
         return owners == null ? List.of() : owners.apply(key, value);
     }
 
-    private void putLast(K key, Entry<V> entry) {
+    private void markUsed(Entry<K, V> entry) {
         entry.usedNanos = nanoTime.getAsLong();
         entry.use = evictionGroup.uses++;
-        entries.put(key, entry);
+        unlink(entry);
+        entry.older = newest;
+        if (newest == null) {
+            eldest = entry;
+        } else {
+            newest.newer = entry;
+        }
+        newest = entry;
+    }
+
+    /** Takes an entry out of the order of use, if it is part of that order. */
+    @SuppressWarnings("ReferenceEquality")
+    private void unlink(Entry<K, V> entry) {
+        if (entry.older != null) {
+            entry.older.newer = entry.newer;
+        } else if (entry == eldest) {
+            eldest = entry.newer;
+        }
+        if (entry.newer != null) {
+            entry.newer.older = entry.older;
+        } else if (entry == newest) {
+            newest = entry.older;
+        }
+        entry.older = null;
+        entry.newer = null;
     }
 
     /**
@@ -323,12 +359,12 @@ public final class BoundedMap<K, V> {
     }
 
     /** Returns the least recently used entry. The map must not be empty. */
-    private Entry<V> eldest() {
-        return entries.values().iterator().next();
+    private Entry<K, V> eldest() {
+        return Objects.requireNonNull(eldest);
     }
 
     private void removeEldest() {
-        remove(entries.keySet().iterator().next());
+        remove(eldest().key);
     }
 
     private void dropExpired() {
@@ -340,8 +376,9 @@ public final class BoundedMap<K, V> {
     /** Removes an entry if there is one. */
     public void remove(K key) {
         synchronized (evictionGroup) {
-            Entry<V> removed = entries.remove(key);
+            Entry<K, V> removed = entries.remove(key);
             if (removed != null) {
+                unlink(removed);
                 share.release(removed.bytes);
                 member.bytes -= removed.bytes;
                 if (entries.isEmpty()) {
@@ -376,17 +413,16 @@ public final class BoundedMap<K, V> {
         synchronized (evictionGroup) {
             dropExpired();
             List<Map.Entry<K, V>> copy = new ArrayList<>(entries.size());
-            entries.forEach((key, entry) -> copy.add(Map.entry(key, entry.value)));
+            for (Entry<K, V> entry = eldest; entry != null; entry = entry.newer) {
+                copy.add(Map.entry(entry.key, entry.value));
+            }
             return copy;
         }
     }
 
     /** Returns a copy of all keys. */
     public List<K> keys() {
-        synchronized (evictionGroup) {
-            dropExpired();
-            return List.copyOf(entries.keySet());
-        }
+        return entries().stream().map(Map.Entry::getKey).toList();
     }
 
     public int size() {

@@ -76,7 +76,8 @@ record GroupSituation(
 
     /** Returns whether an offset that was last confirmed at the given time is recent enough to count as known. */
     boolean isCurrent(long confirmedAt) {
-        return observedUntil() - confirmedAt < DiagnosisTimeouts.OFFSETS.duration().toMillis();
+        return observedUntil() - confirmedAt
+                < DiagnosisTimeouts.OFFSETS.duration().toMillis();
     }
 
     /** Returns why Topoxy cannot find out the offsets that are missing. */
