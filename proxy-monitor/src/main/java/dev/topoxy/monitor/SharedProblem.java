@@ -31,11 +31,10 @@ public record SharedProblem(Problem.Kind kind, String title, Instant since, List
      * are grouped by title, because the title names the brokers concerned.
      */
     static List<SharedProblem> among(SortedMap<String, Problem> leading) {
-        return leading.entrySet().stream()
+        var byTitle = leading.entrySet().stream()
                 .filter(entry -> entry.getValue().kind().isExternal())
-                .collect(Collectors.groupingBy(entry -> entry.getValue().title()))
-                .values()
-                .stream()
+                .collect(Collectors.groupingBy(entry -> entry.getValue().title()));
+        return byTitle.values().stream()
                 .filter(alike -> alike.size() > 1)
                 .map(SharedProblem::of)
                 .sorted(Comparator.comparing(SharedProblem::kind).thenComparing(SharedProblem::title))

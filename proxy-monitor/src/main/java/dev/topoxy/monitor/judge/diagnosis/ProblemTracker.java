@@ -185,22 +185,21 @@ public final class ProblemTracker {
      */
     private boolean isRefuted(Entry entry, Application application, List<Problem> found, boolean isDeleted) {
         Kind kind = entry.problem().kind();
+        Instant since = entry.problem().since();
         Instant works = workingSince.get(application.name());
+        GroupOffsets offsets = application.offsets();
         // The offsets are only proof if all instances are known. Otherwise the partitions of an unseen instance may be
         // missing.
         boolean endsAtOnce = kind.showsInOffsets() && !application.instances().isPartial();
         if (found.stream().anyMatch(other -> other.kind() == kind) || (isDeleted && !kind.isCause())) {
             return true;
-        } else if (endsAtOnce
-                && entry.problem().isDelay()
-                && application.offsets().isKeepingUp()) {
+        } else if (endsAtOnce && entry.problem().isDelay() && offsets.isKeepingUp()) {
             return true;
         } else if (!application.observed().isComplete()) {
             return false;
         } else if (works != null && (endsAtOnce || DiagnosisTimeouts.TAKEOVER.hasPassed(works, application.time()))) {
             return true;
         }
-        GroupOffsets offsets = application.offsets();
         boolean isStopped = found.stream().anyMatch(other -> other.kind() == Kind.STOPPED);
         // If the cause of this problem has been found, the problem adds nothing and expires sooner. If only other
         // problems were found, it stays long enough for a loop to repeat.
@@ -217,11 +216,7 @@ public final class ProblemTracker {
                         || offsets.lag().orElse(-1) == 0;
             case NO_PROGRESS -> isStopped || isOutdated || hasAdvanced(entry, offsets);
             case BROKER_UNAVAILABLE ->
-                !mayLookStopped(entry)
-                        && (isStopped
-                                || application
-                                        .obstacles()
-                                        .haveEndedSince(entry.problem().since()));
+                !mayLookStopped(entry) && (isStopped || application.obstacles().haveEndedSince(since));
             default -> (isStopped && (kind.isSymptom() || kind.showsInOffsets())) || (isOutdated && !kind.isCause());
         };
     }
@@ -252,14 +247,10 @@ public final class ProblemTracker {
      */
     private Problem backdated(Problem problem, Application application) {
 
-        return application
-                .offsets()
-                .age()
-                .filter(age -> problem.kind().isAboutWaitingRecords() && age.compareTo(uptime()) > 0)
-                .map(application.time()::minus)
-                .filter(problem.since()::isAfter)
-                .map(problem::startingAt)
-                .orElse(problem);
+        Duration age = application.offsets().age().orElse(Duration.ZERO);
+        Instant since = application.time().minus(age);
+        boolean beganEarlier = age.compareTo(uptime()) > 0 && since.isBefore(problem.since());
+        return beganEarlier && problem.kind().isAboutWaitingRecords() ? problem.startingAt(since) : problem;
     }
 
     private Duration uptime() {

@@ -44,15 +44,13 @@ record TopicRoles(
         String name = application.name();
         TopicUse use = application.topicUse();
         Optional<PartialTopology> topology = topologyOf(application);
+        Optional<DiscoveredGroup> discovered = application.discovered();
         Optional<Collection<String>> allChangelogs = requested
                 .<Collection<String>>map(known -> known.changelogs().keySet())
                 .or(() -> topology.filter(PartialTopology::changelogsComplete).map(PartialTopology::changelogs));
         Collection<String> changelogs = allChangelogs.orElseGet(() -> Stream.of(
                         topology.map(PartialTopology::changelogs).orElse(List.of()),
-                        application
-                                .discovered()
-                                .map(DiscoveredGroup::changelogs)
-                                .orElse(List.of()),
+                        discovered.map(DiscoveredGroup::changelogs).orElse(List.of()),
                         use.topics(TopicUse.Kind.WRITTEN),
                         use.topics(TopicUse.Kind.RESTORED))
                 .flatMap(Collection::stream)
@@ -62,7 +60,7 @@ record TopicRoles(
                 .<Collection<String>>map(RequestedTopics::repartitionTopics)
                 .or(() -> topology.map(PartialTopology::repartitionTopics))
                 .orElseGet(() -> Stream.concat(
-                                application.discovered().stream().flatMap(group -> group.topics().stream()),
+                                discovered.stream().flatMap(group -> group.topics().stream()),
                                 application.offsets().topics().stream())
                         .filter(topic -> InternalTopics.isRepartitionTopic(name, topic))
                         .toList());

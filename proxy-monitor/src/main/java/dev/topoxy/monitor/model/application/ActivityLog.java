@@ -74,9 +74,7 @@ public final class ActivityLog {
         earlier.values().stream()
                 .map(gone -> ended(gone, application.time()))
                 .filter(gone -> gone.spans().size() > 1)
-                .sorted(Comparator.comparing((ThreadActivity gone) ->
-                                gone.now().orElseThrow().from())
-                        .reversed())
+                .sorted(Comparator.comparing(gone -> gone.now().orElseThrow().from(), Comparator.reverseOrder()))
                 .limit(MAX_ENDED_THREADS)
                 .forEach(threads::add);
         threads.sort(BY_NAME);

@@ -172,11 +172,9 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
                 .map(Rebalance::time)
                 .max(Instant::compareTo)
                 .orElse(Instant.EPOCH);
-        return proxied.equals(Membership.NONE)
-                || (proxied.members().isEmpty()
-                        && found.lastRunning()
-                                .filter(lastChange.plus(Member.ASSUMED_SESSION_TIMEOUT)::isBefore)
-                                .isPresent());
+        Instant expiry = lastChange.plus(Member.ASSUMED_SESSION_TIMEOUT);
+        boolean ranLater = found.lastRunning().filter(expiry::isBefore).isPresent();
+        return proxied.equals(Membership.NONE) || (proxied.members().isEmpty() && ranLater);
     }
 
     @Override

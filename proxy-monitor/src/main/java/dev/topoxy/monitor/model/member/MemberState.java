@@ -27,11 +27,8 @@ public enum MemberState {
         Duration interval = member.heartbeatInterval()
                 .or(() -> member.sessionTimeout().map(session -> session.dividedBy(3)))
                 .orElse(Duration.ZERO);
-        return observed.since(member.lastSeen())
-                                .compareTo(DiagnosisTimeouts.HEARTBEAT.orLonger(interval.plus(interval)))
-                        < 0
-                ? RUNNING
-                : SILENT;
+        Duration timeout = DiagnosisTimeouts.HEARTBEAT.orLonger(interval.plus(interval));
+        return observed.since(member.lastSeen()).compareTo(timeout) < 0 ? RUNNING : SILENT;
     }
 
     /** Returns whether the member's process is known to run. */

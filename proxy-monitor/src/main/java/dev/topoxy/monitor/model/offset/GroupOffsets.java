@@ -217,12 +217,9 @@ public record GroupOffsets(
         if (!isKeepingUp()) {
             return Optional.empty();
         }
-        List<Optional<Duration>> ofMembers = in(PartitionState.BEHIND).stream()
-                .collect(Collectors.groupingBy(PartitionOffsets::member))
-                .values()
-                .stream()
-                .map(GroupOffsets::timeToWorkOff)
-                .toList();
+        var behind = in(PartitionState.BEHIND).stream().collect(Collectors.groupingBy(PartitionOffsets::member));
+        List<Optional<Duration>> ofMembers =
+                behind.values().stream().map(GroupOffsets::timeToWorkOff).toList();
         return ofMembers.contains(Optional.<Duration>empty())
                 ? Optional.empty()
                 : ofMembers.stream().flatMap(Optional::stream).max(Comparator.naturalOrder());

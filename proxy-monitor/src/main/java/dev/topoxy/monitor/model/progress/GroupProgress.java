@@ -114,17 +114,13 @@ final class GroupProgress {
         Map<TopicPartition, WaitingRecords> waiting = new HashMap<>(earlier);
         partitions.forEach(
                 (name, progress) -> WaitingRecords.of(name, progress, now).ifPresent(each -> waiting.put(name, each)));
-        return partitions.values().stream().anyMatch(each -> each.offset() >= 0)
-                ? Optional.of(new SavedProgress(
-                        hasHadMembers,
-                        isShareGroup,
-                        commits,
-                        List.copyOf(waiting.values()),
-                        companions,
-                        Map.of(),
-                        baselines.list(now),
-                        SavedProgress.Job.of(schedule, now)))
-                : Optional.empty();
+        if (partitions.values().stream().noneMatch(each -> each.offset() >= 0)) {
+            return Optional.empty();
+        }
+        List<WaitingRecords> records = List.copyOf(waiting.values());
+        Optional<SavedProgress.Job> job = SavedProgress.Job.of(schedule, now);
+        return Optional.of(new SavedProgress(
+                hasHadMembers, isShareGroup, commits, records, companions, Map.of(), baselines.list(now), job));
     }
 
     /** Adds the latest observations, and assesses each partition. */
@@ -136,11 +132,9 @@ final class GroupProgress {
         commits = group.commits();
         hasHadMembers = group.hasHadMembers();
         isShareGroup = group.isShareGroup();
-        PartitionSelection selection = new PartitionSelection(
-                group,
-                partitions,
-                companions,
-                earlier.keySet().stream().filter(name -> companions.containsKey(name.topic())));
+        Stream<TopicPartition> recalled =
+                earlier.keySet().stream().filter(name -> companions.containsKey(name.topic()));
+        PartitionSelection selection = new PartitionSelection(group, partitions, companions, recalled);
         List<ReadPartition> selected =
                 selection.partitions(mode).limit(maxPartitions + 1L).toList();
         List<ReadPartition> read = selected.subList(0, Math.min(selected.size(), maxPartitions));
@@ -303,11 +297,8 @@ final class GroupProgress {
     private List<String> learned(ClockReading now) {
         Optional<String> job = schedule.usualPause()
                 .map(pause -> "It is a job that pauses for about " + HumanReadable.duration(pause) + ".");
-        return Stream.concat(
-                        job.stream(),
-                        baselines.list(now).stream()
-                                .filter(LearnedBaseline::isUnusual)
-                                .map(LearnedBaseline::sentence))
+        Stream<LearnedBaseline> unusual = baselines.list(now).stream().filter(LearnedBaseline::isUnusual);
+        return Stream.concat(job.stream(), unusual.map(LearnedBaseline::sentence))
                 .toList();
     }
 
@@ -321,6 +312,7 @@ final class GroupProgress {
         Optional<String> whyIncomplete = isCut
                 ? Optional.of(ObservedOffsets.TOO_MANY)
                 : facts.whyUnknown().filter(any -> facts.incomplete());
+        Stream<String> reasons = judged.stream().flatMap(each -> each.whyOffsetsStayUnknown().stream());
         return new GroupOffsets(
                 judged.stream().map(PartitionAssessment::snapshot).toList(),
                 facts.outputs(),
@@ -338,11 +330,7 @@ final class GroupProgress {
                 runsElsewhere,
                 isEmptyAtBrokers(all, group),
                 isCut || facts.incomplete(),
-                whyIncomplete.or(() -> judged.isEmpty()
-                        ? group.whyUnknown()
-                        : judged.stream()
-                                .flatMap(each -> each.whyOffsetsStayUnknown().stream())
-                                .findFirst()));
+                whyIncomplete.or(() -> judged.isEmpty() ? group.whyUnknown() : reasons.findFirst()));
     }
 
     private static Optional<GroupOffsets.WithoutMembers> withoutMembers(

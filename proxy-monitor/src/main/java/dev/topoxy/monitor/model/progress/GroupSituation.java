@@ -142,8 +142,8 @@ record GroupSituation(
      * tools are excluded, and are recognized by their missing member id.
      */
     Optional<Instant> lastCommitOfReader(ObservedPartition partition) {
-        return partition
-                .committer()
+        Optional<Request> committer = partition.committer();
+        return committer
                 .filter(each -> !each.sender().isEmpty() || !hasHadMembers)
                 .map(Request::at);
     }
@@ -160,10 +160,8 @@ record GroupSituation(
     }
 
     private static boolean isPresentCommit(ObservedPartition partition, Optional<Instant> sentAt) {
-        return partition
-                .commit()
-                .flatMap(commit -> sentAt.filter(time -> !time.isBefore(commit.since())))
-                .isPresent();
+        Optional<Instant> since = partition.commit().map(ObservedPartition.Commit::since);
+        return since.isPresent() && sentAt.isPresent() && !sentAt.get().isBefore(since.get());
     }
 
     /** Returns the last time at which the group fetched, committed or looked up a partition through a proxy. */

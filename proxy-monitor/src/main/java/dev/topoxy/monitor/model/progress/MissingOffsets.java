@@ -7,6 +7,7 @@ import dev.topoxy.monitor.observe.group.Membership;
 import dev.topoxy.monitor.observe.offset.ObservedOffsets;
 import dev.topoxy.monitor.observe.offset.ObservedPartition;
 import dev.topoxy.monitor.observe.offset.OffsetQuestions;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -114,15 +115,10 @@ record MissingOffsets(GroupSituation group, CommitRhythm rhythm, OffsetSources s
      */
     private static Optional<Long> unnamedTransaction(PartitionFigures figures) {
         ObservedPartition facts = figures.partition().facts();
-        return facts.log()
-                .map(ObservedPartition.Log::readableEnd)
-                .filter(any -> figures.transactionAge()
-                                .plus(DiagnosisTimeouts.OFFSETS.duration())
-                                .compareTo(figures.transactionAgeLimit())
-                        >= 0)
-                .filter(offset -> facts.transaction()
-                        .filter(known -> known.offset() == offset)
-                        .isEmpty());
+        Duration ageSoon = figures.transactionAge().plus(DiagnosisTimeouts.OFFSETS.duration());
+        Optional<Long> end = facts.log().map(ObservedPartition.Log::readableEnd);
+        boolean isNamed = end.equals(facts.transaction().map(ObservedPartition.Transaction::offset));
+        return isNamed || ageSoon.compareTo(figures.transactionAgeLimit()) < 0 ? Optional.empty() : end;
     }
 
     /**

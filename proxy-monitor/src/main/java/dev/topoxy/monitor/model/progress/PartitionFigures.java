@@ -393,15 +393,12 @@ final class PartitionFigures {
      */
     Optional<Backlog> minimumBacklog() {
         boolean mayBeMarkers = mayBeMarkers();
-        return isKnown() && group.isCurrent(commitKnownAt())
-                ? Optional.of(new Backlog(
-                        progress.offset(),
-                        records(),
-                        mayBeMarkers ? 0 : Math.max(overdue(Duration.ZERO), behind(Duration.ZERO)),
-                        Duration.ofMillis(Math.max(ageMillis(), transactionAge().toMillis())),
-                        stalled(),
-                        mayBeMarkers))
-                : Optional.empty();
+        if (!isKnown() || !group.isCurrent(commitKnownAt())) {
+            return Optional.empty();
+        }
+        long overdue = mayBeMarkers ? 0 : Math.max(overdue(Duration.ZERO), behind(Duration.ZERO));
+        Duration age = Duration.ofMillis(Math.max(ageMillis(), transactionAge().toMillis()));
+        return Optional.of(new Backlog(progress.offset(), records(), overdue, age, stalled(), mayBeMarkers));
     }
 
     /** Returns how far Kafka Streams is behind according to the record timestamps. */
@@ -453,13 +450,11 @@ final class PartitionFigures {
      */
     private OptionalDouble progressPerSecond() {
         OffsetCurve positions = progress.positions();
-        return stalled().compareTo(rhythm.blockedAfter(false)) >= 0
-                ? OptionalDouble.of(0)
-                : inRecords(positions.perSecond(
-                        rhythm.window(),
-                        Math.max(
-                                positions.lastTime(),
-                                group.observedUntil() - rhythm.late().toMillis())));
+        if (stalled().compareTo(rhythm.blockedAfter(false)) >= 0) {
+            return OptionalDouble.of(0);
+        }
+        long dueAt = group.observedUntil() - rhythm.late().toMillis();
+        return inRecords(positions.perSecond(rhythm.window(), Math.max(positions.lastTime(), dueAt)));
     }
 
     private OptionalDouble fetchedPerSecond() {

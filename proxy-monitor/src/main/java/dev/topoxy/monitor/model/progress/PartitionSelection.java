@@ -108,10 +108,9 @@ final class PartitionSelection {
         if (!group.hasHadMembers() || (mode == Mode.SIDECAR && !seesAllInstances)) {
             return known.values().stream().filter(each -> isStillRead(List.of(each), false));
         }
-        return known.values().stream()
-                .collect(Collectors.groupingBy(each -> each.facts().topic()))
-                .values()
-                .stream()
+        var byTopic = known.values().stream()
+                .collect(Collectors.groupingBy(each -> each.facts().topic()));
+        return byTopic.values().stream()
                 .filter(ofTopic -> isStillRead(ofTopic, isWanted(ofTopic)))
                 .flatMap(this::withUnseen);
     }
@@ -139,17 +138,11 @@ final class PartitionSelection {
 
     private Stream<ReadPartition> withUnseen(List<ReadPartition> ofTopic) {
         String topic = ofTopic.get(0).facts().topic();
-        int size = application
-                .topicUse()
-                .size(topic)
-                .map(TopicUse.Size::partitions)
-                .orElse(0);
+        TopicUse use = application.topicUse();
+        int size = use.size(topic).map(TopicUse.Size::partitions).orElse(0);
+        Stream<TopicPartition> all = IntStream.range(0, size).mapToObj(number -> new TopicPartition(topic, number));
         return Stream.concat(
-                ofTopic.stream(),
-                IntStream.range(0, size)
-                        .mapToObj(number -> new TopicPartition(topic, number))
-                        .filter(name -> !known.containsKey(name))
-                        .map(this::unseen));
+                ofTopic.stream(), all.filter(name -> !known.containsKey(name)).map(this::unseen));
     }
 
     /** Returns whether the group reads any of these partitions, or will when it runs again. */
@@ -163,13 +156,10 @@ final class PartitionSelection {
                 && DiagnosisTimeouts.RESTART.isOverAfter(Duration.ofMillis(lastReadAt - readAt));
         // For a partition that comes from the monitor's saved state, nothing is known until the brokers have answered.
         boolean isRecalled = isWanted && readAt == ClockReading.NEVER;
-        return !runsWithoutThem
-                && (partitions.stream()
-                                .anyMatch(each -> each.facts()
-                                        .commit()
-                                        .map(commit -> commit.offset() >= 0)
-                                        .orElse(isRecalled))
-                        || awaitFirstCommit(partitions, readAt));
+        boolean hasCommits = partitions.stream()
+                .map(each -> each.facts().commit())
+                .anyMatch(commit -> commit.isPresent() ? commit.get().offset() >= 0 : isRecalled);
+        return !runsWithoutThem && (hasCommits || awaitFirstCommit(partitions, readAt));
     }
 
     private boolean awaitFirstCommit(List<ReadPartition> partitions, long readAt) {

@@ -41,13 +41,12 @@ record SavedProgress(
 
         /** Returns empty for a group that has never returned after a pause. */
         static Optional<Job> of(JobSchedule schedule, ClockReading now) {
-            return schedule.cycles().isEmpty()
-                    ? Optional.empty()
-                    : Optional.of(new Job(
-                            now.toInstant(schedule.startedAt()),
-                            now.toInstant(schedule.seenAt()),
-                            schedule.hasFinished(),
-                            schedule.cycles()));
+            if (schedule.cycles().isEmpty()) {
+                return Optional.empty();
+            }
+            Instant startedAt = now.toInstant(schedule.startedAt());
+            Instant seenAt = now.toInstant(schedule.seenAt());
+            return Optional.of(new Job(startedAt, seenAt, schedule.hasFinished(), schedule.cycles()));
         }
 
         JobSchedule schedule(ClockReading now) {

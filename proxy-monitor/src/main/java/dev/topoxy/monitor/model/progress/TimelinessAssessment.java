@@ -28,13 +28,10 @@ final class TimelinessAssessment {
     TimelinessAssessment(GroupSituation group, CommitRhythm rhythm, Optional<Duration> usualPause) {
         this.group = group;
         this.rhythm = rhythm;
-        pause = group.hasLiveMembers() && !group.application().hasRecentGap()
-                ? Duration.ZERO
-                : group.application()
-                        .declaredLimits()
-                        .maxStopped()
-                        .or(() -> usualPause.map(usual -> usual.plus(usual.dividedBy(4))))
-                        .orElse(Duration.ZERO);
+        Optional<Duration> declared = group.application().declaredLimits().maxStopped();
+        Optional<Duration> learned = usualPause.map(usual -> usual.plus(usual.dividedBy(4)));
+        boolean isRunning = group.hasLiveMembers() && !group.application().hasRecentGap();
+        pause = isRunning ? Duration.ZERO : declared.or(() -> learned).orElse(Duration.ZERO);
     }
 
     /**

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -43,11 +44,9 @@ record TopicCompanions(Application application, Map<String, List<String>> byTopi
         if (!readers.isEmpty()) {
             // Starts before the retention period are forgotten. Treat such a consumer as having started at that limit,
             // so that no member wrongly seems to have started long after it.
-            Instant newest = readers.stream()
-                    .map(this::start)
-                    .reduce(
-                            application.time().minus(RetentionPeriods.RECENT),
-                            (one, other) -> one.isAfter(other) ? one : other);
+            Instant earliest = application.time().minus(RetentionPeriods.RECENT);
+            Instant newest =
+                    readers.stream().map(this::start).reduce(earliest, BinaryOperator.maxBy(Instant::compareTo));
             byTopic.put(topic, ids(member -> !isSuccessor(member, topic, newest)));
         } else if (!ids(member -> application.stateOf(member) == MemberState.RUNNING)
                 .isEmpty()) {

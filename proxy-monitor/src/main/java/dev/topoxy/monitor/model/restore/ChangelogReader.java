@@ -4,9 +4,11 @@ import dev.topoxy.monitor.observe.offset.PartitionScoped;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BinaryOperator;
-import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * What a restore consumer or a global consumer has fetched on one connection. Proxies exchange and store this record by
@@ -106,14 +108,10 @@ public record ChangelogReader(
 
     /** Returns the latest read of each partition across the given connections, sorted. */
     public static List<Read> latestReads(List<ChangelogReader> readers) {
-        return readers.stream()
-                .flatMap(reader -> reader.reads.stream())
-                .collect(Collectors.toMap(
-                        Read::name, read -> read, BinaryOperator.maxBy(Comparator.comparing(Read::askedAt))))
-                .values()
-                .stream()
-                .sorted(PartitionScoped.BY_NAME)
-                .toList();
+        Map<TopicPartition, Read> latest = new TreeMap<>(PartitionScoped.NAME_ORDER);
+        BinaryOperator<Read> later = BinaryOperator.maxBy(Comparator.comparing(Read::askedAt));
+        readers.forEach(reader -> reader.reads.forEach(read -> latest.merge(read.name(), read, later)));
+        return List.copyOf(latest.values());
     }
 
     public boolean isOpen() {

@@ -221,7 +221,7 @@ public final class GroupMembers {
     }
 
     /** Records the broker's response to a describe request for the group. */
-    public synchronized void described(Roster roster, Instant now) {
+    public synchronized void described(Roster roster) {
         kind = roster.kind();
         nextProbe = roster.nextProbe().or(() -> nextProbe);
         schedule.described(roster);

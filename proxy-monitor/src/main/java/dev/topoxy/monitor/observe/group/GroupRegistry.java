@@ -175,7 +175,7 @@ public final class GroupRegistry implements ObservingFeature {
      * to fill in what is unknown about the members at this proxy.
      */
     public void described(String groupId, Roster roster) {
-        memberships.changeMembers(groupId, members -> members.described(roster, now()));
+        memberships.changeMembers(groupId, members -> members.described(roster));
     }
 
     /**

@@ -97,13 +97,9 @@ public final class VerifiedClients {
 
     /** Returns the process that an admin client belongs to, if its threads send their heartbeats through this proxy. */
     Optional<Sender> processOf(AuthorizableRequestContext client) {
-        return adminGroups
-                .find(fingerprint(
-                        Sender.OTHER,
-                        client.principal().getName(),
-                        Client.of(client).id()))
-                .filter(groupId -> !groupId.isEmpty())
-                .map(groupId -> new Sender(groupId, ""));
+        var key = fingerprint(
+                Sender.OTHER, client.principal().getName(), Client.of(client).id());
+        return adminGroups.find(key).filter(groupId -> !groupId.isEmpty()).map(groupId -> new Sender(groupId, ""));
     }
 
     /** Returns whether the client is the member or process that its report names. */

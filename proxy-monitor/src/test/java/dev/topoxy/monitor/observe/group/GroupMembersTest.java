@@ -285,7 +285,7 @@ class GroupMembersTest {
         pass(10);
         assertThat(group.startDescribing(now)).isPresent();
         assertThat(group.startDescribing(now)).as("one caller at a time").isEmpty();
-        group.described(Roster.of(described(5, "a", "b", "c")), now);
+        group.described(Roster.of(described(5, "a", "b", "c")));
         assertThat(group.view(now).processes()).hasValue(3);
         assertThat(active()).isEqualTo(Map.of("a", List.of("0_7")));
         pass(1_000);
