@@ -14,7 +14,6 @@ import org.apache.kafka.common.Uuid;
  * says otherwise.
  */
 public interface Exchange {
-    short version();
 
     /** Returns whether the field exists in the API version of this request. */
     boolean has(Field field);

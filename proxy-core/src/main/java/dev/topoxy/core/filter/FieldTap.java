@@ -248,11 +248,6 @@ final class FieldTap implements Exchange, FieldReader.Listener {
     }
 
     @Override
-    public short version() {
-        return version;
-    }
-
-    @Override
     public boolean has(Field field) {
         return isKept(field) ? indexOf(field) >= 0 : reader(field).has(field);
     }

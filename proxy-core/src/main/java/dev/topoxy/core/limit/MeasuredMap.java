@@ -21,12 +21,6 @@ public final class MeasuredMap<K, V> {
         return entries.get(key);
     }
 
-    /** Adds or replaces an entry, and makes it the last one. */
-    public void putLast(K key, V value) {
-        remove(key);
-        replace(key, value);
-    }
-
     /** Adds an entry at the end. If the key exists, replaces its value and keeps its position. */
     public void replace(K key, V value) {
         bytes += sizeOf(key, value) - sizeOf(key, entries.put(key, value));

@@ -74,8 +74,8 @@ class HeapSizeTest {
         MeasuredMap<String, byte[]> map = new MeasuredMap<>();
         long empty = HeapSize.of(map);
 
-        map.putLast("a", new byte[10_000]);
-        map.putLast("b", new byte[10_000]);
+        map.replace("a", new byte[10_000]);
+        map.replace("b", new byte[10_000]);
         map.replace("a", new byte[20_000]);
         assertThat(HeapSize.of(map)).isBetween(30_000L, 31_000L);
         assertThat(map.values()).extracting(value -> value.length).containsExactly(20_000, 10_000);

@@ -4,7 +4,6 @@ import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.topology.PartialTopology;
 import java.time.Instant;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -105,14 +104,5 @@ public record ClassicLayout(
                 List.of(),
                 List.of(),
                 true);
-    }
-
-    /**
-     * Returns the best of the layouts that several proxies have seen: the newest complete layout, or else the newest
-     * layout. The list must not be empty.
-     */
-    public static ClassicLayout of(List<ClassicLayout> parts) {
-        return Collections.max(
-                parts, Comparator.comparing(ClassicLayout::complete).thenComparing(ClassicLayout::updated));
     }
 }

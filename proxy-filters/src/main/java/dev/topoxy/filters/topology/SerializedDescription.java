@@ -1,6 +1,5 @@
 package dev.topoxy.filters.topology;
 
-import dev.topoxy.core.limit.HeapSize;
 import java.util.Set;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TopologyDescription;
 import org.apache.kafka.common.protocol.MessageSizeAccumulator;
@@ -41,16 +40,6 @@ public final class SerializedDescription extends TopologyDescription {
     /** Returns the topics that the application reads or writes. */
     public Set<String> topics() {
         return topics;
-    }
-
-    /** Returns the size of the message in bytes. */
-    public int bytes() {
-        return bytes.length;
-    }
-
-    /** Returns the heap size in bytes. */
-    public long heapBytes() {
-        return bytes.length + topics.stream().mapToLong(HeapSize::of).sum();
     }
 
     @Override

@@ -295,11 +295,6 @@ final class PluginCalls implements AutoCloseable {
         warnings.warn(text, "{}", text);
     }
 
-    /** Returns the configured name of the plugin, for messages. */
-    String pluginName() {
-        return plugin.name();
-    }
-
     /** Fails all pending calls and interrupts the threads. */
     void stop() {
         closed = true;
