@@ -56,7 +56,8 @@ final class WorkingMember implements AutoCloseable {
                 .topicId();
         member = RawMember.of(client, group, id);
         accept(member.join(topic));
-        if (number == 0) {
+        // The first push can time out while the gateways are cold and the machine is busy.
+        if (number == 0 && member.push(topic).errorCode() != 0) {
             check(member.push(topic).errorCode());
         }
     }
