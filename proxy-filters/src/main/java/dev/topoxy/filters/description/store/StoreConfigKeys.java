@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
@@ -23,13 +24,13 @@ import org.apache.kafka.common.config.ConfigException;
 public final class StoreConfigKeys {
 
     private final ConfigDef storeKeys;
-    private final Map<String, List<ConfigDef>> clientKeys;
+    private final Map<String, List<Supplier<ConfigDef>>> clientKeys;
     private final Consumer<Map<String, String>> crossCheck;
     private final Function<Map<String, String>, Map<String, String>> fileCheck;
 
     private StoreConfigKeys(
             ConfigDef storeKeys,
-            Map<String, List<ConfigDef>> clientKeys,
+            Map<String, List<Supplier<ConfigDef>>> clientKeys,
             Consumer<Map<String, String>> crossCheck,
             Function<Map<String, String>, Map<String, String>> fileCheck) {
         this.storeKeys = storeKeys;
@@ -46,10 +47,12 @@ public final class StoreConfigKeys {
     /**
      * Adds the settings of Kafka clients under a prefix. Unknown keys with the prefix are accepted, because the plugins
      * of a Kafka client may use them.
+     *
+     * @param clients the definitions, which are only built if a key has the prefix
      */
-    public StoreConfigKeys with(String prefix, ConfigDef... clients) {
-        Map<String, List<ConfigDef>> more = new TreeMap<>(clientKeys);
-        more.put(prefix, List.of(clients));
+    public StoreConfigKeys with(String prefix, List<Supplier<ConfigDef>> clients) {
+        Map<String, List<Supplier<ConfigDef>>> more = new TreeMap<>(clientKeys);
+        more.put(prefix, clients);
         return new StoreConfigKeys(storeKeys, more, crossCheck, fileCheck);
     }
 
@@ -87,7 +90,7 @@ public final class StoreConfigKeys {
     public List<String> similarKeys(String key) {
         return clientKeys(key)
                 .map(passed -> passed.getValue().stream()
-                        .flatMap(client -> client.names().stream())
+                        .flatMap(client -> client.get().names().stream())
                         .map(passed.getKey()::concat)
                         .distinct()
                         .toList())
@@ -146,13 +149,14 @@ public final class StoreConfigKeys {
         clientKeys(key).ifPresent(passed -> {
             String name = key.substring(passed.getKey().length());
             passed.getValue()
-                    .forEach(client ->
-                            Optional.ofNullable(client.configKeys().get(name)).ifPresent(found::add));
+                    .forEach(client -> Optional.ofNullable(
+                                    client.get().configKeys().get(name))
+                            .ifPresent(found::add));
         });
         return found;
     }
 
-    private Optional<Map.Entry<String, List<ConfigDef>>> clientKeys(String key) {
+    private Optional<Map.Entry<String, List<Supplier<ConfigDef>>>> clientKeys(String key) {
         return clientKeys.entrySet().stream()
                 .filter(passed -> key.startsWith(passed.getKey()))
                 .findFirst();

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -36,7 +37,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * @param partitions the number of partitions if the topic is created
  * @param replicationFactor the replication factor if the topic is created; -1 for the broker's default
  * @param maxMessageBytes {@code max.message.bytes} if the topic is created
- * @param startTimeoutMs how long the proxy waits for the topic when it starts, in milliseconds
+ * @param startTimeoutMs how long the proxy waits for the topic when it starts and must fail fast, in milliseconds
  * @param isInProxiedCluster whether the clients use the bootstrap servers of the proxied cluster
  * @param clusterId the id of the proxied cluster, if it is configured
  * @param access creates the clients, with the settings {@code admin}, {@code producer} and {@code consumer}
@@ -68,6 +69,8 @@ public record TopicSettings(
     private static final String ADMIN = "admin.";
     private static final String PRODUCER = "producer.";
     private static final String CONSUMER = "consumer.";
+    private static final Pattern CLIENT_SETTING =
+            Pattern.compile("bootstrap\\.servers|(client|admin|producer|consumer)\\..*");
     private static final Pattern SECURITY_SETTING = Pattern.compile("\\w+\\.(security\\.protocol|ssl\\..*|sasl\\..*)");
 
     static final String DEFAULT_TOPIC = "__topoxy_topologies";
@@ -185,7 +188,7 @@ public record TopicSettings(
                     5_000L,
                     Range.atLeast(0),
                     Importance.LOW,
-                    "Time limit for checking the topic when the proxy starts, in milliseconds.")
+                    "Time limit for checking the topic when the proxy starts with startup.fail.fast, in milliseconds.")
             .define(
                     BOOTSTRAP_SERVERS,
                     ConfigDef.Type.STRING,
@@ -207,14 +210,14 @@ public record TopicSettings(
 
     /** Returns the configuration keys. Their validation does not connect to anything. */
     static StoreConfigKeys keys(KafkaAccess cluster) {
-        ConfigDef admin = AdminClientConfig.configDef();
-        ConfigDef producer = ProducerConfig.configDef();
-        ConfigDef consumer = ConsumerConfig.configDef();
+        Supplier<ConfigDef> admin = AdminClientConfig::configDef;
+        Supplier<ConfigDef> producer = ProducerConfig::configDef;
+        Supplier<ConfigDef> consumer = ConsumerConfig::configDef;
         return StoreConfigKeys.of(DEFINITION)
-                .with(CLIENT, admin, producer, consumer)
-                .with(ADMIN, admin)
-                .with(PRODUCER, producer)
-                .with(CONSUMER, consumer)
+                .with(CLIENT, List.of(admin, producer, consumer))
+                .with(ADMIN, List.of(admin))
+                .with(PRODUCER, List.of(producer))
+                .with(CONSUMER, List.of(consumer))
                 .withCheck(config -> of(config, cluster))
                 .withFileCheck(config -> of(config, cluster).unusable(config));
     }
@@ -269,7 +272,10 @@ public record TopicSettings(
                 admin,
                 producerSettings(config, common),
                 consumerSettings(config, common));
-        settings.checkClientSettings();
+        // Topoxy's own defaults need no check, which would delay the start.
+        if (configs.keySet().stream().anyMatch(CLIENT_SETTING.asMatchPredicate())) {
+            settings.checkClientSettings();
+        }
         return settings;
     }
 
