@@ -81,9 +81,10 @@ class ArchitectureTest {
     private static final List<String> USERS_OF_KAFKA_INTERNALS = Stream.of(
                     // Schemas, error responses and enums of the protocol
                     "FieldLayout FilterCall DescriptionCodec PushErrorMapping PushOutcomes",
-                    "InitialRebalanceDelay WaitingResponses ResultObserver TrainingScript",
+                    "InitialRebalanceDelay WaitingResponses ResultObserver TrainingScript TrainingTopics",
                     // Logins and certificates, which must work as in Kafka's clients and brokers
                     "ClientSecurityValidator PasswordCredentials TokenCredentials SaslProperties ServerTls TlsSection",
+                    "TrainingSecurity",
                     // Clients that do what the public ones cannot
                     "ExistingTopicsProducer BrokerClient Brokers ClusterQueries",
                     // Client metrics, with the shaded Protobuf

@@ -9,19 +9,41 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.util.List;
+import javax.security.sasl.SaslServer;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.RequestHeaderData;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateResponseData;
+import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * A fake Kafka broker for the {@link CdsTrainingRun}, which records the classes that the proxy loads. It answers with
- * the fixed responses of the {@link TrainingScript}.
+ * A fake Kafka broker with TLS and SCRAM for the {@link CdsTrainingRun}, which records the classes that the proxy loads.
+ * It answers with the responses of {@link TrainingTopics} and {@link TrainingScript}.
  */
 final class TrainingBroker implements AutoCloseable {
 
-    private final ServerSocket socket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    /** The longest time for which a fetch waits. Without any wait, consumers would keep a processor busy. */
+    private static final int MAX_FETCH_WAIT_MS = 500;
 
-    TrainingBroker() throws IOException {}
+    private final TrainingSecurity security;
+    private final ServerSocket socket;
+
+    TrainingBroker(TrainingSecurity security) throws IOException, GeneralSecurityException {
+        this.security = security;
+        socket = security.serverTls()
+                .getServerSocketFactory()
+                .createServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    }
 
     int port() {
         return socket.getLocalPort();
@@ -41,25 +63,44 @@ final class TrainingBroker implements AutoCloseable {
 
     private void serve(Socket connection) {
         try (connection) {
+            SaslServer login = security.newLoginOfBroker();
             while (true) {
                 ByteBuf frame = Unpooled.wrappedBuffer(readFrame(connection));
                 ApiKeys api = ApiKeys.forId(frame.getShort(0));
-                short version = frame.getShort(Short.BYTES);
-                int correlationId = frame.getInt(2 * Short.BYTES);
+                RequestHeaderData header = Messages.readRequestHeader(api, frame);
+                short version = header.requestApiVersion();
+                ApiMessage response = respond(Messages.read(api.messageType.newRequest(), frame, version), login);
                 write(
                         connection,
                         Messages.responseFrame(
-                                UnpooledByteBufAllocator.DEFAULT, api, version, correlationId, response(api)));
+                                UnpooledByteBufAllocator.DEFAULT, api, version, header.correlationId(), response));
             }
         } catch (IOException e) {
             // The proxy has closed the connection.
+        } catch (GeneralSecurityException | InterruptedException e) {
+            throw new IllegalStateException(e);
         }
     }
 
-    private ApiMessage response(ApiKeys api) {
+    private ApiMessage respond(ApiMessage request, SaslServer login) throws IOException, InterruptedException {
+        ApiKeys api = ApiKeys.forId(request.apiKey());
         return switch (api) {
             case API_VERSIONS -> apiVersions();
-            case METADATA -> TrainingScript.metadata(port());
+            case SASL_HANDSHAKE -> new SaslHandshakeResponseData().setMechanisms(List.of(TrainingSecurity.mechanism()));
+            case SASL_AUTHENTICATE ->
+                new SaslAuthenticateResponseData()
+                        .setAuthBytes(login.evaluateResponse(((SaslAuthenticateRequestData) request).authBytes()));
+            case DESCRIBE_CLUSTER -> TrainingTopics.cluster(port());
+            case METADATA -> TrainingTopics.metadata((MetadataRequestData) request, port());
+            case DESCRIBE_TOPIC_PARTITIONS -> TrainingTopics.partitions((DescribeTopicPartitionsRequestData) request);
+            case DESCRIBE_CONFIGS -> TrainingTopics.configs((DescribeConfigsRequestData) request);
+            case LIST_OFFSETS -> TrainingTopics.offsets((ListOffsetsRequestData) request);
+            case PRODUCE -> TrainingTopics.produced((ProduceRequestData) request);
+            case FETCH -> {
+                FetchRequestData fetch = (FetchRequestData) request;
+                Thread.sleep(Math.min(MAX_FETCH_WAIT_MS, fetch.maxWaitMs()));
+                yield TrainingTopics.fetched(fetch);
+            }
             default -> TrainingScript.response(api);
         };
     }

@@ -6,11 +6,10 @@ import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Assignment;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
@@ -20,10 +19,8 @@ import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProt
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.JoinGroupResponseData.JoinGroupResponseMember;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.message.MetadataResponseData;
-import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
-import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
-import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
@@ -37,9 +34,7 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
 import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceResponseData;
-import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
-import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData.SyncGroupRequestAssignment;
@@ -62,7 +57,6 @@ final class TrainingScript {
 
     private static final String MEMBER = "member";
     private static final String TOPIC = "input";
-    private static final Uuid TOPIC_ID = new Uuid(1, 1);
     private static final int SESSION_TIMEOUT_MS = 45_000;
 
     /** The format version of the user data that Kafka Streams puts into subscriptions and assignments. */
@@ -104,7 +98,13 @@ final class TrainingScript {
                 .setTopics(List.of(new OffsetCommitRequestTopic()
                         .setName(TOPIC)
                         .setPartitions(List.of(new OffsetCommitRequestPartition().setCommittedOffset(1)))));
+        FetchRequestData fetch = new FetchRequestData()
+                .setTopics(List.of(new FetchTopic()
+                        .setTopicId(TrainingTopics.idOf(TOPIC))
+                        .setPartitions(List.of(new FetchPartition()))));
         return List.of(
+                new Request(
+                        new MetadataRequestData().setTopics(List.of(new MetadataRequestTopic().setName(TOPIC))), 12),
                 new Request(new FindCoordinatorRequestData().setCoordinatorKeys(List.of(GROUP)), 6),
                 new Request(join, 9),
                 new Request(sync, 5),
@@ -119,15 +119,18 @@ final class TrainingScript {
                                 .setGroups(List.of(new OffsetFetchRequestGroup().setGroupId(GROUP))),
                         9),
                 new Request(new ListOffsetsRequestData(), 9),
-                new Request(new FetchRequestData(), 17),
+                new Request(fetch, 17),
                 new Request(commit, 9));
     }
 
     private static List<Request> producer() {
+        ProduceRequestData produce =
+                new ProduceRequestData().setAcks((short) -1).setTransactionalId(GROUP);
+        produce.topicData().add(new TopicProduceData().setName("output"));
         return List.of(
                 new Request(new GetTelemetrySubscriptionsRequestData(), 0),
                 new Request(new InitProducerIdRequestData().setTransactionalId(GROUP), 5),
-                new Request(new ProduceRequestData().setAcks((short) -1).setTransactionalId(GROUP), 12),
+                new Request(produce, 12),
                 new Request(
                         new TxnOffsetCommitRequestData()
                                 .setTransactionalId(GROUP)
@@ -166,17 +169,6 @@ final class TrainingScript {
                 ConsumerProtocol.serializeAssignment(new Assignment(List.of(new TopicPartition(TOPIC, 0)), userData)));
     }
 
-    static MetadataResponseData metadata(int port) {
-        MetadataResponseData metadata = new MetadataResponseData().setClusterId("training");
-        metadata.brokers().add(new MetadataResponseBroker().setHost("127.0.0.1").setPort(port));
-        metadata.topics()
-                .add(new MetadataResponseTopic()
-                        .setName(TOPIC)
-                        .setTopicId(TOPIC_ID)
-                        .setPartitions(List.of(new MetadataResponsePartition())));
-        return metadata;
-    }
-
     /** Returns a successful response, which is empty unless the proxy reads its content. */
     static ApiMessage response(ApiKeys api) {
         return switch (api) {
@@ -202,28 +194,12 @@ final class TrainingScript {
                                 .setTopics(List.of(new OffsetFetchResponseTopics()
                                         .setName(TOPIC)
                                         .setPartitions(List.of(new OffsetFetchResponsePartitions()))))));
-            case FETCH ->
-                new FetchResponseData()
-                        .setSessionId(1)
-                        .setResponses(List.of(new FetchableTopicResponse()
-                                .setTopicId(TOPIC_ID)
-                                .setPartitions(List.of(new FetchResponseData.PartitionData().setHighWatermark(2)))));
             case OFFSET_COMMIT ->
                 new OffsetCommitResponseData()
                         .setTopics(List.of(new OffsetCommitResponseTopic()
                                 .setName(TOPIC)
                                 .setPartitions(List.of(new OffsetCommitResponsePartition()))));
-            case PRODUCE -> produced();
             default -> api.messageType.newResponse();
         };
-    }
-
-    private static ProduceResponseData produced() {
-        ProduceResponseData response = new ProduceResponseData();
-        response.responses()
-                .add(new TopicProduceResponse()
-                        .setName("output")
-                        .setPartitionResponses(List.of(new PartitionProduceResponse())));
-        return response;
     }
 }
