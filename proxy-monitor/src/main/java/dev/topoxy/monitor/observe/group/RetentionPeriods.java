@@ -14,7 +14,7 @@ public final class RetentionPeriods {
     public static final Duration GROUP = Duration.ofDays(7);
 
     /** For data that must outlive a group's committed offsets, so that it can show that those offsets were lost. */
-    public static final Duration BEYOND_OFFSETS = GROUP.multipliedBy(2);
+    public static final Duration BEYOND_OFFSETS = GROUP.plus(GROUP);
 
     private RetentionPeriods() {}
 }

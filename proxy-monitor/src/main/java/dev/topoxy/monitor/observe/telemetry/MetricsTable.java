@@ -71,7 +71,7 @@ public final class MetricsTable implements LiveMetrics {
      * @param interval time between two reports of a client
      */
     MetricsTable(Duration interval, HeapShare share, ModelClock clock) {
-        this.expiry = interval.multipliedBy(INTERVALS_TO_EXPIRY);
+        this.expiry = Duration.ofMillis(interval.toMillis() * INTERVALS_TO_EXPIRY);
         this.share = share;
         this.clock = clock;
         this.groups = new BoundedMap<>(share, RetentionPeriods.RECENT, clock::nanoTime);

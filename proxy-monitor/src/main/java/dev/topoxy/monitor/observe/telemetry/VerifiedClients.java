@@ -49,7 +49,7 @@ public final class VerifiedClients {
     VerifiedClients(Duration interval, HeapShare share, LongSupplier nanoTime) {
         this.interval = interval;
         this.nanoTime = nanoTime;
-        Duration expiry = Member.ASSUMED_SESSION_TIMEOUT.plus(interval.multipliedBy(INTERVALS_TO_EXPIRY));
+        Duration expiry = Member.ASSUMED_SESSION_TIMEOUT.plusMillis(interval.toMillis() * INTERVALS_TO_EXPIRY);
         here = new BoundedMap<>(share, expiry, nanoTime);
         elsewhere = new BoundedMap<>(share, expiry, nanoTime);
         adminGroups = new BoundedMap<>(share, expiry, nanoTime);

@@ -9,7 +9,6 @@ import dev.topoxy.filters.description.store.kafka.TopicSetup;
 import dev.topoxy.filters.support.FeatureLoggers;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,7 +86,7 @@ public final class FleetTopic implements FleetTransport {
      * message at once. Any other proxy gets the messages of this period in one batch.
      */
     public static Duration fetchWait(Duration interval) {
-        return Collections.min(List.of(MAX_FETCH_WAIT, interval.dividedBy(2)));
+        return Duration.ofMillis(Math.min(MAX_FETCH_WAIT.toMillis(), interval.toMillis() / 2));
     }
 
     private void pass(TopicRecord record) {
