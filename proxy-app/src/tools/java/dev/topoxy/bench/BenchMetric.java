@@ -18,6 +18,8 @@ enum BenchMetric {
     P99_MILLIS("p99 ms", 3),
     P999_MILLIS("p99.9 ms", 3),
     START_MILLIS("start ms", 0),
+    START_CPU_MILLIS("CPU ms to the first request", 0),
+    COMPLETE_START_CPU_MILLIS("CPU ms of the complete start", 0),
     READY_MILLIS("ready ms", 0),
     REBALANCE_MILLIS("rebalance ms", 0),
     BURST_MILLIS("joins at once ms", 1),

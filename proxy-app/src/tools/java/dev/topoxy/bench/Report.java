@@ -87,7 +87,6 @@ final class Report {
                 subject + TopoxyRoute.MONITORING_OFF,
                 subject + BusyGateways.BASELINE,
                 subject.replaceFirst("Topoxy \\w+, ", "empty main, "),
-                subject.replaceFirst("Topoxy \\w+, JDK", CommandProxy.BASELINE + ", JDK"),
                 subject.replace(", 10000 groups", ", 10 groups"),
                 subject.replaceFirst("sidecar among \\d+", "sidecar among 5"));
         return samples.subjects(workload).stream()

@@ -9,27 +9,72 @@ import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.locks.LockSupport;
+import org.awaitility.Awaitility;
 
 /**
- * Measures the time from exec to the first ApiVersions response, and the start time of an empty program for comparison.
+ * Measures the time and the CPU from exec to the first relayed request, and the start time of an empty program for
+ * comparison. It also measures the CPU until the start is complete, which shows work that was only postponed. A start is
+ * complete one second after the proxy has read its topics.
+ *
+ * <p>Each distribution runs with its own class archive. With Java 25, {@code bin/topoxy} sets the options of the image.
  */
 final class StartMeasurement {
 
     private static final double NANOS_PER_MILLI = 1e6;
     private static final long TIMEOUT_NANOS = 30_000_000_000L;
-    private static final int STARTS_PER_ROUND = 3;
-    private static final long SETTLE_NANOS = 2_000_000_000L;
+    private static final long SETTLE_NANOS = 1_000_000_000L;
+
+    /** The configuration that the Helm chart gives a sidecar. */
+    private static final String CHART_CONFIG = """
+        mode: sidecar
+        shutdown.delay.ms: 0
+        admin: {listen: '127.0.0.1:%d', applications: own, open: metrics, token: token-of-the-benchmark}
+        clusters:
+          - bootstrap.servers: %s
+            listen: %s
+            monitor.applications: %s
+            topology.description:
+              group.streams.topology.description.class: kafka
+        """;
 
     private final Testbed testbed;
     private final BenchResults samples;
 
-    private record Subject(String name, Path distribution, String profile) {}
+    /** A way to configure the proxy. */
+    private enum Setup {
+        GATEWAY(TopoxyRoute.DEFAULT_PROFILE, 0),
+        SIDECAR(TopoxyRoute.SIDECAR, 0),
+        CHART(TopoxyRoute.SIDECAR, 2),
+        CHART_WITHOUT_MONITORING(TopoxyRoute.SIDECAR, 1);
+
+        final String profile;
+
+        /** The number of topics that the proxy reads: that of the {@code kafka} store, and that of the fleet. */
+        final int topics;
+
+        Setup(String profile, int topics) {
+            this.profile = profile;
+            this.topics = topics;
+        }
+
+        String label(String java) {
+            return profile
+                    + (topics > 0 ? " with the kafka store, " : ", ")
+                    + java
+                    + (this == CHART_WITHOUT_MONITORING ? TopoxyRoute.MONITORING_OFF : "");
+        }
+    }
+
+    private record Subject(String build, Path distribution, Setup setup) {}
 
     StartMeasurement(Testbed testbed, BenchResults samples) {
         this.testbed = testbed;
@@ -58,17 +103,18 @@ final class StartMeasurement {
         }
     }
 
-    /** Runs one round for all JDKs. Uses the fastest of several starts, because delays have other causes. */
+    /** Starts each subject once with each JDK. The order alternates between rounds, so that it favors no build. */
     void round(int round) throws IOException {
+        List<Subject> subjects = subjects();
+        if (round % 2 == 1) {
+            Collections.reverse(subjects);
+        }
         for (Path jdk : testbed.options().jdks()) {
             String java = "JDK " + version(jdk);
-            double empty = Double.MAX_VALUE;
-            for (int i = 0; i < STARTS_PER_ROUND; i++) {
-                empty = Math.min(empty, emptyMain(jdk));
-            }
-            samples.add(new Sample(Workloads.START, "empty main, " + java, round, BenchMetric.START_MILLIS, empty));
-            for (Subject subject : subjects()) {
-                String name = subject.name + ", " + java;
+            samples.add(new Sample(
+                    Workloads.START, "empty main, " + java, round, BenchMetric.START_MILLIS, emptyMain(jdk)));
+            for (Subject subject : subjects) {
+                String name = subject.build + " " + subject.setup.label(java);
                 measure(jdk, subject)
                         .forEach((metric, value) ->
                                 samples.add(new Sample(Workloads.START, name, round, metric, value)));
@@ -78,35 +124,52 @@ final class StartMeasurement {
 
     private List<Subject> subjects() {
         Path own = Path.of(System.getProperty("topoxy.distribution", ""));
-        Optional<Path> baseline = testbed.options().baseline();
-        if (baseline.isPresent()) {
-            String profile = TopoxyRoute.DEFAULT_PROFILE;
-            return List.of(
-                    new Subject("Topoxy " + profile, own, profile),
-                    new Subject(CommandProxy.BASELINE, baseline.get(), profile));
+        List<Subject> subjects = new ArrayList<>();
+        for (Setup setup : Setup.values()) {
+            subjects.add(new Subject("Topoxy", own, setup));
+            testbed.options()
+                    .baseline()
+                    .ifPresent(other -> subjects.add(new Subject(CommandProxy.BASELINE, other, setup)));
         }
-        return TopoxyRoute.PROFILES.stream()
-                .map(profile -> new Subject("Topoxy " + profile, own, profile))
-                .toList();
+        return subjects;
     }
 
-    private Map<BenchMetric, Double> measure(Path jdk, Subject subject) {
+    private Map<BenchMetric, Double> measure(Path jdk, Subject subject) throws IOException {
         Map<BenchMetric, Double> results = new EnumMap<>(BenchMetric.class);
-        for (int i = 1; i <= STARTS_PER_ROUND; i++) {
-            String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
-            long start = System.nanoTime();
-            try (ChildJvm jvm = launch(jdk, subject, listen)) {
-                awaitResponse(listen, jvm);
-                results.merge(BenchMetric.START_MILLIS, (System.nanoTime() - start) / NANOS_PER_MILLI, Math::min);
-                if (i == STARTS_PER_ROUND) {
-                    LockSupport.parkNanos(SETTLE_NANOS);
-                    ProcessStats process = new ProcessStats(jvm.pid());
-                    results.put(BenchMetric.RSS_MEBIBYTES, process.rssMebibytes());
-                    results.put(BenchMetric.PRIVATE_MEBIBYTES, process.privateMebibytes());
-                }
-            }
+        String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
+        Path log = testbed.directory().resolve("start.log");
+        Files.deleteIfExists(log);
+        long start = System.nanoTime();
+        try (ChildJvm jvm = launch(jdk, subject, listen, log)) {
+            awaitResponse(listen, jvm);
+            results.put(BenchMetric.START_CPU_MILLIS, cpuMillis(jvm));
+            results.put(BenchMetric.START_MILLIS, (System.nanoTime() - start) / NANOS_PER_MILLI);
+            awaitTopics(subject.setup.topics, jvm);
+            LockSupport.parkNanos(SETTLE_NANOS);
+            results.put(BenchMetric.COMPLETE_START_CPU_MILLIS, cpuMillis(jvm));
+            ProcessStats process = new ProcessStats(jvm.pid());
+            results.put(BenchMetric.RSS_MEBIBYTES, process.rssMebibytes());
+            results.put(BenchMetric.PRIVATE_MEBIBYTES, process.privateMebibytes());
+            jvm.kill9();
         }
         return results;
+    }
+
+    private static double cpuMillis(ChildJvm jvm) {
+        return ProcessHandle.of(jvm.pid())
+                .flatMap(process -> process.info().totalCpuDuration())
+                .orElseThrow()
+                .toMillis();
+    }
+
+    private static void awaitTopics(int count, ChildJvm jvm) {
+        Awaitility.await()
+                .atMost(Duration.ofNanos(TIMEOUT_NANOS))
+                .pollDelay(Duration.ZERO)
+                .until(() -> Files.readAllLines(jvm.log()).stream()
+                                .filter(line -> line.contains(" has been read in "))
+                                .count()
+                        >= count);
     }
 
     private static String version(Path jdk) throws IOException {
@@ -117,19 +180,18 @@ final class StartMeasurement {
         return release.getProperty("JAVA_VERSION", "of an unknown version").replace("\"", "");
     }
 
-    private ChildJvm launch(Path jdk, Subject subject, String listen) {
-        return ChildJvm.startScript(
-                "topoxy",
-                List.of(
-                        subject.distribution + "/bin/topoxy",
-                        "--profile",
-                        subject.profile,
-                        "--bootstrap-servers",
-                        testbed.direct(),
-                        "--listen",
-                        listen),
-                Map.of("JAVA_HOME", jdk.toString()),
-                testbed.directory().resolve("start.log"));
+    private ChildJvm launch(Path jdk, Subject subject, String listen, Path log) {
+        Setup setup = subject.setup;
+        List<String> line = new ArrayList<>(List.of(subject.distribution + "/bin/topoxy", "--profile", setup.profile));
+        Map<String, String> environment = new HashMap<>(Map.of("JAVA_HOME", jdk.toString()));
+        if (setup.topics > 0) {
+            environment.put(
+                    "TOPOXY_CONFIG",
+                    CHART_CONFIG.formatted(FreePorts.one(), testbed.direct(), listen, setup == Setup.CHART));
+        } else {
+            line.addAll(List.of("--bootstrap-servers", testbed.direct(), "--listen", listen));
+        }
+        return ChildJvm.startScript("topoxy", line, environment, log);
     }
 
     private double emptyMain(Path jdk) throws IOException {
