@@ -1,5 +1,6 @@
 package dev.topoxy.jmh;
 
+import java.util.concurrent.CompletableFuture;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.limit.HeapShare;
@@ -87,7 +88,7 @@ public class HeartbeatsOfManyGroupsBenchmark {
             }
         }
         var service = new ReloadableService("main", PluginListener.NONE, HeapShare.unlimited(), HeapShare.unlimited());
-        service.start(new ServiceSetup(KafkaAccess.plain("127.0.0.1:1"), settings(), Optional.empty()), StartPolicy.FAIL_FAST);
+        service.start(new ServiceSetup(KafkaAccess.plain("127.0.0.1:1"), settings(), Optional.empty()), StartPolicy.FAIL_FAST, CompletableFuture.completedFuture(null));
         if (store.equals("kafka")) {
             for (int i = 0; i < groups; i++) {
                 FilledTopic.read(service.history().orElseThrow(), documents.get(i), i);

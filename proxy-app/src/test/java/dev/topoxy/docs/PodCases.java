@@ -60,7 +60,9 @@ abstract class PodCases {
         // On a busy machine, a new JVM can miss the store's default timeouts of a few seconds, and would log a warning.
         shell.write("patient.yaml", """
                 store:
-                  config: {start.timeout.ms: 60000, client.request.timeout.ms: 20000, producer.max.block.ms: 20000}
+                  config: {client.request.timeout.ms: 20000, producer.max.block.ms: 20000}
+                clusterSettings:
+                  topology.description: {plugin.timeout.ms: 25000}
                 """);
         assertThat(shell.run(commands("helm install").strip() + " -f patient.yaml"))
                 .contains("topoxy-kafka")

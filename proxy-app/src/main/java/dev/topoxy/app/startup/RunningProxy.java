@@ -38,6 +38,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +59,10 @@ public final class RunningProxy implements AutoCloseable {
     private final TopologySummaryCache summaries;
     private final Health health = new Health();
     private final Metrics metrics = new Metrics();
+
+    /** Completes when the proxy accepts clients. Work that relaying does not need waits for this. */
+    private final CompletableFuture<Void> listening = new CompletableFuture<>();
+
     private volatile List<ClusterFeatures> features = List.of();
 
     private volatile List<BrokerStatus> brokers = List.of();
@@ -110,7 +115,7 @@ public final class RunningProxy implements AutoCloseable {
         startAdmin();
         Map<ClusterFeatures, ClusterConfig> clusters = featuresFor(started);
         startStores(clusters, started.startPolicy());
-        // The API and metrics must be complete before clients can connect.
+        // A connection gets its filters and observers once, so they must exist before clients can connect.
         addMetrics();
         switchTo(clusters, started.alerts());
         if (started.mode() != Mode.VIEWER) {
@@ -120,7 +125,11 @@ public final class RunningProxy implements AutoCloseable {
                     cluster -> addressesOf(cluster).map(AddressBook::brokers).orElse(List.of())));
         }
         health.listening();
+        logReady();
+        listening.complete(null);
+    }
 
+    private void logReady() {
         ConfigSummary.of(started).forEach(log::info);
         ConfigSummary.warnings(started).forEach(log::warn);
         if (server.isEmpty()) {
@@ -260,7 +269,7 @@ public final class RunningProxy implements AutoCloseable {
             for (Map.Entry<ClusterFeatures, ClusterConfig> cluster : clusters.entrySet()) {
                 Optional<ServiceSetup> setup = cluster.getValue().serviceSetup();
                 if (setup.isPresent()) {
-                    cluster.getKey().store().start(setup.get(), policy);
+                    cluster.getKey().store().start(setup.get(), policy, listening);
                 }
             }
         } catch (PluginLoadException | RuntimeException e) {

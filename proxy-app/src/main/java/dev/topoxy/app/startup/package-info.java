@@ -2,6 +2,11 @@
  * Starts, reloads and stops the proxy. Start with {@code RunningProxy}, which connects the relay, the features of each
  * cluster ({@code ClusterFeatures}) and the admin server.
  *
+ * <p>Every pod waits for the start of its sidecar, so little may run before the listeners are bound. Kafka clients start
+ * afterwards, unless {@code startup.fail.fast} makes the proxy wait for its description store. Small things count as
+ * well: on Java 25, the first {@code Duration.multipliedBy} initializes {@code BigDecimal}, which takes a twentieth of
+ * the start.
+ *
  * <p>The main thread polls the configuration file, and {@code Reloader} decides whether to apply a change.
  * {@code RunningProxy} first runs the steps that can fail: it prepares the relay ({@code ProxyServer.Update}), and then
  * starts the description stores ({@code ReloadableService}). Only then does it switch to the new settings.

@@ -9,6 +9,7 @@ import dev.topoxy.filters.description.plugin.ServiceSetup;
 import dev.topoxy.filters.description.plugin.StartPolicy;
 import dev.topoxy.filters.support.KafkaAccess;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Starts stores and plugins without a limit for the heap. */
 public final class TestServices {
@@ -21,7 +22,7 @@ public final class TestServices {
 
     public static ReloadableService open(ServiceSetup setup) throws PluginLoadException {
         var service = new ReloadableService("main", PluginListener.NONE, HeapShare.unlimited(), HeapShare.unlimited());
-        service.start(setup, StartPolicy.FAIL_FAST);
+        service.start(setup, StartPolicy.FAIL_FAST, CompletableFuture.completedFuture(null));
         return service;
     }
 }

@@ -1,6 +1,5 @@
 package dev.topoxy.filters.description.plugin;
 
-import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.support.Backoff;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -30,21 +29,19 @@ final class PendingPlugin implements AutoCloseable {
     private static final Duration FIRST_ATTEMPT = Duration.ofSeconds(5);
 
     private final ServiceSetup setup;
-    private final HeapShare storeShare;
     private final CountDownLatch firstAttempt = new CountDownLatch(1);
     private final CompletableFuture<LoadedPlugin> started = new CompletableFuture<>();
     private final Thread thread = new Thread(this::run, "plugin-start");
 
     private volatile String reason = "it is still starting";
 
-    private PendingPlugin(ServiceSetup setup, HeapShare storeShare) {
+    private PendingPlugin(ServiceSetup setup) {
         this.setup = setup;
-        this.storeShare = storeShare;
     }
 
     /** Begins to start a plugin, and waits a few seconds for the first attempt. */
-    static PendingPlugin start(ServiceSetup setup, HeapShare storeShare) {
-        var pending = new PendingPlugin(setup, storeShare);
+    static PendingPlugin start(ServiceSetup setup) {
+        var pending = new PendingPlugin(setup);
         pending.thread.setDaemon(true);
         pending.thread.start();
         try {
@@ -81,8 +78,7 @@ final class PendingPlugin implements AutoCloseable {
 
     private boolean tryToStart() {
         try {
-            LoadedPlugin plugin =
-                    new PluginLoader(setup.settings()).load(setup.cluster(), storeShare, StartPolicy.RETRY);
+            LoadedPlugin plugin = new PluginLoader(setup.settings()).load(setup.cluster());
             if (started.complete(plugin)) {
                 log.info("Plugin {} has started", plugin.name());
             } else {

@@ -1,26 +1,19 @@
 package dev.topoxy.filters.description.plugin;
 
-import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
-import dev.topoxy.filters.description.store.BuiltInStores;
 import dev.topoxy.filters.description.store.HistoryStore;
-import dev.topoxy.filters.description.store.StoreRefusedException;
 import dev.topoxy.filters.support.KafkaAccess;
 import dev.topoxy.plugin.TopologyDescriptionStore;
 import java.lang.reflect.Constructor;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.apache.kafka.common.Configurable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Loads the topology description plugin that is configured for a cluster. Also loads other classes that users provide
  * in the plugins directory.
  */
 public final class PluginLoader {
-
-    private static final Logger log = LoggerFactory.getLogger(PluginLoader.class);
 
     private final TopologyDescriptionSettings settings;
     private final String name;
@@ -49,12 +42,13 @@ public final class PluginLoader {
         }
     }
 
-    /** Creates and configures the built-in description store or the plugin. See {@link BuiltInStores#create}. */
-    LoadedPlugin load(KafkaAccess cluster, HeapShare storeShare, StartPolicy policy) throws PluginLoadException {
-        Optional<HistoryStore> store = BuiltInStores.create(name, cluster, storeShare);
-        if (store.isPresent()) {
-            return configured(store.get(), new PluginClass(name, Optional.empty()), policy);
-        }
+    /** Configures a built-in description store that has just been created. */
+    LoadedPlugin configure(HistoryStore store) throws PluginLoadException {
+        return configured(store, new PluginClass(name, Optional.empty()));
+    }
+
+    /** Creates and configures a plugin. */
+    LoadedPlugin load(KafkaAccess cluster) throws PluginLoadException {
         var type = new PluginClass(name, settings.pluginsDirectory());
         try {
             Constructor<?> constructor = type.constructor();
@@ -62,14 +56,13 @@ public final class PluginLoader {
             if (plugin instanceof TopologyDescriptionStore expiring) {
                 expiring.setIdleCheck(new IdleGroups(cluster)::among);
             }
-            return configured(plugin, type, policy);
+            return configured(plugin, type);
         } catch (PluginLoadException e) {
             throw closeAfter(e, type);
         }
     }
 
-    private LoadedPlugin configured(AutoCloseable plugin, PluginClass type, StartPolicy policy)
-            throws PluginLoadException {
+    private LoadedPlugin configured(AutoCloseable plugin, PluginClass type) throws PluginLoadException {
         var loaded = new LoadedPlugin(name, plugin, type.loader(), type);
         try {
             return type.run("to apply the settings " + settings.pluginConfig().keySet(), () -> {
@@ -77,10 +70,6 @@ public final class PluginLoader {
                 return loaded;
             });
         } catch (PluginLoadException e) {
-            if (e.getCause() instanceof StoreRefusedException && policy == StartPolicy.RETRY) {
-                log.warn("Relaying traffic without topology descriptions until the {} store is accepted.", name);
-                return loaded;
-            }
             throw closeAfter(e, plugin);
         }
     }

@@ -6,6 +6,7 @@ import dev.topoxy.filters.description.lineage.LineageExporter;
 import dev.topoxy.filters.description.store.BuiltInStores;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.HistoryStore;
+import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
 import dev.topoxy.filters.support.HttpWorker;
 import dev.topoxy.plugin.StreamsGroupTopologyDescriptionPlugin;
 import dev.topoxy.plugin.TopologyDescriptionStore;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -92,25 +94,29 @@ public final class ReloadableService extends ForwardingService {
      * Starts the store or plugin with these settings, unless it is already running, and directs all further calls to
      * it.
      *
+     * @param listening completes when the proxy accepts clients. With {@link StartPolicy#RETRY}, a {@code kafka}
+     *     description store only connects then, and this method does not wait for it.
      * @throws PluginLoadException if the plugin cannot be used; the message explains the problem and how to fix it
      */
-    public synchronized void start(ServiceSetup next, StartPolicy policy) throws PluginLoadException {
-        startPlugin(next, policy);
+    public synchronized void start(ServiceSetup next, StartPolicy policy, CompletionStage<?> listening)
+            throws PluginLoadException {
+        startPlugin(next, policy, listening);
         if (copy.isEmpty() && next.copy().isPresent()) {
             var store = new ReloadableService(clusterName, PluginListener.NONE, storeShare, groupShare);
-            store.start(next.copy().get(), policy);
+            store.start(next.copy().get(), policy, listening);
             copy = Optional.of(new CopyingDescriptionService(
                     next.copy().get(), store, this::running, groupShare, System::nanoTime));
         }
     }
 
-    private void startPlugin(ServiceSetup next, StartPolicy policy) throws PluginLoadException {
+    private void startPlugin(ServiceSetup next, StartPolicy policy, CompletionStage<?> listening)
+            throws PluginLoadException {
         Running kept = open.stream()
                 .filter(running -> running.setup.hasSamePlugin(next))
                 .findFirst()
                 .orElse(null);
         if (kept == null) {
-            load(next, policy);
+            load(next, policy, listening);
             return;
         }
         if (!kept.setup.settings().pluginConfig().equals(next.settings().pluginConfig())) {
@@ -124,13 +130,22 @@ public final class ReloadableService extends ForwardingService {
         }
     }
 
-    private void load(ServiceSetup setup, StartPolicy policy) throws PluginLoadException {
+    private void load(ServiceSetup setup, StartPolicy policy, CompletionStage<?> listening) throws PluginLoadException {
         String name = setup.settings().plugin();
-        if (policy == StartPolicy.FAIL_FAST || BuiltInStores.names().contains(name)) {
-            use(setup, new PluginLoader(setup.settings()).load(setup.cluster(), storeShare, policy));
+        var loader = new PluginLoader(setup.settings());
+        Optional<HistoryStore> builtIn = BuiltInStores.create(name, setup.cluster(), storeShare);
+        if (builtIn.isPresent()) {
+            if (policy == StartPolicy.RETRY && builtIn.get() instanceof KafkaTopologyStore kafka) {
+                kafka.connectAfter(listening);
+            }
+            use(setup, loader.configure(builtIn.get()));
             return;
         }
-        PendingPlugin pending = PendingPlugin.start(setup, storeShare);
+        if (policy == StartPolicy.FAIL_FAST) {
+            use(setup, loader.load(setup.cluster()));
+            return;
+        }
+        PendingPlugin pending = PendingPlugin.start(setup);
         var standIn = new LoadedPlugin(name, pending, PendingPlugin.class.getClassLoader(), () -> {});
         use(setup, standIn);
         pending.whenStarted(plugin -> replace(standIn, plugin, setup.settings().pluginTimeout()));

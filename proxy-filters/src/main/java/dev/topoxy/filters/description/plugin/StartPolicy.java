@@ -12,7 +12,8 @@ public enum StartPolicy {
     FAIL_FAST,
     /**
      * The proxy starts, and descriptions are unavailable until a retry succeeds. This suits a sidecar proxy, because
-     * the application cannot start without its sidecar.
+     * the application cannot start without its sidecar. Since the {@code kafka} description store cannot fail the start, the
+     * proxy does not wait for it.
      */
     RETRY
 }

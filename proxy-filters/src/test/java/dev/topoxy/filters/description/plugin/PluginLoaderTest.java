@@ -23,6 +23,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
@@ -311,7 +312,10 @@ class PluginLoaderTest {
         var settings = settings("acme.ReleasedPlugin", Optional.of(late));
         try (var service =
                 new ReloadableService("main", PluginListener.NONE, HeapShare.unlimited(), HeapShare.unlimited())) {
-            service.start(new ServiceSetup(KafkaAccess.plain(""), settings, Optional.empty()), StartPolicy.RETRY);
+            service.start(
+                    new ServiceSetup(KafkaAccess.plain(""), settings, Optional.empty()),
+                    StartPolicy.RETRY,
+                    CompletableFuture.completedFuture(null));
             assertThat(service.outage()).isPresent();
 
             Files.move(jar, Files.createDirectory(late).resolve("a.jar"));

@@ -12,11 +12,15 @@ import dev.topoxy.filters.testkit.TestClient;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.io.IOException;
 import java.lang.reflect.Method;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.StreamsTopologyDescriptionUpdateFailedException;
@@ -69,7 +73,7 @@ class ReloadableServiceTest {
 
     private void begin(ServiceSetup next) throws PluginLoadException {
         service.release(Optional.of(next));
-        service.start(next, StartPolicy.FAIL_FAST);
+        service.start(next, StartPolicy.FAIL_FAST, CompletableFuture.completedFuture(null));
     }
 
     private void change(ServiceSetup next) throws PluginLoadException {
@@ -170,7 +174,7 @@ class ReloadableServiceTest {
         backend.response = CompletableFuture.failedFuture(new IOException("secret is refused"));
         assertThatThrownBy(() -> begin(pluginOf(backend))).hasMessageContaining("refused");
 
-        service.start(pluginOf(backend), StartPolicy.RETRY);
+        service.start(pluginOf(backend), StartPolicy.RETRY, CompletableFuture.completedFuture(null));
         assertThat(service.outage().orElseThrow()).contains("has not started").doesNotContain("secret");
         assertThatThrownBy(() -> push(DESCRIPTION))
                 .hasCauseInstanceOf(StreamsTopologyDescriptionUpdateFailedException.class);
@@ -187,7 +191,7 @@ class ReloadableServiceTest {
     void a_plugin_that_hangs_does_not_prevent_the_start_and_is_closed_if_it_was_replaced_meanwhile() throws Exception {
         var backend = new BackendPlugin.Backend();
         backend.response = new CompletableFuture<>();
-        service.start(pluginOf(backend), StartPolicy.RETRY);
+        service.start(pluginOf(backend), StartPolicy.RETRY, CompletableFuture.completedFuture(null));
         assertThat(service.isLoaded()).isFalse();
 
         change(MEMORY);
@@ -195,6 +199,31 @@ class ReloadableServiceTest {
 
         await().until(() -> backend.closed.get() == 1);
         assertThat(service.history()).isPresent();
+    }
+
+    @Test
+    @Tag("long")
+    void a_kafka_store_that_may_retry_only_connects_when_the_proxy_listens() throws Exception {
+        try (ServerSocket broker = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            broker.setSoTimeout(60_000);
+            Map<String, String> config =
+                    Map.of("bootstrap.servers", "127.0.0.1:" + broker.getLocalPort(), "start.timeout.ms", "3600000");
+            var listening = new CompletableFuture<Void>();
+            Set<Thread> before = Thread.getAllStackTraces().keySet();
+
+            service.start(setup("kafka", config, 10), StartPolicy.RETRY, listening);
+
+            assertThat(service.isLoaded()).isFalse();
+            assertThat(Thread.getAllStackTraces().keySet())
+                    .filteredOn(thread -> !before.contains(thread))
+                    .noneMatch(thread -> thread.getName().matches("topology-topic|kafka-.*"));
+
+            listening.complete(null);
+
+            try (Socket client = broker.accept()) {
+                assertThat(client.getInputStream().read()).isNotNegative();
+            }
+        }
     }
 
     @Test
@@ -210,7 +239,7 @@ class ReloadableServiceTest {
             ServiceSetup setup = setup(plugin.getKey(), Map.of(), 10);
             assertThatThrownBy(() -> begin(setup)).isInstanceOf(PluginLoadException.class);
 
-            service.start(setup, StartPolicy.RETRY);
+            service.start(setup, StartPolicy.RETRY, CompletableFuture.completedFuture(null));
 
             await().untilAsserted(() ->
                     assertThat(service.outage().orElseThrow()).contains(plugin.getKey(), plugin.getValue()));

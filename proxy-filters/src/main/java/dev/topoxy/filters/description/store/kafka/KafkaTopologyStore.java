@@ -12,7 +12,6 @@ import dev.topoxy.filters.description.store.HistoryStore;
 import dev.topoxy.filters.description.store.OperationBacklog;
 import dev.topoxy.filters.description.store.StoreConfigKeys;
 import dev.topoxy.filters.description.store.StoreFullException;
-import dev.topoxy.filters.description.store.StoreRefusedException;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.support.CoordinatorHeapParts;
 import dev.topoxy.filters.support.KafkaAccess;
@@ -28,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +37,7 @@ import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +76,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
     private volatile @Nullable KeyOwnership ownership;
     private volatile @Nullable TopicGroupRecords timelines;
     private volatile @Nullable TopicGroupRecords checkpoints;
+    private volatile boolean awaitsTopic = true;
     private volatile boolean closed;
 
     /** The groups whose documents were merged in memory after concurrent writes, and still have to be written. */
@@ -119,6 +121,16 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
         return TopicSettings.hasOwnConnection(configs, cluster);
     }
 
+    /**
+     * Makes {@link #configure} return at once, and postpones the Kafka clients of this store and of its fleet topic
+     * until the signal completes. Until the topic has been read, the store counts as loading. Without this call,
+     * {@code configure} waits up to {@code start.timeout.ms} for the topic, and fails if the brokers refuse it.
+     */
+    public void connectAfter(CompletionStage<?> signal) {
+        awaitsTopic = false;
+        cluster.startClientsAfter(signal);
+    }
+
     @Override
     public void configure(Map<String, ?> configs) {
         super.configure(configs);
@@ -138,9 +150,11 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
         var opened = new SharedTopic(settings, cluster, timelinePlaces.before(checkpointPlaces.before(contents)));
         topic = opened;
         try {
-            opened.awaitUsable(settings.startTimeoutMs());
+            if (awaitsTopic) {
+                opened.awaitUsable(settings.startTimeoutMs());
+            }
         } catch (TopicUnusableException e) {
-            throw new StoreRefusedException(String.valueOf(e.getMessage()));
+            throw new ConfigException(String.valueOf(e.getMessage()));
         }
     }
 
@@ -165,7 +179,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
         boolean canConnect = !upstream.sendsProxyHeader()
                 && (upstream.tls().isEmpty() || cluster.access().hasCredentials());
         if (canConnect && cluster.id().isEmpty() && !topic().isInProxiedCluster()) {
-            cluster.askForId();
+            cluster.startClient(cluster::askForId);
         }
     }
 

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -24,6 +25,7 @@ public final class ProxiedCluster {
     private static final Logger log = LoggerFactory.getLogger(ProxiedCluster.class);
 
     private final KafkaAccess access;
+    private volatile CompletionStage<?> clientsMayStart = CompletableFuture.completedFuture(null);
     private volatile String id = "";
     private volatile boolean hasAsked;
     private boolean isIdFixed;
@@ -35,6 +37,16 @@ public final class ProxiedCluster {
 
     public KafkaAccess access() {
         return access;
+    }
+
+    /** Postpones all later calls of {@link #startClient} until the signal completes. */
+    void startClientsAfter(CompletionStage<?> signal) {
+        clientsMayStart = signal;
+    }
+
+    /** Runs the start of a Kafka client, at once or on the thread that completes the awaited signal. */
+    void startClient(Runnable start) {
+        CompletionStage<Void> unused = clientsMayStart.thenRun(start);
     }
 
     /** Returns the id, or an empty string while it is unknown. */

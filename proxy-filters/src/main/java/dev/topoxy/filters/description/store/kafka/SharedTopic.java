@@ -138,7 +138,7 @@ public final class SharedTopic implements AutoCloseable {
         this.writer = new TopicWriter(settings);
         this.thread = new Thread(this::run, "topology-topic");
         thread.setDaemon(true);
-        thread.start();
+        cluster.startClient(thread::start);
     }
 
     /**
