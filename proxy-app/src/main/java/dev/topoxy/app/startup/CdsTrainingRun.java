@@ -90,29 +90,31 @@ final class CdsTrainingRun {
 
     private CdsTrainingRun() {}
 
-    public static void main(String[] args) {
+    public static void main(String[] args) throws IOException, GeneralSecurityException, InterruptedException {
         // Set up logging first, because TrainingScript uses Kafka classes that would create loggers while the proxy's
         // thread is still initializing SLF4J.
         LogbackProvider.use();
-        int exitCode = 1;
+        // Leaving this method would not end the threads of the proxy.
+        Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
+            thread.getThreadGroup().uncaughtException(thread, failure);
+            System.exit(1);
+        });
+        Path directory = Files.createTempDirectory("topoxy-training");
         try {
-            Path directory = Files.createTempDirectory("topoxy-training");
-            try {
-                train(directory);
-                exitCode = 0;
-            } finally {
-                // The proxy runs on while Java writes the archive, and would report that its files and broker are gone.
-                if (LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME) instanceof Logger root) {
-                    LogOutput.flush();
-                    root.detachAndStopAllAppenders();
-                }
-                delete(directory);
-            }
-        } catch (IOException | GeneralSecurityException | InterruptedException | RuntimeException e) {
-            System.err.println("topoxy: the training run for the class archive has failed: " + e);
+            train(directory);
+        } finally {
+            muteLog();
+            delete(directory);
         }
-        // Returning would not end the threads of the proxy.
-        System.exit(exitCode);
+        System.exit(0);
+    }
+
+    /** The proxy runs on while Java writes the archive, and would report that its files and its broker are gone. */
+    private static void muteLog() {
+        LogOutput.flush();
+        if (LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME) instanceof Logger root) {
+            root.detachAndStopAllAppenders();
+        }
     }
 
     private static void delete(Path directory) throws IOException {
