@@ -96,15 +96,13 @@ public record ClientSettings(
         Map<String, Instant> reads = new HashMap<>(uncommittedReads);
         other.uncommittedReads.forEach(
                 (topic, time) -> reads.merge(topic, time, BinaryOperator.maxBy(Instant::compareTo)));
+        var restoreOrder = Comparator.comparing(Restore::seen).thenComparingDouble(Restore::bytesPerSecond);
         return new ClientSettings(
                 last(acks, other.acks, Comparator.comparing(Acks::seen).thenComparingInt(Acks::value)),
                 created,
                 reads,
                 last(committedRead, other.committedRead, Comparator.naturalOrder()),
-                last(
-                        lastRestore,
-                        other.lastRestore,
-                        Comparator.comparing(Restore::seen).thenComparingDouble(Restore::bytesPerSecond)));
+                last(lastRestore, other.lastRestore, restoreOrder));
     }
 
     private static <T> Optional<T> last(Optional<T> one, Optional<T> other, Comparator<T> order) {

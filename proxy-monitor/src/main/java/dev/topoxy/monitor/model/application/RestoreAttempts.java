@@ -38,12 +38,11 @@ record RestoreAttempts(Application application, Map<Integer, List<ObservedPartit
     static List<Attempt> of(
             Application application, Map<Integer, List<ObservedPartition>> inputs, List<ChangelogReader> readers) {
         RestoreAttempts attempts = new RestoreAttempts(application, inputs);
-        return readers.stream()
+        var byReplica = readers.stream()
                 .filter(attempts::isStillAwaited)
                 .sorted(Comparator.comparing(RestoreAttempts::start))
-                .collect(Collectors.groupingBy(RestoreAttempts::replica))
-                .values()
-                .stream()
+                .collect(Collectors.groupingBy(RestoreAttempts::replica));
+        return byReplica.values().stream()
                 .flatMap(ofReplica -> attempts.byRun(ofReplica).stream())
                 .map(attempts::attempt)
                 .sorted(Comparator.comparing(Attempt::start))

@@ -218,11 +218,8 @@ final class OffsetContinuityCheck {
             reached = reached.orLater(new Point(Math.min(before.offset(), end), reading.at()));
         } else if (cause.isPresent()) {
             // A truncated log no longer has all the records that were read, so only count up to its end.
-            long expected = cause.get() == Cause.TRUNCATED
-                    ? Math.min(
-                            reading.rejected(),
-                            facts.log().map(ObservedPartition.Log::end).orElse(0L))
-                    : before.offset();
+            long end = facts.log().map(ObservedPartition.Log::end).orElse(0L);
+            long expected = cause.get() == Cause.TRUNCATED ? Math.min(reading.rejected(), end) : before.offset();
             if (cause.get() == Cause.RESET
                     && facts.lookup().stream().allMatch(lookup -> lookup.at().isBefore(before.at()))) {
                 // The consumer went back without asking for the committed offset. The log may have been truncated, and

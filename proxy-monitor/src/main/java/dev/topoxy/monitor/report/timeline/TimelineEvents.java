@@ -162,13 +162,9 @@ final class TimelineEvents {
         Category type = kind == Kind.DEPLOYMENT_WAITING || kind == Kind.DEPLOYMENT_REFUSED
                 ? Category.DEPLOYMENT
                 : Category.PROBLEM;
-        Account account = new Account(
-                kind.severity(),
-                effect,
-                problem.timelessTitle(),
-                problem.text(),
-                problem.command(),
-                problem.mentions());
+        String title = problem.timelessTitle();
+        Account account =
+                new Account(kind.severity(), effect, title, problem.text(), problem.command(), problem.mentions());
         return new TimelineEvent(
                 type, kind.name(), problem.subject(), problem.since(), now, Optional.empty(), 1, List.of(), account);
     }

@@ -129,11 +129,9 @@ final class CheckpointWriter {
      * Records a checkpoint that was read from the description store, so that it is not rewritten just for a restart.
      */
     void found(Checkpoint checkpoint, long revision) {
-        states.tryPutQuietly(
-                checkpoint.application(),
-                State.NEW
-                        .written(checkpoint, revision)
-                        .checked(revision, clock.instant().minus(INTERVAL).plus(FIRST_INTERVAL)));
+        Instant checkedAt = clock.instant().minus(INTERVAL).plus(FIRST_INTERVAL);
+        State state = State.NEW.written(checkpoint, revision).checked(revision, checkedAt);
+        states.tryPutQuietly(checkpoint.application(), state);
     }
 
     void hurry(String application) {

@@ -333,13 +333,9 @@ final class RecordCodec {
         Map<String, Field> fields = new LinkedHashMap<>();
         for (RecordComponent component : components) {
             component.getAccessor().setAccessible(true);
-            fields.put(
-                    component.getName(),
-                    new Field(
-                            fields.size(),
-                            component.getGenericType(),
-                            component.getAccessor(),
-                            ifMissing(component.getType())));
+            var missing = ifMissing(component.getType());
+            Field field = new Field(fields.size(), component.getGenericType(), component.getAccessor(), missing);
+            fields.put(component.getName(), field);
         }
         try {
             Constructor<?> constructor = type.getDeclaredConstructor(
