@@ -30,6 +30,7 @@ final class WorkingMember implements AutoCloseable {
     /** Streams commits every 30 seconds by default. */
     private static final int STEPS_PER_COMMIT = 6;
 
+    private static final int MAX_PUSHES = 10;
     private static final int FETCH_VERSION = 17;
     private static final int COMMIT_VERSION = 9;
     private static final int MAX_PARTITION_BYTES = 1024 * 1024;
@@ -56,9 +57,14 @@ final class WorkingMember implements AutoCloseable {
                 .topicId();
         member = RawMember.of(client, group, id);
         accept(member.join(topic));
-        // The first push can time out while the gateways are cold and the machine is busy.
-        if (number == 0 && member.push(topic).errorCode() != 0) {
-            check(member.push(topic).errorCode());
+        // A push can time out while the gateways are cold and the machine is busy.
+        boolean hasPushed = number != 0;
+        for (int attempt = 1; !hasPushed; attempt++) {
+            short error = member.push(topic).errorCode();
+            hasPushed = error == 0;
+            if (attempt == MAX_PUSHES) {
+                check(error);
+            }
         }
     }
 
