@@ -28,7 +28,9 @@ record TopoxyVariant(String name, Path distribution, String profile, boolean mon
             baseline.ifPresent(other -> all.add(new TopoxyVariant("baseline " + profile, other, profile, true, true)));
         }
         String sidecar = TopoxyRoute.SIDECAR;
-        all.add(new TopoxyVariant(sidecar + TopoxyRoute.MONITORING_OFF, built, sidecar, false, true));
+        String off = sidecar + TopoxyRoute.MONITORING_OFF;
+        all.add(new TopoxyVariant(off, built, sidecar, false, true));
+        baseline.ifPresent(other -> all.add(new TopoxyVariant("baseline " + off, other, sidecar, false, true)));
         all.add(new TopoxyVariant(sidecar + " without client TLS", built, sidecar, true, false));
         return all;
     }
