@@ -116,22 +116,4 @@ public final class DescriptionJson {
             throw new IOException(e);
         }
     }
-
-    /** Writes a partial topology. The component names of its records are the stored format, so do not rename them. */
-    public static void write(PartialTopology topology, JsonGenerator out) throws IOException {
-        MAPPER.writeValue(out, topology);
-    }
-
-    /**
-     * Reads a partial topology. The caller must limit its size.
-     *
-     * @throws IOException if the JSON is not a partial topology
-     */
-    public static PartialTopology readPartial(InputStream in) throws IOException {
-        PartialTopology topology = MAPPER.readValue(in, PartialTopology.class);
-        if (topology == null) {
-            throw new IOException("the topology is null");
-        }
-        return topology;
-    }
 }

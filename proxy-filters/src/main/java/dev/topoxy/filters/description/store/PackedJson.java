@@ -62,7 +62,7 @@ public final class PackedJson {
     }
 
     static PackedJson of(PartialTopology topology) {
-        return written(json -> DescriptionJson.write(topology, json));
+        return written(json -> PartialTopologyJson.write(topology, json));
     }
 
     static PackedJson written(Writer writer) {
@@ -112,8 +112,8 @@ public final class PackedJson {
 
     /** Unpacks a partial topology. Returns empty if the JSON is not a partial topology, or is too large. */
     Optional<PartialTopology> partialTopology() {
-        try (InputStream json = open()) {
-            return sizeProblem().isPresent() ? Optional.empty() : Optional.of(DescriptionJson.readPartial(json));
+        try (JsonParser json = FACTORY.createParser(open())) {
+            return sizeProblem().isPresent() ? Optional.empty() : Optional.of(PartialTopologyJson.read(json));
         } catch (IOException e) {
             return Optional.empty();
         }
