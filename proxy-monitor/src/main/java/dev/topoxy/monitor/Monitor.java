@@ -152,21 +152,21 @@ public final class Monitor implements Feature, AutoCloseable {
         // This tick has its own queue, so that a slow diagnosis is not mistaken for a pause of the whole process.
         signsOfLife = runner.newQueue("alive-" + setup.cluster());
         signsOfLife.repeat(() -> Application.INTERVAL, groups.pauses()::tick);
-        diagnoses = runner.newQueue("diagnosis-" + setup.cluster());
-        diagnoses.repeat(
-                () -> Application.INTERVAL,
-                () -> diagnostician.health().measure(() -> {
-                    observations.catchUp(waits::sample);
-                    diagnostician.diagnoseAll();
-                }));
         brokerChecks = runner.newQueue("brokers-" + setup.cluster());
-        brokerChecks.repeat(() -> Application.INTERVAL, () -> {
-            // An application that has died during a broker outage sends no more requests that would show that the
-            // brokers are back. So the monitor asks the brokers itself.
-            if (diagnostician.verdicts().hasProblem(Kind.BROKER_UNAVAILABLE)) {
-                waits.lookForReturn(queries);
-            }
+        diagnoses = runner.newQueue("diagnosis-" + setup.cluster());
+        diagnoses.repeat(() -> Application.INTERVAL, () -> diagnose(waits));
+    }
+
+    private void diagnose(WaitObservers waits) {
+        diagnostician.health().measure(() -> {
+            observations.catchUp(waits::sample);
+            diagnostician.diagnoseAll();
         });
+        // An application that has died during a broker outage sends no more requests that would show that the brokers
+        // are back. So the monitor asks the brokers itself.
+        if (diagnostician.verdicts().hasProblem(Kind.BROKER_UNAVAILABLE) && brokerChecks.isIdle()) {
+            brokerChecks.execute(() -> waits.lookForReturn(queries));
+        }
     }
 
     /**

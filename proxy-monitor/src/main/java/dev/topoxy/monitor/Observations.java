@@ -33,9 +33,11 @@ import org.apache.kafka.common.protocol.ApiKeys;
 final class Observations implements TaskRunner.Backend, ModelClock {
     /**
      * The time for which entries are collected into one batch. Each batch starts with cold CPU caches, which costs more
-     * than processing many entries.
+     * than processing many entries. The diagnosis does not wait for a batch, because it processes the backlog itself.
      */
-    private static final Duration LINGER = Duration.ofMillis(500);
+    private static final Duration LINGER = Duration.ofSeconds(2);
+
+    private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500);
 
     private static final Set<ApiKeys> APIS = EnumSet.of(
             ApiKeys.JOIN_GROUP,
@@ -105,7 +107,7 @@ final class Observations implements TaskRunner.Backend, ModelClock {
      * Processes the backlog for the last time and closes it. Stops waiting after a short time if the processing hangs.
      */
     void close() {
-        queue.executeAndWait(() -> catchUp(() -> {}), LINGER);
+        queue.executeAndWait(() -> catchUp(() -> {}), CLOSE_TIMEOUT);
         queue.close();
         backlog.close();
     }
