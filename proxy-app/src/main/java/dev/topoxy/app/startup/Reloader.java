@@ -17,7 +17,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,10 +26,6 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If the file is invalid or cannot be applied, the previous configuration stays in use. A file that removes a
  * cluster or a security setting may be half written, so it is only applied after SIGHUP.
- *
- * <p>A rejected file is retried every 10 seconds, because the cause may be outside of it, such as a port that is in
- * use. The exception is a description store or plugin that does not start. Each attempt would close the running one, so
- * that file is only retried after SIGHUP.
  *
  * <p>Access to the admin port is revoked at once, even if the rest of the file is not applied. For example, suppose
  * that a file removes token A, adds token B, and has a misspelled setting. Token A stops working at once, but token B
@@ -46,16 +41,10 @@ final class Reloader implements MetricSource {
      * Applies a configuration. If that fails halfway, applying the previous configuration must undo the partial change.
      */
     interface Target {
-        /**
-         * Applies a configuration.
-         *
-         * @throws IOException if a port or a key file cannot be used. No description store has been closed then.
-         */
         void change(ProxyConfig next) throws IOException, PluginLoadException;
     }
 
     private final Target target;
-    private final LongSupplier nanoTime;
     private final ProxyConfig started;
     private ProxyConfig current;
 
@@ -70,7 +59,7 @@ final class Reloader implements MetricSource {
     /** Why the latest version of the file has not been applied; empty if it has been applied. */
     private volatile Optional<String> problem = Optional.empty();
 
-    /** Why the file was rejected, if it is to be retried. */
+    /** The errors in the file if the last change was rejected because it is invalid. */
     private List<String> errors = List.of();
 
     /** Whether the user has sent SIGHUP since the file was last changed. */
@@ -84,12 +73,11 @@ final class Reloader implements MetricSource {
 
     private long lastAttemptNanos;
 
-    Reloader(ProxyConfig started, Target target, LongSupplier nanoTime) {
+    Reloader(ProxyConfig started, Target target) {
         this.started = started;
         this.current = started;
         this.access = started.admin().access();
         this.target = target;
-        this.nanoTime = nanoTime;
     }
 
     ProxyConfig current() {
@@ -115,17 +103,17 @@ final class Reloader implements MetricSource {
     }
 
     /**
-     * Applies the file if it has changed. Otherwise, periodically retries a rejected file or a failed restore, because
+     * Applies the file if it has changed. Otherwise, periodically retries an invalid file or a failed restore, because
      * the cause may be gone: a file that the configuration names may have appeared, or a port may have become free.
      */
     void check(ConfigFile file) {
-        boolean retryDue = nanoTime.getAsLong() - lastAttemptNanos >= RETRY.toNanos();
+        boolean retryDue = System.nanoTime() - lastAttemptNanos >= RETRY.toNanos();
         if (file.hasChanged()) {
             confirmed = false;
             read(file, List.of());
         } else if (retryDue && incomplete) {
             restore();
-            lastAttemptNanos = nanoTime.getAsLong();
+            lastAttemptNanos = System.nanoTime();
         } else if (retryDue && !errors.isEmpty() && file.isUnchanged()) {
             read(file, errors);
         }
@@ -138,7 +126,7 @@ final class Reloader implements MetricSource {
      */
     private void read(ConfigFile file, List<String> logged) {
         try {
-            file.read().ifPresent(changed -> apply(file, changed, logged));
+            file.read().ifPresent(changed -> apply(file, changed));
         } catch (InvalidConfigException e) {
             errors = e.errors();
             if (!errors.equals(logged)) {
@@ -151,10 +139,10 @@ final class Reloader implements MetricSource {
             }
             e.access().ifPresent(this::revokeExcept);
         }
-        lastAttemptNanos = nanoTime.getAsLong();
+        lastAttemptNanos = System.nanoTime();
     }
 
-    private void apply(ConfigFile file, ProxyConfig changed, List<String> logged) {
+    private void apply(ConfigFile file, ProxyConfig changed) {
         errors = List.of();
         List<String> removed = RemovedSettings.between(current, changed);
         if (!removed.isEmpty() && !confirmed) {
@@ -174,14 +162,7 @@ final class Reloader implements MetricSource {
             current = changed;
             access = changed.admin().access();
             return;
-        } catch (IOException e) {
-            restore();
-            String reason = String.valueOf(e.getMessage());
-            errors = List.of(reason);
-            if (!errors.equals(logged)) {
-                reject(file, reason);
-            }
-        } catch (PluginLoadException e) {
+        } catch (IOException | PluginLoadException e) {
             restore();
             reject(file, String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
@@ -217,13 +198,7 @@ final class Reloader implements MetricSource {
 
     private void reject(ConfigFile file, String reason) {
         problem = Optional.of("The changed configuration was rejected. The log contains the reason.");
-        log.error(
-                "Rejected the changed configuration {}: {}. The previous configuration stays in use. {}",
-                file,
-                reason,
-                errors.isEmpty()
-                        ? "To try the same file again, send SIGHUP."
-                        : "Retrying every " + RETRY.toSeconds() + " s.");
+        log.error("Rejected the changed configuration {}: {}. The previous configuration stays in use", file, reason);
     }
 
     private void logChange(ConfigFile file, ProxyConfig changed) {

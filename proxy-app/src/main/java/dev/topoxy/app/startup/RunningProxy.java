@@ -83,7 +83,7 @@ public final class RunningProxy implements AutoCloseable {
         relayHeap = new RelayHeap(heap.connections(), new DecodeBudget(heap.requests()), heap.observers());
         throttle = relayHeap.requests().throttle();
         summaries = new TopologySummaryCache(heap.admin(), throttle);
-        reloader = new Reloader(config, this::change, System::nanoTime);
+        reloader = new Reloader(config, this::change);
     }
 
     /**

@@ -11,15 +11,11 @@ import dev.topoxy.app.config.AdminAccess.Token;
 import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.ProxyConfig;
 import dev.topoxy.testkit.SelfSigned;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.assertj.core.api.SoftAssertionsProvider.ThrowingRunnable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -51,7 +47,6 @@ class ReloaderTest {
     private Path path;
     private ConfigFile file;
     private Reloader reloader;
-    private long now;
 
     @BeforeAll
     static void createKeys() {
@@ -85,7 +80,7 @@ class ReloaderTest {
         path = Files.writeString(home.resolve("topoxy.yaml"), complete);
         ConfigLoader loader = new ConfigLoader(home, Map.of());
         file = new ConfigFile(path, loader);
-        reloader = new Reloader(loader.fromFile(path), applied::add, () -> now);
+        reloader = new Reloader(loader.fromFile(path), applied::add);
     }
 
     /** A change is only read when a second check finds the same file. */
@@ -165,68 +160,14 @@ class ReloaderTest {
         assertThat(reloader.admin().access()).isEqualTo(all);
     }
 
-    @Test
-    void a_file_is_applied_when_its_port_becomes_free_and_the_failure_is_logged_once() throws Exception {
-        ProxyConfig started = reloader.current();
-        AtomicBoolean isPortInUse = new AtomicBoolean(true);
-        reloader = new Reloader(
-                started,
-                next -> {
-                    if (isPortInUse.get() && !next.equals(started)) {
-                        throw new IOException("port in use");
-                    }
-                },
-                () -> now);
-        assertThat(logOf(complete.replace("19192", "19292"))).contains("port in use");
-        assertThat(logOf(this::checkLater)).doesNotContain("port in use");
-        assertThat(reloader.problem()).isPresent();
-
-        isPortInUse.set(false);
-        checkLater();
-
-        assertThat(reloader.current()).isNotEqualTo(started);
-        assertThat(reloader.problem()).isEmpty();
-    }
-
-    @Test
-    void a_plugin_that_does_not_start_is_only_tried_again_on_request_because_that_stops_the_running_one()
-            throws Exception {
-        ProxyConfig started = reloader.current();
-        reloader = new Reloader(
-                started,
-                next -> {
-                    if (!next.equals(started)) {
-                        applied.add(next);
-                        throw new IllegalStateException("the plugin has failed");
-                    }
-                },
-                () -> now);
-        assertThat(logOf(complete.replace("19192", "19292"))).contains("SIGHUP");
-
-        checkLater();
-        assertThat(applied).hasSize(1);
-
-        reloader.reload(file);
-        assertThat(applied).hasSize(2);
-    }
-
-    private void checkLater() {
-        now += Duration.ofSeconds(10).toNanos();
-        reloader.check(file);
-    }
-
     /** Writes the file, and returns what this has logged. */
     private String logOf(String yaml) throws Exception {
-        return logOf(() -> write(yaml));
-    }
-
-    private static String logOf(ThrowingRunnable action) throws Exception {
         Logger logger = (Logger) LoggerFactory.getLogger(Topoxy.class);
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         logger.addAppender(log);
         try {
-            action.run();
+            write(yaml);
             return log.list.stream()
                     .map(ILoggingEvent::getFormattedMessage)
                     .toList()
