@@ -72,6 +72,7 @@ class LauncherTest {
         "-Xmx64m, -XX:MaxHeapSize=67108864 -XX:MaxDirectMemorySize=268435456",
         "-XX:MaxDirectMemorySize=32m -Xmx64m, -XX:MaxDirectMemorySize=33554432",
         "-XX:MinHeapSize=32m, -XX:MinHeapSize=33554432",
+        "-XX:MaxHeapFreeRatio=45, -XX:MaxHeapFreeRatio=45",
         "-XX:+UseParallelGC -Xms32m, -XX:InitialHeapSize=33554432 -XX:+UseParallelGC",
         "-XX:MaxRAM=4g -XX:MaxRAMPercentage=50, -XX:MaxHeapSize=2147483648"
     })

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HeapTest {
     private static final long MIB = 1 << 20;
 
-    /** The serial collector reports this much for {@code -Xmx64m}, because one survivor space is always empty. */
+    /** The serial collector reports about this much for {@code -Xmx64m}, because one survivor space is always empty. */
     private static final long SMALL = 61 * MIB;
 
     private static final String LARGE_LIMITS = """
