@@ -200,9 +200,9 @@ public final class BoundedMap<K, V> {
                 remove(key);
             } else {
                 long bytes = sizeOf(key, changed);
-                if (!tryStore(key, changed, bytes)) {
+                if (!tryStore(key, changed, bytes, false)) {
                     remove(key);
-                    storeByEvicting(key, changed, bytes);
+                    storeByEvicting(key, changed, bytes, known == null ? 0 : known.bytes);
                 }
             }
             return changed;
@@ -232,7 +232,7 @@ public final class BoundedMap<K, V> {
         synchronized (evictionGroup) {
             dropExpired();
             releaseCollected();
-            boolean fits = tryStore(key, value, bytes);
+            boolean fits = tryStore(key, value, bytes, false);
             if (!fits && reportsRejection) {
                 reject(key, value, bytes);
             }
@@ -244,14 +244,19 @@ public final class BoundedMap<K, V> {
         return BYTES_PER_ENTRY + HeapSize.of(Map.entry(key, value));
     }
 
-    /** Adds or replaces an entry if it fits. An entry that has not grown always fits. */
-    private boolean tryStore(K key, V value, long bytes) {
+    /**
+     * Adds or replaces an entry if it fits. An entry that has not grown always fits.
+     *
+     * @param replacesEvicted whether entries of at least this size were evicted for it, so that it may take their place
+     *     even while the reserve is in use
+     */
+    private boolean tryStore(K key, V value, long bytes, boolean replacesEvicted) {
         Entry<K, V> known = entries.get(key);
         long more = bytes - (known == null ? 0 : known.bytes);
         if (more <= 0) {
             share.release(-more);
         } else if (!share.tryAcquireOutsideReserve(more)
-                && !(mayUseReserve(key, value) && share.tryAcquireQuietly(more))) {
+                && !((replacesEvicted || mayUseReserve(key, value)) && share.tryAcquireQuietly(more))) {
             return false;
         }
         Entry<K, V> entry = known == null ? new Entry<>(key, value) : known;
@@ -310,8 +315,11 @@ public final class BoundedMap<K, V> {
     /**
      * Evicts entries until a new one fits. Reports one rejection to the share if it does not fit, or if an entry that is
      * not stale is evicted.
+     *
+     * @param previousBytes the size of the key's previous entry, which has been removed
      */
-    private void storeByEvicting(K key, V value, long bytes) {
+    private void storeByEvicting(K key, V value, long bytes, long previousBytes) {
+        long freed = previousBytes;
         boolean isLoss = false;
         boolean fits = false;
         while (!fits && bytes <= share.capacity()) {
@@ -320,8 +328,9 @@ public final class BoundedMap<K, V> {
                 break;
             }
             isLoss |= !next.isEldestStale();
+            freed += next.eldest().bytes;
             next.removeEldest();
-            fits = tryStore(key, value, bytes);
+            fits = tryStore(key, value, bytes, owners == null && freed >= bytes);
         }
         if (isLoss || !fits) {
             reject(key, value, bytes);

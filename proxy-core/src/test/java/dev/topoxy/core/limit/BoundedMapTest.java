@@ -98,6 +98,23 @@ class BoundedMapTest {
     }
 
     @Test
+    void a_cache_keeps_its_size_while_established_owners_use_the_reserve() {
+        BoundedMap<Integer, byte[]> cache = new BoundedMap<>(share);
+        BoundedMap<String, byte[]> map = firstCome("a");
+        watch("a");
+        for (int each = 0; each < 1_000; each++) {
+            cache.put(each, new byte[10]);
+        }
+        int entries = cache.keys().size();
+        map.put("a", new byte[3_400]);
+
+        cache.put(1_000, new byte[10]);
+
+        assertThat(map.get("a")).hasSize(3_400);
+        assertThat(cache.keys()).contains(1_000).hasSize(entries);
+    }
+
+    @Test
     void a_flood_of_owners_leaves_room_for_those_that_are_watched() {
         BoundedMap<String, byte[]> map = firstCome("a");
         BoundedMap<String, byte[]> incidents = firstCome();
