@@ -202,7 +202,7 @@ class HostileMetricsIT {
             hostile.push(new byte[] {1, 2, 3});
 
             await(() -> assertThat(proxy.dropped(DropReason.TOO_LARGE)).isEqualTo(2));
-            assertThat(proxy.dropped(DropReason.MALFORMED)).isPositive();
+            await(() -> assertThat(proxy.dropped(DropReason.MALFORMED)).isPositive());
             assertThat(proxy.heapUsed() - usedBefore).isLessThan(200_000);
             assertThat(proxy.metrics().totals("victim")).isNotEmpty().isEqualTo(totals);
         }

@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Answers PushTelemetry requests (KIP-714) in place of a broker that does not collect client metrics. This filter only
- * responds; {@link PushObserver} reads the metrics.
+ * responds; {@link ReportReceiver} reads the metrics.
  *
  * <p>The filter responds immediately, because a client that loses its connection before the response sends no metrics
  * for five minutes. The filter returns no error for unusable metrics, because most errors stop a client from sending

@@ -6,7 +6,7 @@
  * <ol>
  *   <li>{@code VerifiedClients} learns from the heartbeats of all group protocols which clients the coordinator has
  *       accepted as members. The clients of other proxies arrive through {@code FleetExchange}.
- *   <li>{@code PushTelemetryFilter} responds to a push at once. {@code PushObserver} reads which group and member the
+ *   <li>{@code PushTelemetryFilter} responds to a push at once. {@code ReportReceiver} reads which group and member the
  *       push names.
  *   <li>If {@code ReportAuthorizer} accepts the sender, {@code MetricsCollector} decodes the push on a separate thread.
  * </ol>
