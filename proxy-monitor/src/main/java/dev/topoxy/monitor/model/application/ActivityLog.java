@@ -69,7 +69,9 @@ public final class ActivityLog {
             DominantActivity main = isMeasured ? thread.verdict() : DominantActivity.of(Activity.UNKNOWN);
             List<Span> spans = continued(past.map(ThreadActivity::spans).orElse(List.of()), main, application.time());
             Optional<String> member = thread.memberId().or(() -> past.flatMap(ThreadActivity::member));
-            threads.add(new ThreadActivity(thread.instance(), thread.name(), member, thread.isConnected(), spans));
+            // The names are equal, but the garbage collector no longer copies the old one.
+            String threadName = past.map(ThreadActivity::thread).orElse(thread.name());
+            threads.add(new ThreadActivity(thread.instance(), threadName, member, thread.isConnected(), spans));
         }
         earlier.values().stream()
                 .map(gone -> ended(gone, application.time()))

@@ -26,7 +26,7 @@ public record DeclaredLimits(Optional<Duration> maxDelay, Optional<Duration> max
 
     /** Returns whether a kind of problem or risk raises no alarm. */
     public boolean ignores(Enum<?> kind) {
-        return ignored.contains(kind.name().toLowerCase(Locale.ROOT));
+        return !ignored.isEmpty() && ignored.contains(kind.name().toLowerCase(Locale.ROOT));
     }
 
     /**

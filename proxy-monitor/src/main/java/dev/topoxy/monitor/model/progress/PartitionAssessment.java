@@ -1,6 +1,7 @@
 package dev.topoxy.monitor.model.progress;
 
 import dev.topoxy.filters.group.Member;
+import dev.topoxy.monitor.limit.EqualValues;
 import dev.topoxy.monitor.model.member.MemberState;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Backlog;
@@ -127,7 +128,7 @@ record PartitionAssessment(
     }
 
     /** Returns the state of the partition, together with the offsets and rates that support it. */
-    PartitionOffsets snapshot() {
+    PartitionOffsets snapshot(EqualValues values) {
         ObservedPartition facts = figures.partition().facts();
         PartitionState state = state();
         PartitionProgress progress = figures.progress();
@@ -137,23 +138,24 @@ record PartitionAssessment(
                 : Optional.empty();
         // Without a member or a fetch, no processing rate is shown, because a tool may be moving the offset.
         boolean hasReader = group.hasHadMembers() || facts.fetch().isPresent();
+        Optional<Backlog> waiting = backlog.map(each -> each.sharing(values));
         return new PartitionOffsets(
                 facts.topic(),
                 facts.partition(),
                 state,
                 state == PartitionState.UNKNOWN || backlog.isEmpty() ? Optional.of(whyUnknown()) : Optional.empty(),
-                figures.partition().member().map(Member::id),
-                now.toOptional(progress.readAt()).orElse(Instant.EPOCH),
-                facts.fetch().map(ObservedPartition.Fetch::at),
+                values.share(figures.partition().member().map(Member::id)),
+                values.share(now.toOptional(progress.readAt()).orElse(Instant.EPOCH)),
+                values.share(facts.fetch().map(ObservedPartition.Fetch::at)),
                 progress.isReadElsewhere(),
-                facts.committed() >= 0 ? facts.commit().map(last -> commit(facts, last)) : Optional.empty(),
+                facts.committed() >= 0 ? facts.commit().map(last -> commit(facts, last, values)) : Optional.empty(),
                 facts.log(),
-                backlog,
-                backlog.or(figures::minimumBacklog),
+                waiting,
+                waiting.or(figures::minimumBacklog),
                 unknownSince,
-                hasReader ? figures.consumedPerSecond() : OptionalDouble.empty(),
-                figures.arrivingPerSecond(),
-                figures.eventDelay(),
+                hasReader ? values.share(figures.consumedPerSecond()) : OptionalDouble.empty(),
+                values.share(figures.arrivingPerSecond()),
+                values.share(figures.eventDelay()),
                 figures.memberAdvances() ? figures.trend() : Optional.empty(),
                 timeliness,
                 state == PartitionState.BLOCKED
@@ -163,12 +165,13 @@ record PartitionAssessment(
                 facts.loss());
     }
 
-    private Commit commit(ObservedPartition facts, ObservedPartition.Commit commit) {
+    private Commit commit(ObservedPartition facts, ObservedPartition.Commit commit, EqualValues values) {
         return new Commit(
                 commit.offset(),
-                commit.since(),
+                values.share(commit.since()),
                 figures.progress().lastMove() == Move.ADVANCED,
-                facts.committer().map(ObservedPartition.Request::at).filter(commit.since()::isBefore));
+                values.share(
+                        facts.committer().map(ObservedPartition.Request::at).filter(commit.since()::isBefore)));
     }
 
     private OpenTransaction openTransaction(ObservedPartition facts, Log log) {

@@ -1,5 +1,6 @@
 package dev.topoxy.monitor.model.progress;
 
+import dev.topoxy.monitor.limit.EqualValues;
 import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Timeliness;
 import dev.topoxy.monitor.observe.offset.ClockReading;
@@ -229,8 +230,8 @@ final class PartitionProgress {
      * Updates how long the records have been late. Returns the given timeliness, or {@code LATE_FOR_LONG} if they have
      * been late for too long.
      */
-    Timeliness count(Timeliness present, GroupSituation group) {
-        lateTime = lateTime.after(present, group);
+    Timeliness count(Timeliness present, GroupSituation group, EqualValues values) {
+        lateTime = values.share(lateTime.after(present, group));
         return present == Timeliness.LATE && lateTime.isUp() ? Timeliness.LATE_FOR_LONG : present;
     }
 

@@ -1,5 +1,6 @@
 package dev.topoxy.monitor.share.fleet;
 
+import dev.topoxy.monitor.limit.EqualValues;
 import dev.topoxy.monitor.observe.group.Membership;
 import java.io.IOException;
 import java.time.Duration;
@@ -99,7 +100,9 @@ final class SummarySections {
             return new HashMap<>();
         }
         Instant sent = Instant.ofEpochMilli(in.readLong());
-        return withoutReplaced(new RecordCodec(time -> localTime(time, sent, now)).readAll(in, this::typeOf, before));
+        EqualValues times = new EqualValues();
+        RecordCodec codec = new RecordCodec(time -> times.share(localTime(time, sent, now)));
+        return withoutReplaced(codec.readAll(in, this::typeOf, before));
     }
 
     /**
