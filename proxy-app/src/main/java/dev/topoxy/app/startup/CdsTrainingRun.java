@@ -71,7 +71,7 @@ final class CdsTrainingRun {
           applications: own
           listen: 127.0.0.1:%d
           open: metrics
-          token: ${TOPOXY_TRAINING_TOKEN:-%s}
+          token: ${UNSET_IN_TRAINING:-%s}
         clusters:
         - name: main
           listen: 127.0.0.1:%d
