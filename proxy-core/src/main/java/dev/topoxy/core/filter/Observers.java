@@ -88,17 +88,20 @@ public final class Observers {
      * never completes, the caller must release the tap. Allocates nothing for field observers.
      */
     public @Nullable Tap tap(short apiKey, short version) {
-        ApiKeys api = null;
+        KnownApi known = KnownApi.find(apiKey);
+        if (known == null) {
+            return null;
+        }
+        ApiKeys api = known.key();
         Tap tap = null;
         List<Observer> copying = null;
         for (int i = 0; i < apiKeys.length; i++) {
             if (apiKeys[i] != apiKey) {
                 continue;
             }
-            api = api == null ? ApiKeys.forId(apiKey) : api;
             FieldObserver fields = fieldObservers[i];
             Observer observer = fields == null ? observers.get(i) : fields;
-            if (version < api.oldestVersion() || version > api.latestVersion() || !isInterested(observer)) {
+            if (!known.has(version) || !isInterested(observer)) {
                 continue;
             }
             tap = tap == null ? open(api, version) : tap;
@@ -112,11 +115,9 @@ public final class Observers {
             }
         }
         if (tap != null && copying != null) {
-            tap.add(messageTap(ApiKeys.forId(apiKey), copying));
+            tap.add(messageTap(api, copying));
         }
-        return recorder != null && recorder.admit(apiKey, version)
-                ? record(recorder, tap, ApiKeys.forId(apiKey), version)
-                : tap;
+        return recorder != null && recorder.admit(known, version) ? record(recorder, tap, api, version) : tap;
     }
 
     private @Nullable Tap record(Recorder by, @Nullable Tap opened, ApiKeys api, short version) {

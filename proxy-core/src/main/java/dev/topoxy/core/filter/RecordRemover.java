@@ -1,12 +1,14 @@
 package dev.topoxy.core.filter;
 
+import dev.topoxy.core.filter.RecordedExchange.Piece;
 import dev.topoxy.core.wire.BatchHeaders;
 import dev.topoxy.core.wire.FetchedBatchSummary;
 import dev.topoxy.core.wire.Field;
 import dev.topoxy.core.wire.FieldReader;
 import dev.topoxy.core.wire.FieldSelection;
 import io.netty.buffer.ByteBuf;
-import java.util.Objects;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +29,8 @@ final class RecordRemover implements FieldReader.Listener {
     private final FieldReader requests = new FieldReader(true);
     private final FieldReader responses = new FieldReader(false);
     private final BatchHeaders headers = new BatchHeaders();
-    private @Nullable RecordedExchange exchange;
+    /** The copies that have been made of the current chunk. */
+    private final List<Piece> pieces = new ArrayList<>(0);
 
     /** The index of the first byte in the current chunk that has been neither copied nor skipped. */
     private int position;
@@ -53,18 +56,22 @@ final class RecordRemover implements FieldReader.Listener {
     }
 
     /** Starts a Fetch or ShareFetch response, and returns the reader that will parse the response. */
-    FieldReader startResponse(ApiKeys api, short version, RecordedExchange of) {
-        exchange = of;
+    FieldReader startResponse(ApiKeys api, short version) {
         omitted = null;
         responses.start(api, version, api == ApiKeys.FETCH ? FETCH_FIELDS : SHARE_FETCH_FIELDS);
         return responses;
     }
 
-    /** Passes all bytes of a chunk except the records to the {@code RecordedExchange}, which copies them. */
-    void response(ByteBuf chunk, boolean last) {
+    /** Returns copies of all bytes of a chunk except the records. The last chunk has at least one copy. */
+    Piece[] response(ByteBuf chunk, boolean last) {
         position = chunk.readerIndex();
-        responses.read(chunk, this);
-        copyUpTo(chunk, chunk.writerIndex(), last);
+        try {
+            responses.read(chunk, this);
+            copyUpTo(chunk, chunk.writerIndex(), last);
+            return pieces.toArray(new Piece[0]);
+        } finally {
+            pieces.clear();
+        }
     }
 
     @Override
@@ -91,7 +98,7 @@ final class RecordRemover implements FieldReader.Listener {
 
     private void copyUpTo(ByteBuf chunk, int end, boolean last) {
         if (last || end > position) {
-            Objects.requireNonNull(exchange).copyResponse(omitted, chunk, position, end, last);
+            pieces.add(new Piece(omitted, RecordedExchange.copy(chunk, position, end)));
             omitted = null;
         }
     }

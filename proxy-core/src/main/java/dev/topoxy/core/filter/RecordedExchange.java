@@ -20,7 +20,15 @@ final class RecordedExchange {
      * The heap to reserve in addition to the bytes of each copy. It covers this object, or the summary of the record
      * batches that precede the copy.
      */
-    private static final int BYTES = 64;
+    private static final int BYTES = 96;
+
+    /**
+     * The copy of a part of a response.
+     *
+     * @param omitted the summary of the records that were skipped since the previous piece; null if none were skipped
+     */
+    @SuppressWarnings("ArrayRecordComponent")
+    record Piece(@Nullable FetchedBatchSummary omitted, byte[] bytes) {}
 
     private final Playback playback;
     private final ApiKeys api;
@@ -57,27 +65,26 @@ final class RecordedExchange {
     /** Returns the reader that will parse the response to skip its records, or null if the whole response is copied. */
     @Nullable
     FieldReader startResponse() {
-        return remover == null || api == ApiKeys.PRODUCE ? null : remover.startResponse(api, version, this);
+        return remover == null || api == ApiKeys.PRODUCE ? null : remover.startResponse(api, version);
     }
 
     void response(ByteBuf chunk, boolean last) {
-        if (remover == null || api == ApiKeys.PRODUCE) {
-            copyResponse(null, chunk, chunk.readerIndex(), chunk.writerIndex(), last);
-        } else {
-            remover.response(chunk, last);
+        if (remover != null && api != ApiKeys.PRODUCE) {
+            append(remover.response(chunk, last), last);
+        } else if (playback.isRecording()) {
+            append(new Piece[] {new Piece(null, copy(chunk, chunk.readerIndex(), chunk.writerIndex()))}, last);
         }
+        isComplete = last;
     }
 
-    /**
-     * Copies the next piece of the response.
-     *
-     * @param omitted the summary of the records that were skipped since the previous piece; null if none were skipped
-     */
-    void copyResponse(@Nullable FetchedBatchSummary omitted, ByteBuf chunk, int from, int to, boolean last) {
-        isComplete = last;
-        if (playback.isRecording()) {
-            byte[] piece = copy(chunk, from, to);
-            playback.append((long) BYTES + piece.length, () -> playResponse(omitted, piece, last));
+    /** Appends all pieces of a chunk as one entry, because each entry costs the event loop several atomic writes. */
+    private void append(Piece[] pieces, boolean last) {
+        long bytes = 0;
+        for (Piece each : pieces) {
+            bytes += BYTES + each.bytes.length;
+        }
+        if (pieces.length > 0) {
+            playback.append(bytes, () -> playResponse(pieces, last));
         }
     }
 
@@ -88,7 +95,7 @@ final class RecordedExchange {
         }
     }
 
-    private static byte[] copy(ByteBuf chunk, int from, int to) {
+    static byte[] copy(ByteBuf chunk, int from, int to) {
         byte[] piece = new byte[to - from];
         chunk.getBytes(from, piece);
         return piece;
@@ -107,7 +114,7 @@ final class RecordedExchange {
         }
     }
 
-    private void playResponse(@Nullable FetchedBatchSummary omitted, byte[] piece, boolean last) {
+    private void playResponse(Piece[] pieces, boolean last) {
         if (tap == null) {
             return;
         }
@@ -115,10 +122,13 @@ final class RecordedExchange {
             hasResponse = true;
             var unused = tap.startResponse();
         }
-        if (omitted != null) {
-            tap.omitRecords(omitted);
+        for (int i = 0; i < pieces.length; i++) {
+            Piece piece = pieces[i];
+            if (piece.omitted != null) {
+                tap.omitRecords(piece.omitted);
+            }
+            tap.response(Unpooled.wrappedBuffer(piece.bytes), last && i == pieces.length - 1);
         }
-        tap.response(Unpooled.wrappedBuffer(piece), last);
         if (last) {
             releaseTap();
         }

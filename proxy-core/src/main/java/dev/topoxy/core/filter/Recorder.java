@@ -80,15 +80,12 @@ public final class Recorder implements LoginObserver {
      * Returns whether to record a request that has just started. A request of a recorded API is not recorded if
      * kafka-clients does not know its version, and is reported as a gap instead.
      */
-    boolean admit(short apiKey, short version) {
-        if (!ApiKeys.hasId(apiKey)) {
-            return false;
-        }
-        ApiKeys api = ApiKeys.forId(apiKey);
+    boolean admit(KnownApi known, short version) {
+        ApiKeys api = known.key();
         if (!subscribers.apis.contains(api)) {
             return false;
         }
-        if (version < api.oldestVersion() || version > api.latestVersion()) {
+        if (!known.has(version)) {
             ObserverGuard.run(api.name(), () -> reportUnknown(api, version));
             return false;
         }

@@ -53,7 +53,7 @@ public final class BatchHeaders {
     private int abortedEnd;
     private int filled;
     private long skip;
-    private FetchedBatchSummary batches = new FetchedBatchSummary();
+    private final FetchedBatchSummary batches = new FetchedBatchSummary();
 
     private static Field inPartition(String path) {
         return Field.inResponse(ApiKeys.FETCH, "responses.partitions." + path);
@@ -75,16 +75,17 @@ public final class BatchHeaders {
         return batches;
     }
 
-    /** Like {@link #batches}, but the caller may keep the summary, because this reader continues with a new object. */
+    /** Returns a copy of the {@link #batches} that the caller may keep, and starts a new summary. */
     public FetchedBatchSummary take() {
-        FetchedBatchSummary taken = batches;
-        batches = new FetchedBatchSummary();
+        FetchedBatchSummary taken = new FetchedBatchSummary();
+        taken.copyFrom(batches);
+        batches.clear();
         return taken;
     }
 
     /** Uses the summary that another instance has made, instead of reading the batches again. */
     public void adopt(FetchedBatchSummary taken) {
-        batches = taken;
+        batches.copyFrom(taken);
     }
 
     /** Adds the element of {@link #ABORTED} that a reader has just passed. */

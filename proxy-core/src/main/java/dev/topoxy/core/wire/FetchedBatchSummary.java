@@ -8,6 +8,8 @@ package dev.topoxy.core.wire;
  * <p>A method that returns an offset returns -1 if the response has no batch of that kind.
  */
 public final class FetchedBatchSummary {
+    private static final FetchedBatchSummary EMPTY = new FetchedBatchSummary();
+
     private long from = -1;
     private long to = -1;
     private long recordsTo = -1;
@@ -90,13 +92,17 @@ public final class FetchedBatchSummary {
     }
 
     void clear() {
-        from = -1;
-        to = -1;
-        recordsTo = -1;
-        abortedTo = -1;
-        recordOffsets = 0;
-        emptyOffsets = 0;
-        expectsMarker = false;
-        hasUnreadRest = false;
+        copyFrom(EMPTY);
+    }
+
+    void copyFrom(FetchedBatchSummary other) {
+        from = other.from;
+        to = other.to;
+        recordsTo = other.recordsTo;
+        abortedTo = other.abortedTo;
+        recordOffsets = other.recordOffsets;
+        emptyOffsets = other.emptyOffsets;
+        expectsMarker = other.expectsMarker;
+        hasUnreadRest = other.hasUnreadRest;
     }
 }
