@@ -3,6 +3,7 @@ package dev.topoxy.monitor;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.monitor.limit.MonitorHeapParts;
+import dev.topoxy.monitor.limit.Packed;
 import dev.topoxy.monitor.model.application.ActivityLog;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.application.LagHistories;
@@ -123,7 +124,7 @@ final class ApplicationSnapshots {
         return new Verdict.Visibility(
                 fleet.follows(name),
                 offsets.isOnlyListed(name),
-                exportsAsDiscovered(application) ? application.offsets() : here,
+                Packed.of(exportsAsDiscovered(application) ? application.offsets() : here),
                 fleet.whyMembersAreMissing(name),
                 MissingMetrics.reason(application, sources.metrics(), startedAt, share, telemetryShare));
     }
@@ -168,14 +169,9 @@ final class ApplicationSnapshots {
         return share.shortage(name, withMembers::contains, clock.nanoTime());
     }
 
-    /**
-     * Takes a snapshot of an application, and adds the current values to the application's history.
-     *
-     * @param last the application's last result, whose unchanged parts are reused
-     */
-    Snapshot advance(String name, Optional<Verdict> last) {
-        Membership membership = fleet.membership(name)
-                .reusing(last.map(each -> each.application().membership()).orElse(Membership.NONE));
+    /** Takes a snapshot of an application, and adds the current values to the application's history. */
+    Snapshot advance(String name) {
+        Membership membership = fleet.membership(name);
         OffsetSources seen = offsets.sources(name);
         traffic.learnMembers(name, membership);
         Application application = take(name, membership, seen);

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Runs the periodic diagnosis of a cluster. For each application, it takes a snapshot, applies the rules for problems
@@ -133,13 +134,8 @@ final class Diagnostician {
         for (String name : names) {
             if (checkpoints.isAwaited(name)) {
                 verdicts.put(withoutDiagnosis(name, AWAITED), true);
-            } else {
-                health.attempt(name, () -> diagnose(name, lineage))
-                        .ifPresentOrElse(
-                                verdict -> verdicts.put(
-                                        verdict,
-                                        !verdict.problems().isEmpty() || snapshots.exists(verdict.application())),
-                                () -> verdicts.put(withoutDiagnosis(name, FAILED), true));
+            } else if (health.attempt(name, () -> diagnose(name, lineage)).isEmpty()) {
+                verdicts.put(withoutDiagnosis(name, FAILED), true);
             }
         }
         verdicts.retain(names, snapshots::isDeleted);
@@ -157,9 +153,9 @@ final class Diagnostician {
         return names;
     }
 
-    /** Updates the problems and the timeline of an application, and returns the result of its diagnosis. */
+    /** Updates the problems and the timeline of an application, and publishes the result of its diagnosis. */
     private Verdict diagnose(String name, Lineage lineage) {
-        ApplicationSnapshots.Snapshot snapshot = snapshots.advance(name, verdicts.find(name));
+        ApplicationSnapshots.Snapshot snapshot = snapshots.advance(name);
         Application application = snapshot.application();
         Optional<String> whyMembersUnknown = snapshots.whyMembersUnknown(name);
         List<Problem> found = new ArrayList<>(Diagnosis.of(application, whyMembersUnknown.isEmpty()));
@@ -181,8 +177,8 @@ final class Diagnostician {
         application.restores().stuckTasks().forEach(task -> restoring.put(task, Reason.STUCK));
         fleet.groups().restoring(name, restoring);
 
-        return new Verdict(
-                application,
+        Verdict verdict = new Verdict(
+                Verdict.Snapshot.of(application),
                 Optional.of(application.time()),
                 // If the monitor has run out of memory, it may have dropped the evidence of a problem.
                 snapshots.shortage(name).or(() -> whyNotKnownToWork(application)),
@@ -190,6 +186,8 @@ final class Diagnostician {
                 whyMembersUnknown.isEmpty() && Diagnosis.isStopped(application),
                 findings(application, reported),
                 snapshot.visibility());
+        verdicts.put(verdict, !reported.isEmpty() || snapshots.exists(application));
+        return verdict;
     }
 
     /**
@@ -209,10 +207,10 @@ final class Diagnostician {
      * interval. Learning the duration may have caused an alarm, which would recur after a crash of the proxy.
      */
     private void keepLearned(Application application) {
-        int known = verdicts.find(application.name())
-                .map(last -> last.application().offsets().learned().size())
-                .orElse(0);
-        if (application.offsets().learned().size() > known) {
+        int learned = application.offsets().learned().size();
+        Predicate<Verdict> knewAsMuch =
+                last -> last.application().offsets().learned().size() >= learned;
+        if (learned > 0 && verdicts.find(application.name()).filter(knewAsMuch).isEmpty()) {
             checkpoints.saveSoon(application.name());
         }
     }
@@ -271,7 +269,7 @@ final class Diagnostician {
         timelines.close(
                 fleet.groups().groupIds(),
                 name -> timelines.recordLast(
-                        snapshots.advance(name, Optional.empty()).application(),
+                        snapshots.advance(name).application(),
                         problems.reported(name),
                         snapshots.sources().catalog()));
     }

@@ -302,7 +302,7 @@ public final class Monitor implements Feature, AutoCloseable {
         return diagnostician
                 .verdicts()
                 .find(groupId)
-                .<Set<String>>map(verdict -> verdict.application().topicUse().inputs())
+                .map(verdict -> verdict.snapshot().inputs())
                 .orElse(Set.of());
     }
 

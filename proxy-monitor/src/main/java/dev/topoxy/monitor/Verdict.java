@@ -6,13 +6,16 @@ import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Severity;
 import dev.topoxy.monitor.judge.risk.Risk;
 import dev.topoxy.monitor.judge.risk.RiskReport;
+import dev.topoxy.monitor.limit.Packed;
 import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.expectation.DeclaredLimits;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -27,13 +30,25 @@ import java.util.function.UnaryOperator;
  * @param isStopped whether no instance runs; always false while this proxy may have missed members
  */
 public record Verdict(
-        Application application,
+        Snapshot snapshot,
         Optional<Instant> diagnosedAt,
         Optional<String> whyNotKnownToWork,
         boolean isCurrent,
         boolean isStopped,
         Findings findings,
         Visibility visibility) {
+
+    /** The packed snapshot of an application, beside those of its facts that are needed too often to unpack it. */
+    public record Snapshot(String name, DeclaredLimits declaredLimits, Set<String> inputs, Packed<Application> whole) {
+
+        static Snapshot of(Application application) {
+            return new Snapshot(
+                    application.name(),
+                    application.declaredLimits(),
+                    Set.copyOf(application.topicUse().inputs()),
+                    Packed.of(application));
+        }
+    }
 
     /**
      * The problems and risks of an application. The most important problem comes first.
@@ -89,15 +104,15 @@ public record Verdict(
     public record Visibility(
             boolean isFollowed,
             boolean isOnlyListed,
-            GroupOffsets exported,
+            Packed<GroupOffsets> exported,
             Optional<String> whyIncomplete,
             Optional<String> whyNoMetrics) {
 
         static final Visibility NONE =
-                new Visibility(false, false, GroupOffsets.NONE, Optional.empty(), Optional.empty());
+                new Visibility(false, false, Packed.of(GroupOffsets.NONE), Optional.empty(), Optional.empty());
 
         Visibility withoutFigures(String reason) {
-            return new Visibility(isFollowed, isOnlyListed, GroupOffsets.NONE, whyIncomplete, Optional.of(reason));
+            return new Visibility(isFollowed, isOnlyListed, NONE.exported, whyIncomplete, Optional.of(reason));
         }
     }
 
@@ -108,17 +123,18 @@ public record Verdict(
 
     static Verdict unknown(Application application, String reason, Visibility visibility) {
         Visibility blind = visibility.withoutFigures(reason);
-        return new Verdict(application, Optional.empty(), Optional.of(reason), false, false, Findings.NONE, blind);
+        return new Verdict(
+                Snapshot.of(application), Optional.empty(), Optional.of(reason), false, false, Findings.NONE, blind);
     }
 
     /** Returns this result marked as outdated, for use when the next diagnosis has failed or is overdue. */
     Verdict outdated(String reason) {
-        return new Verdict(application, diagnosedAt, Optional.of(reason), false, false, findings, visibility);
+        return new Verdict(snapshot, diagnosedAt, Optional.of(reason), false, false, findings, visibility);
     }
 
     /** Returns a copy that takes little memory. It keeps the problems, and drops the snapshot and the risks. */
     Verdict withoutFigures(String reason) {
-        Application blank = Application.blank(name(), application.time());
+        Snapshot blank = Snapshot.of(Application.blank(name(), application().time()));
         Findings problems = findings.withRisks(RiskReport.unchecked(reason));
         Visibility blind = visibility.withoutFigures(reason);
         return new Verdict(blank, diagnosedAt, Optional.of(reason), isCurrent, isStopped, problems, blind);
@@ -127,11 +143,16 @@ public record Verdict(
     /** Returns a copy whose problems only name the applications that match. */
     Verdict restrictedTo(Predicate<String> names) {
         Findings visible = findings.restrictedTo(names);
-        return new Verdict(application, diagnosedAt, whyNotKnownToWork, isCurrent, isStopped, visible, visibility);
+        return new Verdict(snapshot, diagnosedAt, whyNotKnownToWork, isCurrent, isStopped, visible, visibility);
     }
 
     public String name() {
-        return application.name();
+        return snapshot.name;
+    }
+
+    /** Unpacks the snapshot. Keep the verdict rather than the result; {@link Packed} says why. */
+    public Application application() {
+        return snapshot.whole.get();
     }
 
     /** Returns the reported problems, the most important one first. */
@@ -162,13 +183,13 @@ public record Verdict(
 
     /** Returns the risks, which do not change the status. */
     public RiskReport risks() {
-        return findings.risks.without(application.declaredLimits()::ignores);
+        return findings.risks.without(snapshot.declaredLimits::ignores);
     }
 
     /** Returns the risks that the operator has declared normal. */
     public List<Risk> ignoredRisks() {
         return findings.risks.risks().stream()
-                .filter(risk -> application.declaredLimits().ignores(risk.kind()))
+                .filter(risk -> snapshot.declaredLimits.ignores(risk.kind()))
                 .toList();
     }
 
@@ -177,7 +198,7 @@ public record Verdict(
      * because a metric cannot show that its value is old.
      */
     public GroupOffsets offsetsHere() {
-        return isCurrent ? visibility.exported : GroupOffsets.NONE;
+        return isCurrent ? visibility.exported.get() : GroupOffsets.NONE;
     }
 
     /**
@@ -188,7 +209,7 @@ public record Verdict(
         GroupOffsets offsets = offsetsHere();
         boolean isExpected = offsets.usualPause().isPresent()
                 || offsets.age()
-                        .flatMap(age -> application.declaredLimits().maxDelay().filter(max -> age.compareTo(max) <= 0))
+                        .flatMap(age -> snapshot.declaredLimits.maxDelay().filter(max -> age.compareTo(max) <= 0))
                         .isPresent();
         return (isExpected && whyNotKnownToWork.isEmpty())
                 || findings.ignored.stream().anyMatch(problem -> problem.kind().delaysOthers());

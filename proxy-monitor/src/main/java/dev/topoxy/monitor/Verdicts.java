@@ -2,17 +2,13 @@ package dev.topoxy.monitor;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.core.limit.HeapSize;
-import dev.topoxy.core.limit.Measured;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
-import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.observe.traffic.RejectedClient;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -31,23 +27,6 @@ final class Verdicts {
         static final Overview NONE = new Overview(Optional.empty(), List.of(), List.of());
     }
 
-    /**
-     * What decides the size of a result. Measuring visits every object, so a result is only measured again when its
-     * outline changes, which it does at least once a minute.
-     */
-    private record Outline(long minute, int partitions, int members, int problems, boolean hasMetrics) {
-
-        static Outline of(Verdict verdict) {
-            Application application = verdict.application();
-            return new Outline(
-                    TimeUnit.SECONDS.toMinutes(application.time().getEpochSecond()),
-                    application.offsets().partitions().size(),
-                    application.membership().members().size(),
-                    verdict.problems().size(),
-                    application.reported().isPresent());
-        }
-    }
-
     private final HeapShare share;
     private final DiagnosisHealth health;
     private final Map<String, Verdict> latest = new ConcurrentHashMap<>();
@@ -56,7 +35,7 @@ final class Verdicts {
      * Counts the complete results against the memory budget. The reduced results are not counted, because they only
      * refer to objects that the monitor holds anyway.
      */
-    private final BoundedMap<String, Measured<Outline>> charged;
+    private final BoundedMap<String, Verdict> charged;
 
     /** The groups that are deleted, or of which nothing is known but their name. */
     private final Set<String> gone = ConcurrentHashMap.newKeySet();
@@ -80,10 +59,7 @@ final class Verdicts {
         } else {
             gone.add(name);
         }
-        Outline outline = Outline.of(verdict);
-        Measured<Outline> known = charged.get(name);
-        if ((known != null && known.value().equals(outline))
-                || charged.tryPut(name, new Measured<>(outline, HeapSize.of(verdict)))) {
+        if (charged.tryPut(name, verdict)) {
             latest.put(name, verdict);
         } else {
             charged.remove(name);

@@ -2,6 +2,7 @@ package dev.topoxy.monitor.model.application;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.monitor.limit.Packed;
 import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.observe.activity.Activity;
 import dev.topoxy.monitor.observe.activity.GroupActivity;
@@ -43,7 +44,7 @@ public final class ActivityLog {
             .thenComparingInt(thread -> thread.thread().length())
             .thenComparing(ThreadActivity::thread);
 
-    private final BoundedMap<String, GroupActivity> log;
+    private final BoundedMap<String, Packed<GroupActivity>> log;
 
     public ActivityLog(HeapShare share, LongSupplier nanoTime) {
         log = new BoundedMap<>(share, KEPT, nanoTime);
@@ -52,7 +53,7 @@ public final class ActivityLog {
     /** Adds the time since the last update to the log of an application, and returns that log. */
     public GroupActivity update(Application application, GroupWaits waits) {
         String name = application.name();
-        GroupActivity before = log.find(name).orElse(GroupActivity.NONE);
+        GroupActivity before = log.find(name).map(Packed::get).orElse(GroupActivity.NONE);
         // Measurements right after a pause of the proxy are not used, because the proxy itself has kept the clients
         // waiting.
         ObservedPeriod observed = application.observed();
@@ -69,9 +70,7 @@ public final class ActivityLog {
             DominantActivity main = isMeasured ? thread.verdict() : DominantActivity.of(Activity.UNKNOWN);
             List<Span> spans = continued(past.map(ThreadActivity::spans).orElse(List.of()), main, application.time());
             Optional<String> member = thread.memberId().or(() -> past.flatMap(ThreadActivity::member));
-            // The names are equal, but the garbage collector no longer copies the old one.
-            String threadName = past.map(ThreadActivity::thread).orElse(thread.name());
-            threads.add(new ThreadActivity(thread.instance(), threadName, member, thread.isConnected(), spans));
+            threads.add(new ThreadActivity(thread.instance(), thread.name(), member, thread.isConnected(), spans));
         }
         earlier.values().stream()
                 .map(gone -> ended(gone, application.time()))
@@ -85,7 +84,7 @@ public final class ActivityLog {
                 isMeasured ? waits.brokers() : List.of(),
                 lastOutage(application, before),
                 connected(application.observed().to(), before, threads, waits));
-        if (activity.equals(GroupActivity.NONE) || !log.tryPut(name, activity)) {
+        if (activity.equals(GroupActivity.NONE) || !log.tryPut(name, Packed.of(activity))) {
             log.remove(name);
         }
         return activity;

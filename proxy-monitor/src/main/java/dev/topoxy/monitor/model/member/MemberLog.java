@@ -12,6 +12,7 @@ import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.monitor.limit.MonitorHeapParts;
+import dev.topoxy.monitor.limit.Packed;
 import dev.topoxy.monitor.model.member.MemberHistory.Client;
 import dev.topoxy.monitor.model.member.MemberHistory.Rejoin;
 import dev.topoxy.monitor.model.member.MemberHistory.Run;
@@ -26,7 +27,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -54,7 +54,7 @@ public final class MemberLog {
      */
     record Section(Optional<MemberChanges> facts, List<Run> runs, List<Rejoin> rejoins, Instant settled) {}
 
-    private final BoundedMap<String, MemberChanges> groups;
+    private final BoundedMap<String, Packed<MemberChanges>> groups;
     private final SharedSection<Section> elsewhere;
     private final InstantSource clock;
 
@@ -67,15 +67,18 @@ public final class MemberLog {
         fleet.groups().subscribe(this::record);
     }
 
+    private Optional<MemberChanges> here(String group) {
+        return groups.find(group).map(Packed::get);
+    }
+
     private MemberChanges facts(String group, List<Section> sections) {
         Stream<MemberChanges> others =
                 sections.stream().map(section -> section.facts.orElseGet(() -> MemberChanges.ofRuns(section.runs)));
-        return MemberChanges.of(
-                Stream.concat(Stream.ofNullable(groups.get(group)), others).toList());
+        return MemberChanges.of(Stream.concat(here(group).stream(), others).toList());
     }
 
     private Optional<Section> section(String group) {
-        return groups.find(group).map(facts -> new Section(Optional.of(facts), List.of(), List.of(), Instant.EPOCH));
+        return here(group).map(facts -> new Section(Optional.of(facts), List.of(), List.of(), Instant.EPOCH));
     }
 
     private void record(MemberEvent event) {
@@ -133,7 +136,7 @@ public final class MemberLog {
     private boolean mayBeMember(Origin origin) {
         Stream<MemberChanges> others =
                 elsewhere.all(origin.groupId()).stream().flatMap(section -> section.facts.stream());
-        return Stream.concat(Stream.ofNullable(groups.get(origin.groupId())), others)
+        return Stream.concat(here(origin.groupId()).stream(), others)
                 .flatMap(facts -> facts.lastOf(origin.memberId()).stream())
                 .max(Comparator.comparing(MemberChange::time))
                 .filter(last -> last.type() == MemberChange.Type.JOINED)
@@ -207,8 +210,8 @@ public final class MemberLog {
 
     private void change(String group, UnaryOperator<MemberChanges> change) {
         groups.compute(group, known -> {
-            MemberChanges next = change.apply(Objects.requireNonNullElse(known, MemberChanges.NONE));
-            return next.equals(MemberChanges.NONE) ? null : next;
+            MemberChanges next = change.apply(known == null ? MemberChanges.NONE : known.get());
+            return next.equals(MemberChanges.NONE) ? null : Packed.of(next);
         });
     }
 }

@@ -1,6 +1,5 @@
 package dev.topoxy.monitor.model.offset;
 
-import dev.topoxy.monitor.limit.EqualValues;
 import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.observe.offset.ObservedPartition.Log;
 import dev.topoxy.monitor.observe.offset.ObservedPartition.Loss;
@@ -90,11 +89,6 @@ public record PartitionOffsets(
      */
     public record Backlog(
             long offset, long records, long overdue, Duration age, Duration stalled, boolean mayBeMarkers) {
-
-        /** Returns an equal backlog whose durations are shared with other partitions. */
-        public Backlog sharing(EqualValues values) {
-            return new Backlog(offset, records, overdue, values.share(age), values.share(stalled), mayBeMarkers);
-        }
 
         /** Returns whether at least one record is certain to wait. */
         public boolean holdsRecords() {

@@ -1,7 +1,6 @@
 package dev.topoxy.monitor.model.progress;
 
 import dev.topoxy.filters.support.HumanReadable;
-import dev.topoxy.monitor.limit.EqualValues;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
@@ -277,7 +276,7 @@ final class GroupProgress {
             List<PartitionFigures> all, GroupSituation group, CommitRhythm rhythm, boolean runsElsewhere) {
         TimelinessAssessment timeliness = new TimelinessAssessment(group, rhythm, schedule.usualPause());
         List<PartitionAssessment> judged = new ArrayList<>();
-        EqualValues values = new EqualValues();
+
         var byMember = all.stream()
                 .collect(Collectors.groupingBy(each -> each.partition().memberId()));
         byMember.forEach((member, own) -> {
@@ -289,7 +288,7 @@ final class GroupProgress {
                     .map(PartitionFigures::progress)
                     .forEach(each -> each.memberAdvanced(member.isEmpty() ? each.advancedAt() : advancedAt));
             timeliness.of(own).forEach((each, present) -> {
-                var counted = each.progress().count(present, group, values);
+                var counted = each.progress().count(present, group);
                 judged.add(new PartitionAssessment(each, each.backlog(), group, rhythm, runsElsewhere, counted));
             });
         });
@@ -315,9 +314,9 @@ final class GroupProgress {
                 ? Optional.of(ObservedOffsets.TOO_MANY)
                 : facts.whyUnknown().filter(any -> facts.incomplete());
         Stream<String> reasons = judged.stream().flatMap(each -> each.whyOffsetsStayUnknown().stream());
-        EqualValues values = new EqualValues();
+
         return new GroupOffsets(
-                judged.stream().map(each -> each.snapshot(values)).toList(),
+                judged.stream().map(PartitionAssessment::snapshot).toList(),
                 facts.outputs(),
                 all.stream()
                         .flatMap(each ->

@@ -12,47 +12,52 @@ import java.time.Duration;
  *
  * <p>For example, 90 s of being late and 30 s of catching up leave 60 s. Another 60 s of being late reach the limit of
  * two minutes.
- *
- * @param countedTo the time of the last diagnosis, on the monotonic clock
  */
-record LateTime(long millis, long countedTo) {
-
-    static final LateTime NONE = new LateTime(0, ClockReading.NEVER);
+final class LateTime {
 
     private static final long LIMIT = DiagnosisTimeouts.WAITING.duration().toMillis();
 
-    LateTime after(Timeliness timeliness, GroupSituation group) {
+    private long millis;
+
+    /** The time of the last diagnosis, on the monotonic clock. */
+    private long countedTo = ClockReading.NEVER;
+
+    /** Counts the time since the last diagnosis. */
+    void count(Timeliness timeliness, GroupSituation group) {
         // A pause of this proxy is not counted. A period of missed traffic is counted, because the brokers have
         // confirmed the offsets.
         long passed = group.isCurrent(countedTo)
                 ? Math.max(0, group.observedUntil() - countedTo)
                 : group.observedSince(countedTo).toMillis();
-        long next = switch (timeliness) {
+        millis = switch (timeliness) {
             case ON_TIME -> 0;
             case CATCHING_UP -> Math.max(0, millis - passed);
             case LATE, LATE_FOR_LONG -> Math.min(LIMIT, millis + passed);
             case UNKNOWN -> millis;
         };
-        return new LateTime(next, Math.max(countedTo, group.observedUntil()));
+        countedTo = Math.max(countedTo, group.observedUntil());
     }
 
     /**
      * Lowers the count for a consumer that has returned after an absence. The consumer gets enough time for two
      * commits, which show whether it is catching up.
      */
-    LateTime afterReturn() {
-        return new LateTime(
-                Math.min(millis, LIMIT - DiagnosisTimeouts.BLOCKED.duration().toMillis()), countedTo);
+    void lowerAfterReturn() {
+        millis = Math.min(millis, LIMIT - DiagnosisTimeouts.BLOCKED.duration().toMillis());
     }
 
     /**
      * Continues a count that was saved before this proxy started. The count is capped, so that the consumer has time
      * for one commit before an alarm.
      */
-    LateTime resumed(Duration earlier) {
+    void resume(Duration earlier) {
         long kept = Math.min(
                 earlier.toMillis(), LIMIT - DiagnosisTimeouts.COMMIT.duration().toMillis());
-        return new LateTime(Math.max(millis, kept), countedTo);
+        millis = Math.max(millis, kept);
+    }
+
+    long millis() {
+        return millis;
     }
 
     boolean isUp() {

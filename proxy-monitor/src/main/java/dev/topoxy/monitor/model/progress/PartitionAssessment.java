@@ -1,7 +1,6 @@
 package dev.topoxy.monitor.model.progress;
 
 import dev.topoxy.filters.group.Member;
-import dev.topoxy.monitor.limit.EqualValues;
 import dev.topoxy.monitor.model.member.MemberState;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Backlog;
@@ -128,7 +127,7 @@ record PartitionAssessment(
     }
 
     /** Returns the state of the partition, together with the offsets and rates that support it. */
-    PartitionOffsets snapshot(EqualValues values) {
+    PartitionOffsets snapshot() {
         ObservedPartition facts = figures.partition().facts();
         PartitionState state = state();
         PartitionProgress progress = figures.progress();
@@ -138,24 +137,23 @@ record PartitionAssessment(
                 : Optional.empty();
         // Without a member or a fetch, no processing rate is shown, because a tool may be moving the offset.
         boolean hasReader = group.hasHadMembers() || facts.fetch().isPresent();
-        Optional<Backlog> waiting = backlog.map(each -> each.sharing(values));
         return new PartitionOffsets(
                 facts.topic(),
                 facts.partition(),
                 state,
                 state == PartitionState.UNKNOWN || backlog.isEmpty() ? Optional.of(whyUnknown()) : Optional.empty(),
-                values.share(figures.partition().member().map(Member::id)),
-                values.share(now.toOptional(progress.readAt()).orElse(Instant.EPOCH)),
-                values.share(facts.fetch().map(ObservedPartition.Fetch::at)),
+                figures.partition().member().map(Member::id),
+                now.toOptional(progress.readAt()).orElse(Instant.EPOCH),
+                facts.fetch().map(ObservedPartition.Fetch::at),
                 progress.isReadElsewhere(),
-                facts.committed() >= 0 ? facts.commit().map(last -> commit(facts, last, values)) : Optional.empty(),
+                facts.committed() >= 0 ? facts.commit().map(last -> commit(facts, last)) : Optional.empty(),
                 facts.log(),
-                waiting,
-                waiting.or(figures::minimumBacklog),
+                backlog,
+                backlog.or(figures::minimumBacklog),
                 unknownSince,
-                hasReader ? values.share(figures.consumedPerSecond()) : OptionalDouble.empty(),
-                values.share(figures.arrivingPerSecond()),
-                values.share(figures.eventDelay()),
+                hasReader ? figures.consumedPerSecond() : OptionalDouble.empty(),
+                figures.arrivingPerSecond(),
+                figures.eventDelay(),
                 figures.memberAdvances() ? figures.trend() : Optional.empty(),
                 timeliness,
                 state == PartitionState.BLOCKED
@@ -165,13 +163,12 @@ record PartitionAssessment(
                 facts.loss());
     }
 
-    private Commit commit(ObservedPartition facts, ObservedPartition.Commit commit, EqualValues values) {
+    private Commit commit(ObservedPartition facts, ObservedPartition.Commit commit) {
         return new Commit(
                 commit.offset(),
-                values.share(commit.since()),
+                commit.since(),
                 figures.progress().lastMove() == Move.ADVANCED,
-                values.share(
-                        facts.committer().map(ObservedPartition.Request::at).filter(commit.since()::isBefore)));
+                facts.committer().map(ObservedPartition.Request::at).filter(commit.since()::isBefore));
     }
 
     private OpenTransaction openTransaction(ObservedPartition facts, Log log) {

@@ -1,6 +1,5 @@
 package dev.topoxy.monitor.model.progress;
 
-import dev.topoxy.monitor.limit.EqualValues;
 import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Timeliness;
 import dev.topoxy.monitor.observe.offset.ClockReading;
@@ -8,8 +7,7 @@ import dev.topoxy.monitor.observe.offset.ObservedPartition;
 import dev.topoxy.monitor.observe.offset.OffsetCurve;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.EnumMap;
-import java.util.Map;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +16,11 @@ import org.jspecify.annotations.Nullable;
  * The recent history of a group in one partition: how the group's position and the end of the log have moved, and since
  * when each {@link Condition} has held. {@link PartitionAssessment} derives the state of the partition from this
  * history. Times are milliseconds of the monotonic clock. Not thread-safe.
+ *
+ * <p>A gateway has thousands of these objects, so a regular update only changes numbers. Each reference that is written
+ * into an old object makes the next garbage collection scan it.
  */
+@SuppressWarnings("EnumOrdinal")
 final class PartitionProgress {
     /** The longest window over which rates are averaged, unless records have waited for longer. */
     static final long WINDOW_MS = 60_000;
@@ -28,6 +30,8 @@ final class PartitionProgress {
      * sample may split a single burst.
      */
     static final int STEADY_STEPS = 3;
+
+    private static final long DOES_NOT_HOLD = Long.MIN_VALUE;
 
     /** How the offset up to which the group has processed has changed. */
     enum Move {
@@ -73,8 +77,10 @@ final class PartitionProgress {
     private long memberAdvancedAt = ClockReading.NEVER;
     private long changedElsewhereAt = ClockReading.NEVER;
 
-    private final Map<Condition, Long> since = new EnumMap<>(Condition.class);
-    private LateTime lateTime = LateTime.NONE;
+    /** Since when each condition has held, by its ordinal. */
+    private final long[] since = new long[Condition.values().length];
+
+    private final LateTime lateTime = new LateTime();
     private Optional<CatchUp> catchUp = Optional.empty();
     private @Nullable EndedTransaction endedTransaction;
 
@@ -99,14 +105,18 @@ final class PartitionProgress {
         COMMIT_UNDECIDED
     }
 
+    PartitionProgress() {
+        Arrays.fill(since, DOES_NOT_HOLD);
+    }
+
     /** Updates the member and the position from the latest observations, and returns how the position has changed. */
     Move move(ReadPartition partition, ProcessedOffset position, GroupSituation group) {
         if (!partition.memberId().equals(memberId)) {
             memberSince = group.now().millis();
-            since.remove(Condition.READING);
+            end(Condition.READING);
             measureAnew();
+            memberId = partition.memberId();
         }
-        memberId = partition.memberId();
         isMemberGuessed = partition.isGuessed();
         if (readAt != ClockReading.NEVER
                 && DiagnosisTimeouts.BLOCKED.isOverAfter(Duration.ofMillis(partition.readAt() - readAt))) {
@@ -185,7 +195,7 @@ final class PartitionProgress {
     private void measureAnew() {
         positions.clear();
         fetches.clear();
-        since.remove(Condition.OVERDUE);
+        end(Condition.OVERDUE);
     }
 
     /**
@@ -203,7 +213,7 @@ final class PartitionProgress {
      * raise an alarm at once.
      */
     private void returned() {
-        lateTime = lateTime.afterReturn();
+        lateTime.lowerAfterReturn();
         catchUp = Optional.empty();
     }
 
@@ -212,7 +222,9 @@ final class PartitionProgress {
     }
 
     void catchUp(Optional<CatchUp> next) {
-        catchUp = next;
+        if (!next.equals(catchUp)) {
+            catchUp = next;
+        }
     }
 
     /**
@@ -230,8 +242,8 @@ final class PartitionProgress {
      * Updates how long the records have been late. Returns the given timeliness, or {@code LATE_FOR_LONG} if they have
      * been late for too long.
      */
-    Timeliness count(Timeliness present, GroupSituation group, EqualValues values) {
-        lateTime = values.share(lateTime.after(present, group));
+    Timeliness count(Timeliness present, GroupSituation group) {
+        lateTime.count(present, group);
         return present == Timeliness.LATE && lateTime.isUp() ? Timeliness.LATE_FOR_LONG : present;
     }
 
@@ -266,7 +278,7 @@ final class PartitionProgress {
             if (DiagnosisTimeouts.COMMIT.isOverAfter(Duration.ofMillis(knownAt - openedAt))) {
                 endedTransaction = new EndedTransaction(lastStable, openedAt, knownAt);
             }
-            since.remove(Condition.TRANSACTION_OPEN);
+            end(Condition.TRANSACTION_OPEN);
         }
         lastStable = log.readableEnd();
         note(
@@ -283,36 +295,43 @@ final class PartitionProgress {
 
     /** Records whether a condition holds. If it did not hold before, the given time becomes its start. */
     void note(Condition condition, boolean holds, long time) {
-        if (holds) {
-            since.putIfAbsent(condition, time);
-        } else {
-            since.remove(condition);
+        if (!holds) {
+            end(condition);
+        } else if (!holds(condition)) {
+            since[condition.ordinal()] = time;
         }
+    }
+
+    private void end(Condition condition) {
+        since[condition.ordinal()] = DOES_NOT_HOLD;
     }
 
     /** Moves the start of a condition forward to the given time, if the condition holds and began earlier. */
     void notBefore(Condition condition, long time) {
-        since.computeIfPresent(condition, (same, start) -> Math.max(start, time));
+        if (holds(condition)) {
+            since[condition.ordinal()] = Math.max(since[condition.ordinal()], time);
+        }
     }
 
     /** Moves the start of a condition back to the given time, if the condition holds and began later. */
     void notAfter(Condition condition, long time) {
-        since.computeIfPresent(condition, (same, start) -> Math.min(start, time));
+        if (holds(condition)) {
+            since[condition.ordinal()] = Math.min(since[condition.ordinal()], time);
+        }
     }
 
     boolean holds(Condition condition) {
-        return since.containsKey(condition);
+        return since[condition.ordinal()] != DOES_NOT_HOLD;
     }
 
     /** Returns since when all of these conditions have held, or {@link ClockReading#NEVER}. */
     long since(Condition... conditions) {
         long latest = Long.MIN_VALUE;
         for (Condition each : conditions) {
-            Long start = since.get(each);
-            if (start == null) {
+            if (!holds(each)) {
                 return ClockReading.NEVER;
             }
-            latest = Math.max(latest, start);
+            latest = Math.max(latest, since[each.ordinal()]);
         }
         return latest;
     }
@@ -384,7 +403,7 @@ final class PartitionProgress {
     }
 
     void wasLateFor(Duration earlier) {
-        lateTime = lateTime.resumed(earlier);
+        lateTime.resume(earlier);
     }
 
     Move lastMove() {

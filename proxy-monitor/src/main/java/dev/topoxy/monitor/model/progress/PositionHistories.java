@@ -3,6 +3,7 @@ package dev.topoxy.monitor.model.progress;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.monitor.limit.Packed;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
 import dev.topoxy.monitor.model.offset.OffsetBreak;
 import dev.topoxy.monitor.model.offset.PartitionPosition;
@@ -28,7 +29,7 @@ final class PositionHistories {
     /** A position history, and whether its application ran at the last update. */
     private record Entry(PositionHistory positionHistory, boolean runs) {}
 
-    private final BoundedMap<String, Entry> entries;
+    private final BoundedMap<String, Packed<Entry>> entries;
     private final int maxPartitions;
 
     /**
@@ -56,23 +57,24 @@ final class PositionHistories {
     }
 
     Optional<PositionHistory> find(String name) {
-        return entries.find(name).map(Entry::positionHistory);
+        return entries.find(name).map(entry -> entry.get().positionHistory);
     }
 
     private void replace(String name, PositionHistory positionHistory) {
-        entries.put(name, new Entry(positionHistory, false));
+        entries.put(name, Packed.of(new Entry(positionHistory, false)));
     }
 
     void update(GroupSituation group, GroupOffsets offsets) {
         String name = group.application().name();
-        Entry last = Optional.ofNullable(entries.use(name)).orElse(new Entry(PositionHistory.EMPTY, false));
+        Entry last =
+                Optional.ofNullable(entries.use(name)).map(Packed::get).orElse(new Entry(PositionHistory.EMPTY, false));
         Entry next = new Entry(
                 PositionHistoryUpdate.after(last.positionHistory, group, offsets, maxPartitions),
                 group.hasLiveMembers());
         if (next.positionHistory.bookmarks().isEmpty() || (GroupRegistry.isSingleUse(name) && !group.hasMembers())) {
             entries.remove(name);
         } else if (!next.equals(last)) {
-            entries.put(name, next);
+            entries.put(name, Packed.of(next));
             if ((last.runs && !next.runs) || hasNews(last.positionHistory, next.positionHistory)) {
                 onNews.accept(name);
             }

@@ -7,6 +7,7 @@ import dev.topoxy.core.filter.ObservingFeature;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.monitor.limit.MonitorHeapParts;
+import dev.topoxy.monitor.limit.Packed;
 import dev.topoxy.monitor.observe.activity.ConnectionMeter.Reading;
 import dev.topoxy.monitor.observe.activity.MeasuredConnection.Owner;
 import dev.topoxy.monitor.observe.activity.ThreadWaits.Share;
@@ -63,7 +64,7 @@ public final class ActivityTracker implements ObservingFeature {
     private final Map<ConnectionMeter, Owner> open = new LinkedHashMap<>();
 
     private final BoundedMap<ConnectionMeter, Lost> lost;
-    private final BoundedMap<String, Measured> groups;
+    private final BoundedMap<String, Packed<Measured>> groups;
     private long sampledAt;
 
     /**
@@ -139,8 +140,8 @@ public final class ActivityTracker implements ObservingFeature {
     }
 
     private void keep(String groupId, Sample sample) {
-        Measured known = groups.get(groupId);
-        List<List<BrokerTime>> earlier = known == null ? List.of() : known.samples;
+        List<List<BrokerTime>> earlier =
+                groups.find(groupId).map(known -> known.get().samples).orElse(List.of());
         List<BrokerTime> latest = sample.brokers();
         List<BrokerTime> all = Stream.concat(earlier.stream().flatMap(List::stream), latest.stream())
                 .toList();
@@ -153,14 +154,14 @@ public final class ActivityTracker implements ObservingFeature {
                 Stream.concat(earlier.stream(), Stream.of(answered))
                         .skip(earlier.size() == SAMPLES_PER_BROKER - 1 ? 1 : 0)
                         .toList());
-        if (!groups.tryPut(groupId, measured)) {
+        if (!groups.tryPut(groupId, Packed.of(measured))) {
             groups.remove(groupId);
         }
     }
 
     /** Returns the last sample of an application. */
     public Optional<GroupWaits> waits(String groupId) {
-        return groups.find(groupId).map(Measured::waits);
+        return groups.find(groupId).map(known -> known.get().waits);
     }
 
     /** The readings of the connections of one application. */

@@ -73,13 +73,6 @@ public record Membership(
         return kind.equals(Optional.of(GroupKind.CONSUMER));
     }
 
-    /** Returns an equal snapshot that shares the rebalances of an earlier one, if they have not changed. */
-    public Membership reusing(Membership earlier) {
-        return rebalances.equals(earlier.rebalances)
-                ? new Membership(members, earlier.rebalances, processes, protocol, kind, nextProbe)
-                : this;
-    }
-
     /** Returns this snapshot with its rebalances, but without its members, whose fate is unknown. */
     public Membership withoutMembers() {
         return new Membership(List.of(), rebalances, processes, protocol, kind, Optional.empty());

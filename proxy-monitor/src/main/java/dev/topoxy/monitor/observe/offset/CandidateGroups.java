@@ -3,6 +3,7 @@ package dev.topoxy.monitor.observe.offset;
 import dev.topoxy.monitor.observe.traffic.ClientAttribution;
 import java.lang.ref.WeakReference;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,11 +51,21 @@ final class CandidateGroups {
         if (current != ids || (!ids.isEmpty() && now - refreshedAt > REFRESH_MS)) {
             ids = current;
             refreshedAt = now;
-            candidates = current.stream()
+            Candidate[] found = current.stream()
                     .map(id -> new Candidate(id, current.size() == 1 ? tracker.add(id) : tracker.get(id)))
                     .toArray(Candidate[]::new);
+            // The garbage collector would copy new candidates again and again, for each connection.
+            if (!areCurrent(found)) {
+                candidates = found;
+            }
         }
         return candidates.length > 0;
+    }
+
+    private boolean areCurrent(Candidate[] found) {
+        return found.length == candidates.length
+                && IntStream.range(0, found.length)
+                        .allMatch(i -> found[i].id.equals(candidates[i].id) && found[i].refersTo(candidates[i].get()));
     }
 
     /** Returns the group if there is only one. */

@@ -9,6 +9,7 @@ import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.filters.support.WriteRateLimit;
+import dev.topoxy.monitor.limit.Packed;
 import dev.topoxy.monitor.observe.group.RetentionPeriods;
 import dev.topoxy.monitor.share.checkpoint.CheckpointSections.Checkpoint;
 import java.io.IOException;
@@ -144,10 +145,10 @@ final class CheckpointWriter {
         if (!queue.isIdle() || !hasPassed(RETRY, failedAt, now)) {
             return;
         }
-        List<Checkpoint> batch = new ArrayList<>();
+        List<Packed<Checkpoint>> batch = new ArrayList<>();
         for (String application : urgentFirst(known)) {
             if (batch.size() < MAX_BATCH && stateOf(application).isDue(now)) {
-                takeIfNeeded(store, application, now).ifPresent(batch::add);
+                takeIfNeeded(store, application, now).map(Packed::of).ifPresent(batch::add);
             }
         }
         if (!batch.isEmpty()) {
@@ -158,9 +159,10 @@ final class CheckpointWriter {
         }
     }
 
-    private void writeBatch(GroupRecords store, List<Checkpoint> batch) {
+    private void writeBatch(GroupRecords store, List<Packed<Checkpoint>> batch) {
         boolean works = true;
-        for (Checkpoint each : batch) {
+        for (Packed<Checkpoint> packed : batch) {
+            Checkpoint each = packed.get();
             works = works && attempt(() -> write(store, each));
             if (!works) {
                 hurry(each.application());

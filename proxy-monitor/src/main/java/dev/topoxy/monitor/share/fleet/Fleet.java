@@ -358,14 +358,6 @@ public final class Fleet {
         return sections;
     }
 
-    /** Returns the sections of the last summary that a proxy has sent about a group. */
-    Map<String, Record> lastSections(String groupId, Uuid proxy) {
-        return summaries
-                .find(new Source(groupId, proxy))
-                .map(Summary::allSections)
-                .orElse(Map.of());
-    }
-
     Duration interval() {
         return interval;
     }
@@ -376,7 +368,7 @@ public final class Fleet {
         List<Summary> all = summaries.of(groupId);
         all.sort((one, other) -> Long.signum(one.receivedNanos() - other.receivedNanos()));
         for (Summary summary : all) {
-            T value = type.cast(summary.sections().get(section));
+            T value = type.cast(summary.section(section));
             if (value != null) {
                 snapshots.add(new SharedSection.Snapshot<>(value, !isCurrent(summary)));
             }
@@ -419,7 +411,7 @@ public final class Fleet {
      */
     void replace(String groupId, Uuid proxy, Membership membership, Map<String, Record> snapshots) {
         Source source = new Source(groupId, proxy);
-        Summary summary = new Summary(proxy, membership, Map.copyOf(snapshots), nanoTime.getAsLong(), false);
+        Summary summary = new Summary(proxy, membership, snapshots, nanoTime.getAsLong(), false);
         if (!summaries.tryPut(source, summary, known -> !isCurrent(known))) {
             summaryIgnored();
         }

@@ -303,7 +303,7 @@ public final class FleetExchange implements FleetTransport.Receiver, AutoCloseab
             MetricsReports reports = ReportsCodec.read(in, proxy, nanoTime.getAsLong());
             metrics.ifPresent(exchange -> exchange.table().replace(groupId, proxy, reports));
         }
-        Map<String, Record> snapshots = fleet.sections().read(in, now, fleet.lastSections(groupId, proxy));
+        Map<String, Record> snapshots = fleet.sections().read(in, now);
         Membership membership =
                 snapshots.remove(SummarySections.MEMBERSHIP) instanceof Membership whole ? whole : basic;
         fleet.replace(groupId, proxy, membership, snapshots);

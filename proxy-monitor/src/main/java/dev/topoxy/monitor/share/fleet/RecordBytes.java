@@ -53,7 +53,7 @@ public final class RecordBytes {
      */
     public static Map<String, Record> readAll(byte[] bytes, Function<String, @Nullable Class<? extends Record>> types) {
         try (MessageInput in = open(bytes)) {
-            return CODEC.readAll(in, types, Map.of());
+            return CODEC.readAll(in, types);
         } catch (IOException damaged) {
             return new HashMap<>();
         }

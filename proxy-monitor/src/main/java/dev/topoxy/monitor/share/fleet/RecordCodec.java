@@ -39,9 +39,6 @@ import org.jspecify.annotations.Nullable;
  *   <li>If any other value cannot be read, or if the record's constructor throws, the whole record is unreadable.
  *   <li>A collection leaves out unreadable elements, and an optional with unreadable content becomes empty.
  * </ul>
- *
- * <p>A reader that is given the previous version of a record returns the old object for each part that is still equal.
- * Most parts of a summary never change, and the garbage collector would otherwise copy them again after each message.
  */
 final class RecordCodec {
 
@@ -180,16 +177,11 @@ final class RecordCodec {
 
     /** Reads the next value as a record. Returns empty if it is unreadable. */
     <T extends Record> Optional<T> read(MessageInput in, Class<T> type) throws IOException {
-        return Optional.ofNullable(type.cast(readValue(in, type, null)));
+        return Optional.ofNullable(type.cast(readValue(in, type)));
     }
 
-    /**
-     * Reads the next value as named records, into a new map. Skips those that are unreadable, or have no type.
-     *
-     * @param before the previous versions of the records
-     */
-    Map<String, Record> readAll(
-            MessageInput in, Function<String, @Nullable Class<? extends Record>> types, Map<String, Record> before)
+    /** Reads the next value as named records, into a new map. Skips those that are unreadable, or have no type. */
+    Map<String, Record> readAll(MessageInput in, Function<String, @Nullable Class<? extends Record>> types)
             throws IOException {
         Map<String, Record> records = new HashMap<>();
         boolean hasFields = in.skipKind(MessageOutput.MAP);
@@ -198,31 +190,27 @@ final class RecordCodec {
             Class<? extends Record> type = types.apply(name);
             if (type == null) {
                 in.readValue();
-            } else if (readValue(in, type, before.get(name)) instanceof Record record) {
+            } else if (readValue(in, type) instanceof Record record) {
                 records.put(name, record);
             }
         }
         return records;
     }
 
-    private @Nullable Object readValue(MessageInput in, Type type, @Nullable Object before) throws IOException {
+    private @Nullable Object readValue(MessageInput in, Type type) throws IOException {
         Class<?> raw = raw(type);
-        Object value;
         if (raw == Optional.class && !in.isNext(MessageOutput.NULL)) {
-            Object content = before instanceof Optional<?> optional ? optional.orElse(null) : null;
-            value = Optional.ofNullable(readValue(in, argument(type, 0), content));
+            return Optional.ofNullable(readValue(in, argument(type, 0)));
         } else if (raw == List.class && in.skipKind(MessageOutput.LIST)) {
-            value = List.copyOf(readElements(in, argument(type, 0), before instanceof List<?> list ? list : List.of()));
+            return List.copyOf(readElements(in, argument(type, 0)));
         } else if (raw == Set.class && in.skipKind(MessageOutput.LIST)) {
-            value = Collections.unmodifiableSet(new LinkedHashSet<>(readElements(in, argument(type, 0), List.of())));
+            return Collections.unmodifiableSet(new LinkedHashSet<>(readElements(in, argument(type, 0))));
         } else if (raw == Map.class && in.skipKind(MessageOutput.MAP)) {
-            value = readMap(in, argument(type, 1));
-        } else if (raw.isRecord() && in.skipKind(MessageOutput.MAP)) {
-            value = readRecord(in, SHAPES.get(raw), before);
-        } else {
-            value = convert(in.readValue(), raw);
+            return readMap(in, argument(type, 1));
+        } else if (raw.getSuperclass() == Record.class && in.skipKind(MessageOutput.MAP)) {
+            return readRecord(in, SHAPES.get(raw));
         }
-        return Objects.equals(value, before) ? before : value;
+        return convert(in.readValue(), raw);
     }
 
     private @Nullable Object convert(@Nullable Object plain, Class<?> type) {
@@ -240,10 +228,10 @@ final class RecordCodec {
         return type.isEnum() ? readConstant(null, type) : EMPTY.getOrDefault(type, DEFAULTS.get(type));
     }
 
-    private List<Object> readElements(MessageInput in, Type type, List<?> before) throws IOException {
+    private List<Object> readElements(MessageInput in, Type type) throws IOException {
         List<Object> elements = new ArrayList<>();
         while (in.hasNext()) {
-            Object element = readValue(in, type, elements.size() < before.size() ? before.get(elements.size()) : null);
+            Object element = readValue(in, type);
             if (element != null) {
                 elements.add(element);
             }
@@ -254,7 +242,7 @@ final class RecordCodec {
     private Map<String, ?> readMap(MessageInput in, Type type) throws IOException {
         Map<String, @Nullable Object> entries = new LinkedHashMap<>();
         while (in.hasNext()) {
-            entries.put(in.readText(), readValue(in, type, null));
+            entries.put(in.readText(), readValue(in, type));
         }
         entries.values().removeIf(Objects::isNull);
         return Collections.unmodifiableMap(entries);
@@ -273,7 +261,7 @@ final class RecordCodec {
         return fallback;
     }
 
-    private @Nullable Object readRecord(MessageInput in, Shape shape, @Nullable Object before) throws IOException {
+    private @Nullable Object readRecord(MessageInput in, Shape shape) throws IOException {
         @Nullable Object[] arguments = new Object[shape.fields().size()];
         shape.fields().values().forEach(field -> arguments[field.index()] = field.ifMissing());
         while (in.hasNext()) {
@@ -281,8 +269,7 @@ final class RecordCodec {
             if (field == null) {
                 in.readValue();
             } else {
-                Object old = before == null || raw(field.type()).isPrimitive() ? null : field.of(before);
-                arguments[field.index()] = readValue(in, field.type(), old);
+                arguments[field.index()] = readValue(in, field.type());
             }
         }
         try {

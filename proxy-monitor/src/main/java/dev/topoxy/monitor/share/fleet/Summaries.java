@@ -2,12 +2,12 @@ package dev.topoxy.monitor.share.fleet;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.monitor.limit.Packed;
 import dev.topoxy.monitor.observe.group.Membership;
 import dev.topoxy.monitor.observe.group.RetentionPeriods;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -15,6 +15,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the last summary that each other proxy has sent about each group. A summary contains the members and the other
@@ -24,24 +25,56 @@ final class Summaries {
 
     record Source(String groupId, Uuid proxy) {}
 
+    record Sections(Map<String, Record> byName) {}
+
     /**
      * What another proxy has seen of a group.
      *
+     * @param sectionNames shows which sections are absent, without unpacking the others
      * @param isRestored whether the summary was saved before a restart. It is then unknown whether its proxy still
      *     runs.
      */
     record Summary(
-            Uuid proxy, Membership membership, Map<String, Record> sections, long receivedNanos, boolean isRestored) {
+            Uuid proxy,
+            Packed<Membership> members,
+            Set<String> sectionNames,
+            Packed<Sections> features,
+            long receivedNanos,
+            boolean isRestored) {
+
+        Summary(
+                Uuid proxy,
+                Membership membership,
+                Map<String, Record> sections,
+                long receivedNanos,
+                boolean isRestored) {
+            this(
+                    proxy,
+                    Packed.of(membership),
+                    sections.keySet().stream().map(String::intern).collect(Collectors.toUnmodifiableSet()),
+                    Packed.of(new Sections(sections)),
+                    receivedNanos,
+                    isRestored);
+        }
+
+        Membership membership() {
+            return members.get();
+        }
+
+        @Nullable
+        Record section(String name) {
+            return sectionNames.contains(name) ? features.get().byName.get(name) : null;
+        }
 
         /** Returns the sections together with that of the membership, sorted by name. */
         Map<String, Record> allSections() {
-            Map<String, Record> all = new TreeMap<>(sections);
-            all.put(SummarySections.MEMBERSHIP, membership);
+            Map<String, Record> all = new TreeMap<>(features.get().byName);
+            all.put(SummarySections.MEMBERSHIP, membership());
             return all;
         }
 
         boolean isEmpty() {
-            return sections.isEmpty() && membership.equals(Membership.NONE);
+            return sectionNames.isEmpty() && membership().equals(Membership.NONE);
         }
     }
 
@@ -58,15 +91,11 @@ final class Summaries {
         return summaries.keys().stream().map(Source::groupId).collect(Collectors.toSet());
     }
 
-    Optional<Summary> find(Source source) {
-        return summaries.find(source);
-    }
-
     /** Returns the summaries of a group, in a new list. */
     List<Summary> of(String groupId) {
         List<Summary> all = new ArrayList<>();
         for (Uuid proxy : proxiesByGroup.find(groupId).orElse(List.<Uuid>of())) {
-            find(new Source(groupId, proxy)).ifPresent(all::add);
+            summaries.find(new Source(groupId, proxy)).ifPresent(all::add);
         }
         return all;
     }

@@ -1,6 +1,5 @@
 package dev.topoxy.monitor.share.fleet;
 
-import dev.topoxy.monitor.limit.EqualValues;
 import dev.topoxy.monitor.observe.group.Membership;
 import java.io.IOException;
 import java.time.Duration;
@@ -90,19 +89,14 @@ final class SummarySections {
         RecordCodec.write(snapshots, out);
     }
 
-    /**
-     * Returns the sections that this proxy knows and can read, in a new map. Summaries of older proxies have none.
-     *
-     * @param before the sections of the sender's previous summary, whose unchanged parts are reused
-     */
-    Map<String, Record> read(MessageInput in, Instant now, Map<String, Record> before) throws IOException {
+    /** Returns the sections that this proxy knows and can read, in a new map. Summaries of older proxies have none. */
+    Map<String, Record> read(MessageInput in, Instant now) throws IOException {
         if (in.available() == 0) {
             return new HashMap<>();
         }
         Instant sent = Instant.ofEpochMilli(in.readLong());
-        EqualValues times = new EqualValues();
-        RecordCodec codec = new RecordCodec(time -> times.share(localTime(time, sent, now)));
-        return withoutReplaced(codec.readAll(in, this::typeOf, before));
+        RecordCodec codec = new RecordCodec(time -> localTime(time, sent, now));
+        return withoutReplaced(codec.readAll(in, this::typeOf));
     }
 
     /**
