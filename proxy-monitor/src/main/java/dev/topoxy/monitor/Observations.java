@@ -59,9 +59,11 @@ final class Observations implements TaskRunner.Backend, ModelClock {
     private final TrafficBacklog.Source relay;
     private final AtomicBoolean isDue = new AtomicBoolean();
     private final AtomicBoolean isLingering = new AtomicBoolean();
+    private volatile long caughtUpNanos;
 
     Observations(String cluster, HeapShare share, TaskRunner runner) {
         system = runner.backend();
+        caughtUpNanos = system.clock().nanoTime();
         queue = runner.newQueue("observations-" + cluster);
         backlog = new TrafficBacklog(share, runner.clock()::nanoTime, runner.clock(), this::appended);
         relay = backlog.newSource();
@@ -89,10 +91,24 @@ final class Observations implements TaskRunner.Backend, ModelClock {
     }
 
     private void appended(boolean isUrgent) {
-        AtomicBoolean isArranged = isUrgent ? isDue : isLingering;
-        if (!isArranged.get() && isArranged.compareAndSet(false, true)) {
-            queue.schedule(isUrgent ? Duration.ZERO : LINGER, () -> {
-                isArranged.set(false);
+        if (isUrgent && !isDue.get() && isDue.compareAndSet(false, true)) {
+            queue.schedule(Duration.ZERO, () -> {
+                isDue.set(false);
+                catchUp(() -> {});
+            });
+        } else if (!isUrgent && !isLingering.get() && isLingering.compareAndSet(false, true)) {
+            system.schedule(LINGER, this::endLingering);
+        }
+    }
+
+    /** Has the backlog processed. If that has happened meanwhile, the newer entries can wait for the rest of their time. */
+    private void endLingering() {
+        Duration left = LINGER.minusNanos(system.clock().nanoTime() - caughtUpNanos);
+        if (left.compareTo(Duration.ZERO) > 0) {
+            system.schedule(left, this::endLingering);
+        } else {
+            queue.execute(() -> {
+                isLingering.set(false);
                 catchUp(() -> {});
             });
         }
@@ -100,6 +116,7 @@ final class Observations implements TaskRunner.Backend, ModelClock {
 
     /** Processes the backlog, and then runs an action that may use the state of the observers. */
     void catchUp(Runnable action) {
+        caughtUpNanos = system.clock().nanoTime();
         backlog.apply(action);
     }
 

@@ -7,8 +7,6 @@ import dev.topoxy.core.wire.Field;
 import dev.topoxy.core.wire.FieldReader;
 import dev.topoxy.core.wire.FieldSelection;
 import io.netty.buffer.ByteBuf;
-import java.util.ArrayList;
-import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +27,10 @@ final class RecordRemover implements FieldReader.Listener {
     private final FieldReader requests = new FieldReader(true);
     private final FieldReader responses = new FieldReader(false);
     private final BatchHeaders headers = new BatchHeaders();
-    /** The copies that have been made of the current chunk. */
-    private final List<Piece> pieces = new ArrayList<>(0);
+    /** The first and the last copy that was made of the current chunk. */
+    private @Nullable Piece firstPiece;
+
+    private @Nullable Piece lastPiece;
 
     /** The index of the first byte in the current chunk that has been neither copied nor skipped. */
     private int position;
@@ -62,15 +62,17 @@ final class RecordRemover implements FieldReader.Listener {
         return responses;
     }
 
-    /** Returns copies of all bytes of a chunk except the records. The last chunk has at least one copy. */
-    Piece[] response(ByteBuf chunk, boolean last) {
+    /** Copies all bytes of a chunk except the records, and returns the first copy. The last chunk always has one. */
+    @Nullable
+    Piece response(ByteBuf chunk, boolean last) {
         position = chunk.readerIndex();
         try {
             responses.read(chunk, this);
             copyUpTo(chunk, chunk.writerIndex(), last);
-            return pieces.toArray(new Piece[0]);
+            return firstPiece;
         } finally {
-            pieces.clear();
+            firstPiece = null;
+            lastPiece = null;
         }
     }
 
@@ -98,7 +100,13 @@ final class RecordRemover implements FieldReader.Listener {
 
     private void copyUpTo(ByteBuf chunk, int end, boolean last) {
         if (last || end > position) {
-            pieces.add(new Piece(omitted, RecordedExchange.copy(chunk, position, end)));
+            Piece piece = new Piece(omitted, RecordedExchange.copy(chunk, position, end));
+            if (lastPiece == null) {
+                firstPiece = piece;
+            } else {
+                lastPiece.followWith(piece);
+            }
+            lastPiece = piece;
             omitted = null;
         }
     }

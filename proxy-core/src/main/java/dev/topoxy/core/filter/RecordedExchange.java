@@ -22,13 +22,24 @@ final class RecordedExchange {
      */
     private static final int BYTES = 96;
 
-    /**
-     * The copy of a part of a response.
-     *
-     * @param omitted the summary of the records that were skipped since the previous piece; null if none were skipped
-     */
-    @SuppressWarnings("ArrayRecordComponent")
-    record Piece(@Nullable FetchedBatchSummary omitted, byte[] bytes) {}
+    /** The copy of a part of a response, linked to the next part of the same chunk. */
+    static final class Piece {
+
+        /** The summary of the records that were skipped since the previous piece; null if none were skipped. */
+        private final @Nullable FetchedBatchSummary omitted;
+
+        private final byte[] bytes;
+        private @Nullable Piece next;
+
+        Piece(@Nullable FetchedBatchSummary omitted, byte[] bytes) {
+            this.omitted = omitted;
+            this.bytes = bytes;
+        }
+
+        void followWith(Piece piece) {
+            next = piece;
+        }
+    }
 
     private final Playback playback;
     private final ApiKeys api;
@@ -72,19 +83,19 @@ final class RecordedExchange {
         if (remover != null && api != ApiKeys.PRODUCE) {
             append(remover.response(chunk, last), last);
         } else if (playback.isRecording()) {
-            append(new Piece[] {new Piece(null, copy(chunk, chunk.readerIndex(), chunk.writerIndex()))}, last);
+            append(new Piece(null, copy(chunk, chunk.readerIndex(), chunk.writerIndex())), last);
         }
         isComplete = last;
     }
 
     /** Appends all pieces of a chunk as one entry, because each entry costs the event loop several atomic writes. */
-    private void append(Piece[] pieces, boolean last) {
+    private void append(@Nullable Piece first, boolean last) {
         long bytes = 0;
-        for (Piece each : pieces) {
+        for (Piece each = first; each != null; each = each.next) {
             bytes += BYTES + each.bytes.length;
         }
-        if (pieces.length > 0) {
-            playback.append(bytes, () -> playResponse(pieces, last));
+        if (first != null) {
+            playback.append(bytes, () -> playResponse(first, last));
         }
     }
 
@@ -114,7 +125,7 @@ final class RecordedExchange {
         }
     }
 
-    private void playResponse(Piece[] pieces, boolean last) {
+    private void playResponse(Piece first, boolean last) {
         if (tap == null) {
             return;
         }
@@ -122,12 +133,11 @@ final class RecordedExchange {
             hasResponse = true;
             var unused = tap.startResponse();
         }
-        for (int i = 0; i < pieces.length; i++) {
-            Piece piece = pieces[i];
+        for (Piece piece = first; piece != null; piece = piece.next) {
             if (piece.omitted != null) {
                 tap.omitRecords(piece.omitted);
             }
-            tap.response(Unpooled.wrappedBuffer(piece.bytes), last && i == pieces.length - 1);
+            tap.response(Unpooled.wrappedBuffer(piece.bytes), last && piece.next == null);
         }
         if (last) {
             releaseTap();

@@ -62,6 +62,9 @@ public final class Recorder implements LoginObserver {
     private Playback.@Nullable Peers peers;
     private @Nullable RecordRemover remover;
 
+    /** A connection mostly repeats one API, and this field is quicker to reach than the set of recorded APIs. */
+    private @Nullable ApiKeys lastRecorded;
+
     public Recorder(ClientConnection connection, Subscribers subscribers) {
         this.connection = connection;
         this.subscribers = subscribers;
@@ -82,8 +85,11 @@ public final class Recorder implements LoginObserver {
      */
     boolean admit(KnownApi known, short version) {
         ApiKeys api = known.key();
-        if (!subscribers.apis.contains(api)) {
-            return false;
+        if (api != lastRecorded) {
+            if (!subscribers.apis.contains(api)) {
+                return false;
+            }
+            lastRecorded = api;
         }
         if (!known.has(version)) {
             ObserverGuard.run(api.name(), () -> reportUnknown(api, version));

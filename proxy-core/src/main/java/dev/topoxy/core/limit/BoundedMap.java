@@ -262,10 +262,12 @@ public final class BoundedMap<K, V> {
         Entry<K, V> entry = known == null ? new Entry<>(key, value) : known;
         entry.value = value;
         entry.bytes = bytes;
-        entries.put(key, entry);
+        if (known == null) {
+            entries.put(key, entry);
+            evictionGroup.members.add(member);
+        }
         markUsed(entry);
         member.bytes += more;
-        evictionGroup.members.add(member);
         return true;
     }
 

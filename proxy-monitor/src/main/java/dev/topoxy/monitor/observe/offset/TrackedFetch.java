@@ -55,8 +55,11 @@ final class TrackedFetch {
             recordsTo = Math.min(recordsTo, from);
         }
         offset = from;
-        session = in;
-        lastSession = in;
+        // Writing even the same reference makes the next garbage collection scan this object.
+        if (session != in || lastSession != in) {
+            session = in;
+            lastSession = in;
+        }
         fetchedAt = now;
         if (client.equals(clientId)) {
             return false;
