@@ -180,6 +180,13 @@ final class ApplicationSnapshots {
         return new Snapshot(application, visibility(application, offsets.here(application, seen)));
     }
 
+    /** Continues the history of an application with its last values, and keeps its offsets fresh for the next snapshot. */
+    void skip(String name) {
+        lags.repeat(name);
+        activity.extend(name, clock.instant().truncatedTo(ChronoUnit.SECONDS));
+        offsets.repeatQuestions(name);
+    }
+
     /**
      * Takes a snapshot. The states of the partitions and then the activities of the threads are computed last, because
      * they depend on the other data.

@@ -26,6 +26,7 @@ public final class DiagnosisHealth {
     private final LongAdder failures = new LongAdder();
     private volatile Duration duration = Duration.ZERO;
     private volatile long completedNanos;
+    private boolean hasSkipped;
 
     DiagnosisHealth(String cluster, LongSupplier nanoTime) {
         this.cluster = cluster;
@@ -36,12 +37,15 @@ public final class DiagnosisHealth {
     /** Runs one diagnosis of the cluster, and records its duration and any exception. */
     void measure(Runnable tick) {
         long start = nanoTime.getAsLong();
+        hasSkipped = false;
         try {
             tick.run();
         } catch (RuntimeException | LinkageError | StackOverflowError e) {
             report("its applications", e);
         }
-        duration = Duration.ofNanos(nanoTime.getAsLong() - start);
+        if (!hasSkipped) {
+            duration = Duration.ofNanos(nanoTime.getAsLong() - start);
+        }
     }
 
     /** Applies rules to one application. If a rule throws, logs and counts the exception, and returns empty. */
@@ -64,8 +68,9 @@ public final class DiagnosisHealth {
                 failure);
     }
 
-    /** Records that the diagnosis of all applications has completed. */
-    void completed() {
+    /** Records that the diagnosis of all applications that were due has completed. */
+    void completed(boolean hasSkippedOthers) {
+        hasSkipped = hasSkippedOthers;
         completedNanos = nanoTime.getAsLong();
     }
 
@@ -78,7 +83,7 @@ public final class DiagnosisHealth {
         return Optional.empty();
     }
 
-    /** Returns how long the last diagnosis of the cluster took. */
+    /** Returns how long the last diagnosis of all applications took. */
     public Duration duration() {
         return duration;
     }

@@ -46,6 +46,7 @@ final class Diagnostician {
     private final StableProblemTexts texts;
     private final DiagnosisHealth health;
     private final Verdicts verdicts;
+    private final DiagnosisSchedule schedule = new DiagnosisSchedule();
     private final InstantSource clock;
 
     /** Empty if the proxy shows the risks to nobody. The brokers are then spared the queries for risks. */
@@ -113,16 +114,19 @@ final class Diagnostician {
         return timelines;
     }
 
-    /** Diagnoses all applications, and replaces their results. Called once per {@link Application#INTERVAL}. */
+    /** Diagnoses the applications that are due, and replaces their results. Called once per {@link Application#INTERVAL}. */
     void diagnoseAll() {
         fleet.groups().sweep();
         Set<String> known = names();
-        descriptions.start(snapshots.sources(), known);
+        Set<String> skipped = schedule.startRun(known, fleet::observed);
+        if (skipped.isEmpty() || !skipped.equals(known)) {
+            descriptions.start(snapshots.sources(), known);
+        }
         checkpoints.restore(known);
-        checkpoints.betweenRestores(this::replaceVerdicts);
+        checkpoints.betweenRestores(() -> replaceVerdicts(skipped));
     }
 
-    private void replaceVerdicts() {
+    private void replaceVerdicts(Set<String> skipped) {
         ApplicationSources sources = snapshots.sources();
         // The overview says whether the list of applications is complete. It is taken first and published last, so that
         // it never calls the list complete too early.
@@ -133,16 +137,21 @@ final class Diagnostician {
 
         for (String name : names) {
             if (checkpoints.isAwaited(name)) {
-                verdicts.put(withoutDiagnosis(name, AWAITED), true);
+                markUndiagnosed(name, AWAITED);
+            } else if (skipped.contains(name)) {
+                snapshots.skip(name);
             } else if (health.attempt(name, () -> diagnose(name, lineage)).isEmpty()) {
-                verdicts.put(withoutDiagnosis(name, FAILED), true);
+                markUndiagnosed(name, FAILED);
             }
         }
         verdicts.retain(names, snapshots::isDeleted);
         verdicts.replace(overview);
         offsets.askBrokers();
-        risks.ifPresent(RiskChecks::askBrokers);
-        health.completed();
+        // The queries for risks are batches for all applications.
+        if (skipped.isEmpty()) {
+            risks.ifPresent(RiskChecks::askBrokers);
+        }
+        health.completed(!skipped.isEmpty());
         timelines.save();
         checkpoints.save(names);
     }
@@ -178,7 +187,7 @@ final class Diagnostician {
         fleet.groups().restoring(name, restoring);
 
         Verdict verdict = new Verdict(
-                Verdict.Snapshot.of(application),
+                Verdict.Snapshot.packed(application),
                 Optional.of(application.time()),
                 // If the monitor has run out of memory, it may have dropped the evidence of a problem.
                 snapshots.shortage(name).or(() -> whyNotKnownToWork(application)),
@@ -187,6 +196,11 @@ final class Diagnostician {
                 findings(application, reported),
                 snapshot.visibility());
         verdicts.put(verdict, !reported.isEmpty() || snapshots.exists(application));
+        if (found.isEmpty() && reported.isEmpty() && verdict.status() == Applications.Status.HEALTHY) {
+            schedule.foundHealthy(application);
+        } else {
+            schedule.reset(name);
+        }
         return verdict;
     }
 
@@ -213,6 +227,11 @@ final class Diagnostician {
         if (learned > 0 && verdicts.find(application.name()).filter(knewAsMuch).isEmpty()) {
             checkpoints.saveSoon(application.name());
         }
+    }
+
+    private void markUndiagnosed(String name, String reason) {
+        verdicts.put(withoutDiagnosis(name, reason), true);
+        schedule.reset(name);
     }
 
     /**

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -39,14 +40,24 @@ public record Verdict(
         Visibility visibility) {
 
     /** The packed snapshot of an application, beside those of its facts that are needed too often to unpack it. */
-    public record Snapshot(String name, DeclaredLimits declaredLimits, Set<String> inputs, Packed<Application> whole) {
+    public record Snapshot(
+            String name, DeclaredLimits declaredLimits, Set<String> inputs, Supplier<Application> whole) {
 
-        static Snapshot of(Application application) {
+        static Snapshot packed(Application application) {
+            return of(application, Packed.of(application));
+        }
+
+        /** Keeps an application as it is. A blank one is too small to be worth packing. */
+        private static Snapshot plain(Application application) {
+            return of(application, () -> application);
+        }
+
+        private static Snapshot of(Application application, Supplier<Application> whole) {
             return new Snapshot(
                     application.name(),
                     application.declaredLimits(),
-                    Set.copyOf(application.topicUse().inputs()),
-                    Packed.of(application));
+                    application.topicUse().inputs(),
+                    whole);
         }
     }
 
@@ -124,7 +135,7 @@ public record Verdict(
     static Verdict unknown(Application application, String reason, Visibility visibility) {
         Visibility blind = visibility.withoutFigures(reason);
         return new Verdict(
-                Snapshot.of(application), Optional.empty(), Optional.of(reason), false, false, Findings.NONE, blind);
+                Snapshot.plain(application), Optional.empty(), Optional.of(reason), false, false, Findings.NONE, blind);
     }
 
     /** Returns this result marked as outdated, for use when the next diagnosis has failed or is overdue. */
@@ -134,16 +145,18 @@ public record Verdict(
 
     /** Returns a copy that takes little memory. It keeps the problems, and drops the snapshot and the risks. */
     Verdict withoutFigures(String reason) {
-        Snapshot blank = Snapshot.of(Application.blank(name(), application().time()));
+        Snapshot blank = Snapshot.plain(Application.blank(name(), application().time()));
         Findings problems = findings.withRisks(RiskReport.unchecked(reason));
         Visibility blind = visibility.withoutFigures(reason);
         return new Verdict(blank, diagnosedAt, Optional.of(reason), isCurrent, isStopped, problems, blind);
     }
 
-    /** Returns a copy whose problems only name the applications that match. */
+    /** Returns a result whose problems only name the applications that match. */
     Verdict restrictedTo(Predicate<String> names) {
         Findings visible = findings.restrictedTo(names);
-        return new Verdict(snapshot, diagnosedAt, whyNotKnownToWork, isCurrent, isStopped, visible, visibility);
+        return visible.equals(findings)
+                ? this
+                : new Verdict(snapshot, diagnosedAt, whyNotKnownToWork, isCurrent, isStopped, visible, visibility);
     }
 
     public String name() {

@@ -3,6 +3,7 @@ package dev.topoxy.monitor.limit;
 import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.core.limit.Measured;
 import java.lang.ref.WeakReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Do not keep the result of {@link #get}, or the garbage collector has to copy it after all. {@link HeapSize} counts
  * the size of the unpacked record, so that a heap share also bounds what readers can unpack.
  */
-public final class Packed<T extends Record> {
+public final class Packed<T extends Record> implements Supplier<T> {
 
     private static final PackedFormat ANY_RECORD = PackedFormat.of(Record.class);
 
@@ -38,6 +39,7 @@ public final class Packed<T extends Record> {
     }
 
     /** Returns a record that equals the packed one. Its collections have the same order, and are unmodifiable. */
+    @Override
     @SuppressWarnings("unchecked")
     public T get() {
         WeakReference<T> shared = unpacked;

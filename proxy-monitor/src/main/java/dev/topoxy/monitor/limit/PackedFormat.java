@@ -75,6 +75,7 @@ interface PackedFormat {
         INT(int.class),
         LONG(long.class),
         DOUBLE(double.class),
+        BOXED_LONG(Long.class),
         OPTIONAL_INT(OptionalInt.class),
         OPTIONAL_LONG(OptionalLong.class),
         OPTIONAL_DOUBLE(OptionalDouble.class),
@@ -95,6 +96,10 @@ interface PackedFormat {
                 case INT -> out.writeNumber((int) value);
                 case LONG -> out.writeNumber((long) value);
                 case DOUBLE -> out.writeNumber(Double.doubleToRawLongBits((double) value));
+                case BOXED_LONG -> {
+                    out.writeNumber((long) value);
+                    out.countUnpacked(SMALL_OBJECT_BYTES);
+                }
                 case OPTIONAL_INT -> {
                     OptionalInt number = (OptionalInt) value;
                     writeOptional(number.isPresent(), number.orElse(0), out);
@@ -107,8 +112,16 @@ interface PackedFormat {
                     OptionalDouble number = (OptionalDouble) value;
                     writeOptional(number.isPresent(), Double.doubleToRawLongBits(number.orElse(0)), out);
                 }
-                case INSTANT -> writeTime(((Instant) value).getEpochSecond(), ((Instant) value).getNano(), out);
-                case DURATION -> writeTime(((Duration) value).toSeconds(), ((Duration) value).toNanosPart(), out);
+                case INSTANT -> {
+                    out.writeInstant((Instant) value);
+                    out.countUnpacked(value.equals(Instant.EPOCH) ? 0 : NUMBER_OBJECT_BYTES);
+                }
+                case DURATION -> {
+                    Duration duration = (Duration) value;
+                    out.writeNumber(duration.toSeconds());
+                    out.writeNanos(duration.toNanosPart());
+                    out.countUnpacked(duration.isZero() ? 0 : NUMBER_OBJECT_BYTES);
+                }
                 case REFERENCE -> out.writeReference(value);
             }
         }
@@ -121,19 +134,12 @@ interface PackedFormat {
             }
         }
 
-        private static void writeTime(long seconds, int nanos, PackedOutput out) {
-            out.writeNumber(seconds);
-            out.writeNumber(nanos);
-            // Instant.EPOCH and Duration.ZERO are shared.
-            out.countUnpacked(seconds == 0 && nanos == 0 ? 0 : NUMBER_OBJECT_BYTES);
-        }
-
         @Override
         public Object read(PackedInput in) {
             return switch (this) {
                 case BOOLEAN -> in.readBoolean();
                 case INT -> in.readInt();
-                case LONG -> in.readNumber();
+                case LONG, BOXED_LONG -> in.readNumber();
                 case DOUBLE -> Double.longBitsToDouble(in.readNumber());
                 case OPTIONAL_INT -> in.readBoolean() ? OptionalInt.of(in.readInt()) : OptionalInt.empty();
                 case OPTIONAL_LONG -> in.readBoolean() ? OptionalLong.of(in.readNumber()) : OptionalLong.empty();
@@ -141,8 +147,8 @@ interface PackedFormat {
                     in.readBoolean()
                             ? OptionalDouble.of(Double.longBitsToDouble(in.readNumber()))
                             : OptionalDouble.empty();
-                case INSTANT -> Instant.ofEpochSecond(in.readNumber(), in.readNumber());
-                case DURATION -> Duration.ofSeconds(in.readNumber(), in.readNumber());
+                case INSTANT -> in.readInstant();
+                case DURATION -> Duration.ofSeconds(in.readNumber(), in.readNanos());
                 case REFERENCE -> in.readReference();
             };
         }

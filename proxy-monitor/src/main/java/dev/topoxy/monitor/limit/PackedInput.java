@@ -1,11 +1,14 @@
 package dev.topoxy.monitor.limit;
 
+import java.time.Instant;
+
 /** Reads what a {@link PackedOutput} has collected. That data never leaves the process, so it needs no checks. */
 final class PackedInput {
 
     private final byte[] numbers;
     private final Object[] references;
     private int position;
+    private long lastSecond;
 
     PackedInput(byte[] numbers, Object[] references) {
         this.numbers = numbers;
@@ -21,6 +24,16 @@ final class PackedInput {
                 return (bits >>> 1) ^ -(bits & 1);
             }
         }
+    }
+
+    Instant readInstant() {
+        lastSecond += readNumber();
+        return Instant.ofEpochSecond(lastSecond, readNanos());
+    }
+
+    int readNanos() {
+        int fraction = readInt();
+        return fraction < 0 ? -fraction : fraction * PackedOutput.NANOS_PER_MILLI;
     }
 
     int readInt() {

@@ -1,5 +1,6 @@
 package dev.topoxy.monitor.limit;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -9,12 +10,15 @@ import java.util.Map;
 /** Collects the numbers and the references of a {@link Packed} record, for a {@link PackedInput} to read. */
 final class PackedOutput {
 
+    static final int NANOS_PER_MILLI = 1_000_000;
+
     private static final int MAX_BYTES_PER_NUMBER = 10;
 
     private final List<Object> references = new ArrayList<>();
     private final Map<String, Integer> indexOfText = new HashMap<>();
     private byte[] numbers = new byte[512];
     private int length;
+    private long lastSecond;
     private long unpackedBytes;
 
     /** Writes a number like Kafka's VARLONG, so that those near zero take one byte. */
@@ -27,6 +31,18 @@ final class PackedOutput {
             numbers[length++] = (byte) (rest | 0x80);
         }
         numbers[length++] = (byte) rest;
+    }
+
+    /** Writes the distance from the previous instant, which is usually short. */
+    void writeInstant(Instant time) {
+        writeNumber(time.getEpochSecond() - lastSecond);
+        writeNanos(time.getNano());
+        lastSecond = time.getEpochSecond();
+    }
+
+    /** Writes the fraction of a second: whole milliseconds as a positive number, and nanoseconds as a negative one. */
+    void writeNanos(int nanos) {
+        writeNumber(nanos % NANOS_PER_MILLI == 0 ? nanos / NANOS_PER_MILLI : -nanos);
     }
 
     void writeBoolean(boolean value) {

@@ -14,9 +14,9 @@ import dev.topoxy.monitor.observe.offset.QueryBudget;
 import dev.topoxy.monitor.share.fleet.Fleet;
 import dev.topoxy.monitor.share.fleet.Mode;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +38,7 @@ public final class RiskChecks implements AutoCloseable {
     private final TaskQueue asker;
     private final QueryBudget budget;
     private final Optional<SidecarAnswerExchange> sidecars;
-    private final List<RiskQuestions> questions = new ArrayList<>();
+    private final Map<String, RiskQuestions> questions = new LinkedHashMap<>();
     private final Set<String> notedBorrowed = new HashSet<>();
     private volatile Set<String> borrowed = Set.of();
 
@@ -107,7 +107,7 @@ public final class RiskChecks implements AutoCloseable {
         RiskQuestions its = RiskQuestions.of(inspection);
         if (!its.subjects().isEmpty()) {
             sidecars.ifPresent(others -> others.exchange(its));
-            questions.add(its);
+            questions.put(application.name(), its);
         }
         return LossesAhead.of(inspection, found);
     }
@@ -117,7 +117,7 @@ public final class RiskChecks implements AutoCloseable {
      * previous call are still running.
      */
     public void askBrokers() {
-        List<RiskQuestions> all = List.copyOf(questions);
+        List<RiskQuestions> all = List.copyOf(questions.values());
         questions.clear();
         borrowed = Set.copyOf(notedBorrowed);
         notedBorrowed.clear();

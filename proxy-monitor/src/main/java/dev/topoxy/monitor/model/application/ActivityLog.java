@@ -28,7 +28,7 @@ import java.util.function.LongSupplier;
 /**
  * Records what each thread of an application has done in the last ten minutes, such as processing, restoring or waiting
  * for a broker. Proxies only exchange their latest measurements, and each proxy builds its own log from them.
- * Thread-safe, but only the diagnosis may call {@link #update}.
+ * Thread-safe, but only the diagnosis may change the log.
  */
 public final class ActivityLog {
     private static final Duration KEPT = Duration.ofMinutes(10);
@@ -88,6 +88,22 @@ public final class ActivityLog {
             log.remove(name);
         }
         return activity;
+    }
+
+    /** Continues the latest activity of each thread, for an application whose diagnosis is skipped. */
+    public void extend(String name, Instant now) {
+        log.find(name).map(Packed::get).ifPresent(last -> {
+            List<ThreadActivity> threads =
+                    last.threads().stream().map(thread -> extended(thread, now)).toList();
+            log.tryPut(
+                    name, Packed.of(new GroupActivity(threads, last.brokers(), last.lastOutage(), last.connected())));
+        });
+    }
+
+    private static ThreadActivity extended(ThreadActivity thread, Instant now) {
+        Span last = thread.now().orElseThrow();
+        List<Span> spans = continued(thread.spans(), new DominantActivity(last.activity(), last.broker()), now);
+        return new ThreadActivity(thread.instance(), thread.thread(), thread.member(), thread.connected(), spans);
     }
 
     private static Optional<Connected> connected(

@@ -35,6 +35,11 @@ public final class LagHistories {
         }
     }
 
+    /** Adds the values of an application's last diagnosis again, so that skipping a diagnosis leaves no gap. */
+    public void repeat(String name) {
+        histories.find(name).ifPresent(history -> history.repeat(clock.nanoTime()));
+    }
+
     /**
      * Returns the history of a group's last hour, with the latency that its clients have reported. Returns the reported
      * history if the lag of the group has never been known.

@@ -49,6 +49,15 @@ final class LagHistory {
         return topics.size() > before;
     }
 
+    synchronized void repeat(long nanos) {
+        total.repeat(nanos);
+        consumed.repeat(nanos);
+        produced.repeat(nanos);
+        for (Ring each : topics.values()) {
+            each.repeat(nanos);
+        }
+    }
+
     /**
      * Returns the series of a topic, or empty if there is no room for it. A new topic only displaces a tracked topic if
      * its lag is more than twice as high. Otherwise the two would keep displacing each other.
@@ -86,6 +95,7 @@ final class LagHistory {
         private final float[] values = new float[LENGTH + 1];
 
         private long lastStep = Long.MIN_VALUE;
+        private boolean isLastRepeated;
 
         void add(double value, long nanos) {
             long step = Math.floorDiv(nanos, STEP.toNanos());
@@ -94,6 +104,15 @@ final class LagHistory {
             }
             values[Math.floorMod(step, values.length)] = (float) value;
             lastStep = step;
+            isLastRepeated = false;
+        }
+
+        /** Gives a step that has just begun the value that was measured in the step before it. */
+        void repeat(long nanos) {
+            if (!isLastRepeated && Math.floorDiv(nanos, STEP.toNanos()) == lastStep + 1) {
+                add(values[Math.floorMod(lastStep, values.length)], nanos);
+                isLastRepeated = true;
+            }
         }
 
         /** Returns the values of the hour before a time, oldest first. Unknown values are NaN. */

@@ -86,6 +86,9 @@ public enum DiagnosisTimeouts {
 
     // Problems.
     VERDICT(Duration.ofMinutes(1), "All applications are unknown if Topoxy has not completed a diagnosis."),
+    STEADY(
+            Duration.ofMinutes(1),
+            "A healthy application without any sign of trouble is diagnosed every 10 s instead of every 5 s."),
     RECOVERY(Duration.ofSeconds(10), "A problem that is no longer found has ended."),
     RELAPSE(
             Duration.ofMinutes(2),

@@ -54,6 +54,7 @@ public final class ClusterOffsets {
     private final ProgressRecovery recall;
     private final int maxPartitions;
     private Map<String, OffsetQuestions> questions = new HashMap<>();
+    private Map<String, OffsetQuestions> lastQuestions = Map.of();
 
     /**
      * Creates the object, and registers the observed offsets for the exchange with other proxies.
@@ -200,6 +201,11 @@ public final class ClusterOffsets {
         return result.offsets();
     }
 
+    /** Notes the same queries as at the last update, for a group that is not updated this time. */
+    public void repeatQuestions(String group) {
+        Optional.ofNullable(lastQuestions.get(group)).ifPresent(last -> questions.put(group, last));
+    }
+
     private GroupProgress.Result advance(Application known, ObservedOffsets facts) {
         GroupSituation group = GroupSituation.of(known, facts, tracker.now());
         GroupProgress last = progress.use(known.name());
@@ -255,8 +261,8 @@ public final class ClusterOffsets {
      */
     public void askBrokers() {
         tracker.takeToolDeletions(positionHistories::deletedByTool);
-        Map<String, OffsetQuestions> open = questions;
+        lastQuestions = questions;
         questions = new HashMap<>();
-        feature.tick(fleet::hasMembers, open);
+        feature.tick(fleet::hasMembers, lastQuestions);
     }
 }

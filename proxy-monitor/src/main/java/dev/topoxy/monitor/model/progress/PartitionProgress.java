@@ -324,16 +324,14 @@ final class PartitionProgress {
         return since[condition.ordinal()] != DOES_NOT_HOLD;
     }
 
-    /** Returns since when all of these conditions have held, or {@link ClockReading#NEVER}. */
-    long since(Condition... conditions) {
-        long latest = Long.MIN_VALUE;
-        for (Condition each : conditions) {
-            if (!holds(each)) {
-                return ClockReading.NEVER;
-            }
-            latest = Math.max(latest, since[each.ordinal()]);
-        }
-        return latest;
+    /** Returns since when a condition has held, or {@link ClockReading#NEVER}. */
+    long since(Condition condition) {
+        return holds(condition) ? since[condition.ordinal()] : ClockReading.NEVER;
+    }
+
+    /** Returns since when both conditions have held, or {@link ClockReading#NEVER}. */
+    long since(Condition one, Condition other) {
+        return holds(one) && holds(other) ? Math.max(since(one), since(other)) : ClockReading.NEVER;
     }
 
     /** Returns the id of the member that has the partition, or empty if that member is only a guess. */

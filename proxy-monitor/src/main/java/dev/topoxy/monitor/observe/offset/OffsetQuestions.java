@@ -28,6 +28,13 @@ public record OffsetQuestions(
         boolean readsCommitted,
         boolean isShareGroup) {
 
+    public OffsetQuestions {
+        commits = Set.copyOf(commits);
+        ends = Set.copyOf(ends);
+        starts = Set.copyOf(starts);
+        transactions = Map.copyOf(transactions);
+    }
+
     /** Returns the number of partitions in the largest request, or 0 if there is nothing to ask. */
     int size() {
         return IntStream.of(allCommits || members ? 1 : 0, commits.size(), ends.size(), transactions.size())

@@ -26,6 +26,8 @@ final class MessageOutput extends DataOutputStream {
     static final byte LIST = 6;
     static final byte MAP = 7;
 
+    private static final int BUFFER_BYTES = 1024;
+
     /** Writes one element of a list. */
     @FunctionalInterface
     interface ElementWriter<T> {
@@ -33,7 +35,7 @@ final class MessageOutput extends DataOutputStream {
     }
 
     MessageOutput(OutputStream target) {
-        super(new BufferedOutputStream(new DeflaterOutputStream(target)));
+        super(new BufferedOutputStream(new DeflaterOutputStream(target), BUFFER_BYTES));
     }
 
     <T> void writeList(Collection<T> elements, ElementWriter<T> writer) throws IOException {

@@ -151,7 +151,7 @@ final class RecordCodec {
         } else if (value instanceof OptionalDouble number) {
             return number.isPresent() ? number.getAsDouble() : null;
         } else if (value instanceof Instant time) {
-            return millis(Duration.between(Instant.EPOCH, time));
+            return millis(Duration.ofSeconds(time.getEpochSecond(), time.getNano()));
         } else if (value instanceof Duration duration) {
             return millis(duration);
         }
@@ -263,7 +263,9 @@ final class RecordCodec {
 
     private @Nullable Object readRecord(MessageInput in, Shape shape) throws IOException {
         @Nullable Object[] arguments = new Object[shape.fields().size()];
-        shape.fields().values().forEach(field -> arguments[field.index()] = field.ifMissing());
+        for (Field field : shape.fields().values()) {
+            arguments[field.index()] = field.ifMissing();
+        }
         while (in.hasNext()) {
             Field field = shape.fields().get(in.readText());
             if (field == null) {

@@ -95,7 +95,8 @@ final class SummarySections {
             return new HashMap<>();
         }
         Instant sent = Instant.ofEpochMilli(in.readLong());
-        RecordCodec codec = new RecordCodec(time -> localTime(time, sent, now));
+        long skewSeconds = Duration.between(sent, now).plusMillis(500).toSeconds();
+        RecordCodec codec = new RecordCodec(time -> localTime(time, skewSeconds, sent, now));
         return withoutReplaced(codec.readAll(in, this::typeOf));
     }
 
@@ -104,9 +105,8 @@ final class SummarySections {
      * seconds, so that the result does not vary with the latency of each message. A time in the sender's past is never
      * moved into the future, and {@link Instant#EPOCH} is not changed.
      */
-    private static Instant localTime(Instant time, Instant sent, Instant now) {
-        Instant local =
-                time.plusSeconds(Duration.between(sent, now).plusMillis(500).toSeconds());
+    private static Instant localTime(Instant time, long skewSeconds, Instant sent, Instant now) {
+        Instant local = time.plusSeconds(skewSeconds);
         if (!time.isAfter(Instant.EPOCH) || local.isBefore(Instant.EPOCH)) {
             return Instant.EPOCH;
         }

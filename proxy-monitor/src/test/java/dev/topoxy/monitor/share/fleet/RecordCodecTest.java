@@ -12,7 +12,6 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
@@ -97,22 +96,6 @@ class RecordCodecTest {
         RecordCodec.check(Membership.class);
 
         assertThat(transfer(WHOLE, Whole.class)).contains(WHOLE);
-    }
-
-    @Test
-    void the_parts_that_have_not_changed_are_those_of_the_previous_record() throws IOException {
-        record Parts(List<Part> parts, Optional<Instant> since) {}
-        Part same = new Part("a", Color.RED);
-        Parts before = new Parts(List.of(same, new Part("b", Color.RED)), Optional.of(WHOLE.time()));
-        Parts sent = new Parts(List.of(same, new Part("b", Color.GREEN), same), before.since());
-
-        Parts read = (Parts)
-                Objects.requireNonNull(CODEC.readAll(input(Map.of("x", sent)), name -> Parts.class, Map.of("x", before))
-                        .get("x"));
-
-        assertThat(read).isEqualTo(sent);
-        assertThat(read.parts().get(0)).isSameAs(same);
-        assertThat(read.since()).containsSame(WHOLE.time());
     }
 
     @Test

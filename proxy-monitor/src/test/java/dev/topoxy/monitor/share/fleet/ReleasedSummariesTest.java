@@ -49,7 +49,7 @@ class ReleasedSummariesTest {
 
         assertThat(summaries).isNotEmpty();
         for (Message summary : summaries) {
-            Map<String, Record> read = codec.readAll(skipToSections(summary), types::get, Map.of());
+            Map<String, Record> read = codec.readAll(skipToSections(summary), types::get);
 
             List<String> lost = WrittenValues.next(skipToSections(summary));
             assertThat(lost).isNotEmpty();
