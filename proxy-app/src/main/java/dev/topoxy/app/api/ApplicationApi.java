@@ -1,11 +1,11 @@
 package dev.topoxy.app.api;
 
+import dev.topoxy.app.api.ApplicationSummary.Description;
 import dev.topoxy.app.http.AdminRequest;
 import dev.topoxy.app.http.AdminResponse;
 import dev.topoxy.app.http.HttpException;
 import dev.topoxy.app.http.Route;
 import dev.topoxy.app.json.JsonRecords;
-import dev.topoxy.filters.coordinator.version.Group;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.monitor.Applications;
 import dev.topoxy.monitor.Applications.Status;
@@ -25,9 +25,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param shortages returns a message for each part of the proxy that has reached its memory limit
  */
-record ApplicationApi(ClusterLookup clusters, Supplier<List<String>> shortages) {
+record ApplicationApi(ClusterLookup clusters, Supplier<List<String>> shortages, ApplicationSummaryCache summaries) {
 
     private static final String APPLICATIONS = ClusterLookup.CLUSTER + "/applications";
     private static final String APPLICATION = APPLICATIONS + "/{application}";
@@ -56,6 +54,18 @@ record ApplicationApi(ClusterLookup clusters, Supplier<List<String>> shortages) 
             List<@Nullable Double> lag,
             List<@Nullable Double> latencyMs,
             Map<String, List<@Nullable Double>> lagByTopic) {}
+
+    /** An application before it is sorted into the list. */
+    private record Candidate(Verdict verdict, Status status, Description description) {
+
+        /** Within a status, applications with a problem or a failed topology description come first. */
+        static final Comparator<Candidate> ORDER = Comparator.comparing(Candidate::status)
+                .thenComparing(each -> each.verdict.problems().isEmpty() && !each.description.hasFailed());
+    }
+
+    ApplicationApi(ClusterLookup clusters, Supplier<List<String>> shortages) {
+        this(clusters, shortages, new ApplicationSummaryCache());
+    }
 
     List<Route> routes() {
         return List.of(
@@ -87,22 +97,19 @@ record ApplicationApi(ClusterLookup clusters, Supplier<List<String>> shortages) 
         Arrays.stream(Status.values()).forEach(status -> counts.put(JsonRecords.word(status), 0));
         all.forEach(verdict -> counts.merge(JsonRecords.word(verdict.status()), 1, Integer::sum));
         GroupCatalog groups = cluster.groups();
-        Set<String> failed = all.stream()
-                .map(Verdict::name)
-                .filter(name -> groups.group(name).filter(Group::failed).isPresent())
-                .collect(Collectors.toSet());
-        // Within a status, applications with a problem or a failed topology description come first.
-        Comparator<Verdict> order = Comparator.comparing(Verdict::status)
-                .thenComparing(verdict -> verdict.problems().isEmpty() && !failed.contains(verdict.name()));
-        UsedNamesReader summaries = new UsedNamesReader(groups);
-        List<Verdict> found = all.stream()
-                .filter(verdict -> summaries.matches(verdict.name(), search))
-                .sorted(order)
+        List<Candidate> candidates = all.stream()
+                .map(verdict -> new Candidate(verdict, verdict.status(), Description.of(groups, verdict.name())))
+                .toList();
+        UsedNamesReader names = new UsedNamesReader(groups);
+        List<Candidate> found = candidates.stream()
+                .filter(each -> names.matches(each.verdict.name(), search))
+                .sorted(Candidate.ORDER)
                 .toList();
         List<ApplicationList.Item> page = found.stream()
                 .skip(offset)
                 .limit(limit)
-                .map(verdict -> ApplicationList.Item.of(cluster, verdict))
+                .map(each -> summaries.get(cluster, each.verdict, each.description))
+                .map(summary -> ApplicationList.Item.of(cluster, summary))
                 .toList();
         return new ApplicationList(
                 time(),
@@ -111,7 +118,9 @@ record ApplicationApi(ClusterLookup clusters, Supplier<List<String>> shortages) 
                 groups.isLoaded() && gaps.isEmpty(),
                 !cluster.isMonitored(),
                 counts,
-                failed.size(),
+                (int) candidates.stream()
+                        .filter(each -> each.description.hasFailed())
+                        .count(),
                 page,
                 SharedProblem.in(all).stream().map(ApplicationList.Shared::of).toList(),
                 cluster.rejectedClients().stream()

@@ -50,11 +50,11 @@ public record ApplicationList(
             @JsonUnwrapped ApplicationSummary summary,
             @Nullable NewVersion deployment) {
 
-        static Item of(Applications cluster, Verdict verdict) {
+        static Item of(Applications cluster, ApplicationSummary summary) {
             return new Item(
-                    ApplicationSummary.of(cluster, verdict),
+                    summary,
                     cluster.groups()
-                            .deployment(verdict.name())
+                            .deployment(summary.application())
                             .map(each -> NewVersion.of(cluster, each))
                             .orElse(null));
         }

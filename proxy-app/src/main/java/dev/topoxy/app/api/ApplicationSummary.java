@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import dev.topoxy.app.config.NormalSectionSnippets;
 import dev.topoxy.app.json.JsonRecords;
+import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.monitor.Applications;
 import dev.topoxy.monitor.Verdict;
@@ -172,7 +173,32 @@ public record ApplicationSummary(
         }
     }
 
+    /** The fields that come from the description store. Unlike the others, they can change between two diagnoses. */
+    record Description(@Nullable Version version, @Nullable DescriptionStatus status) {
+
+        static Description of(GroupCatalog groups, String application) {
+            return new Description(
+                    groups.current(application)
+                            .map(stored ->
+                                    new Version(stored.number(), stored.storedAt(), GroupHistory.word(stored.origin())))
+                            .orElse(null),
+                    groups.group(application).map(DescriptionStatus::of).orElse(null));
+        }
+
+        boolean hasFailed() {
+            return status != null && status.failed();
+        }
+
+        boolean isShownIn(ApplicationSummary summary) {
+            return equals(new Description(summary.version, summary.topologyDescription));
+        }
+    }
+
     static ApplicationSummary of(Applications cluster, Verdict verdict) {
+        return of(cluster, verdict, Description.of(cluster.groups(), verdict.name()));
+    }
+
+    static ApplicationSummary of(Applications cluster, Verdict verdict, Description description) {
         Application application = verdict.application();
         Set<String> tasks = application.activeTasks().keySet();
         Set<String> notRunning = new HashSet<>(application.waitingTasks());
@@ -186,7 +212,7 @@ public record ApplicationSummary(
                 verdict.whyUnknown().orElse(null),
                 !cluster.isMonitored(),
                 verdict.isStopped(),
-                kind(cluster, application).map(JsonRecords::word).orElse(null),
+                kind(application, description).map(JsonRecords::word).orElse(null),
                 application.membership().protocol().map(JsonRecords::word).orElse(null),
                 Finding.all(
                         verdict.problems(),
@@ -222,15 +248,8 @@ public record ApplicationSummary(
                 application.instances().isPartial(),
                 application.discovered().map(Discovered::of).orElse(null),
                 verdict.visibility().whyNoMetrics().orElse(null),
-                cluster.groups()
-                        .current(application.name())
-                        .map(stored ->
-                                new Version(stored.number(), stored.storedAt(), GroupHistory.word(stored.origin())))
-                        .orElse(null),
-                cluster.groups()
-                        .group(application.name())
-                        .map(DescriptionStatus::of)
-                        .orElse(null),
+                description.version,
+                description.status,
                 application
                         .history()
                         .map(history -> new TimeSeries(history.lag(), history.interval()).lastHour())
@@ -241,10 +260,9 @@ public record ApplicationSummary(
      * Returns whether the group is a Streams application or a plain consumer group. Returns empty if the group has no
      * members, no offsets and no sign of Kafka Streams.
      */
-    private static Optional<GroupKind> kind(Applications cluster, Application application) {
+    private static Optional<GroupKind> kind(Application application, Description description) {
         return application.membership().kind().or(() -> {
-            if (application.hasTracesOfStreams()
-                    || cluster.groups().group(application.name()).isPresent()) {
+            if (application.hasTracesOfStreams() || description.status != null) {
                 return Optional.of(GroupKind.STREAMS);
             }
             return application.offsets().partitions().isEmpty() ? Optional.empty() : Optional.of(GroupKind.CONSUMER);

@@ -117,6 +117,18 @@ class ApplicationApiTest {
     }
 
     @Test
+    void the_list_shows_the_numbers_of_each_new_diagnosis() throws Exception {
+        for (int rate : List.of(100, 200)) {
+            metrics.consume(minutesAgo -> rate);
+            model.diagnose();
+
+            JsonNode shop = json(APPLICATIONS).at("/applications/0");
+            assertThat(shop.path("recordsInPerSecond").asDouble()).isEqualTo(rate);
+            assertThat(json(APPLICATIONS).at("/applications/0")).isEqualTo(shop);
+        }
+    }
+
+    @Test
     void members_of_a_new_version_are_shown_while_they_wait() throws Exception {
         model.diagnose();
         deployment = new Deployment(

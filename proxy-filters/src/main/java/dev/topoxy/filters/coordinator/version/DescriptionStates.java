@@ -33,7 +33,7 @@ final class DescriptionStates {
 
     Map<DescriptionState, Integer> counts() {
         Map<DescriptionState, Integer> counts = new EnumMap<>(DescriptionState.class);
-        catalog.ids().forEach(id -> counts.merge(state(id), 1, Integer::sum));
+        catalog.ids().forEach(id -> counts.merge(state(id, catalog.view(id), origin(id)), 1, Integer::sum));
         return counts;
     }
 
@@ -41,25 +41,23 @@ final class DescriptionStates {
         Optional<StreamsGroupView> view = catalog.view(id);
         Optional<GroupSummary> summary = catalog.summary(id);
         ObservedTopologyState seen = catalog.topologyState(id);
-        if (view.isEmpty()
-                && summary.isEmpty()
-                && seen.topology().isEmpty()
-                && catalog.rejection(id).isEmpty()) {
+        Optional<String> rejection = catalog.rejection(id);
+        if (view.isEmpty() && summary.isEmpty() && seen.topology().isEmpty() && rejection.isEmpty()) {
             return Optional.empty();
         }
-        DescriptionState state = state(id);
-        Optional<Origin> origin = catalog.current(id).map(CurrentVersion::origin);
+        Optional<Origin> origin = origin(id);
+        DescriptionState state = state(id, view, origin);
         return Optional.of(new Group(
                 id,
                 state,
-                catalog.rejection(id)
-                        .map(rejection -> state == DescriptionState.STORED
-                                ? "an earlier description is stored, and the latest one was rejected: " + rejection
-                                : rejection)
+                rejection
+                        .map(why -> state == DescriptionState.STORED
+                                ? "an earlier description is stored, and the latest one was rejected: " + why
+                                : why)
                         .orElseGet(() -> state == DescriptionState.NOT_REQUESTED && catalog.hasOutage()
                                 ? "the description store or plugin is unavailable: see the proxy log"
                                 : state.reason(origin, seen, view)),
-                catalog.rejection(id).isPresent() || (state == DescriptionState.NOT_REQUESTED && cannotRequest(view)),
+                rejection.isPresent() || (state == DescriptionState.NOT_REQUESTED && cannotRequest(view)),
                 summary.filter(any -> origin.equals(Optional.of(Origin.PUSHED)))
                         .map(kept -> kept.id().toString())
                         .or(() -> view.flatMap(StreamsGroupView::topology)
@@ -82,9 +80,7 @@ final class DescriptionStates {
      * Returns the state of a group. The state is {@code STORED} only if the stored description belongs to the group's
      * current topology.
      */
-    private DescriptionState state(String id) {
-        Optional<StreamsGroupView> view = catalog.view(id);
-        Optional<Origin> origin = catalog.current(id).map(CurrentVersion::origin);
+    private DescriptionState state(String id, Optional<StreamsGroupView> view, Optional<Origin> origin) {
         boolean isPushed = origin.equals(Optional.of(Origin.PUSHED))
                 && (view.flatMap(StreamsGroupView::topology).isEmpty()
                         || catalog.versions().runsPushedVersion(id));
@@ -101,6 +97,10 @@ final class DescriptionStates {
                         || !(origin.equals(Optional.of(Origin.OBSERVED)) || catalog.hasPartialTopology(id))
                 ? DescriptionState.NOT_REQUESTED
                 : DescriptionState.PARTIAL;
+    }
+
+    private Optional<Origin> origin(String id) {
+        return catalog.current(id).map(CurrentVersion::origin);
     }
 
     private Instant ago(Duration duration) {
