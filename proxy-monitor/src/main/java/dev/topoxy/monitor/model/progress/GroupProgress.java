@@ -248,7 +248,7 @@ final class GroupProgress {
         String topic = partition.facts().topic();
         PartitionConditions.note(figures, position, move, group);
         if (delay.isPresent()
-                && figures.trend().filter(PartitionOffsets.Trend::grows).isEmpty()) {
+                && figures.rates().trend().filter(PartitionOffsets.Trend::grows).isEmpty()) {
             baselines.processed(topic, delay.getAsLong(), progress.movedAt());
         }
         partition

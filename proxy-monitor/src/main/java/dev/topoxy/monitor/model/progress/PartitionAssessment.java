@@ -131,6 +131,7 @@ record PartitionAssessment(
         ObservedPartition facts = figures.partition().facts();
         PartitionState state = state();
         PartitionProgress progress = figures.progress();
+        PartitionRates rates = figures.rates();
         ClockReading now = group.now();
         Optional<Instant> unknownSince = backlog.isEmpty() && figures.isKnown()
                 ? now.toOptional(Math.min(figures.endKnownAt(), figures.commitKnownAt()))
@@ -151,10 +152,10 @@ record PartitionAssessment(
                 backlog,
                 backlog.or(figures::minimumBacklog),
                 unknownSince,
-                hasReader ? figures.consumedPerSecond() : OptionalDouble.empty(),
-                figures.arrivingPerSecond(),
+                hasReader ? rates.consumedPerSecond() : OptionalDouble.empty(),
+                rates.arrivingPerSecond(),
                 figures.eventDelay(),
-                figures.memberAdvances() ? figures.trend() : Optional.empty(),
+                rates.memberAdvances() ? rates.trend() : Optional.empty(),
                 timeliness,
                 state == PartitionState.BLOCKED
                         ? Optional.of(new Blockage(progress.offset(), figures.records(), figures.stalled()))

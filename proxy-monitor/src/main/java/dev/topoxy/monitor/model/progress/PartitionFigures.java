@@ -5,7 +5,6 @@ import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.member.MemberState;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Backlog;
-import dev.topoxy.monitor.model.offset.PartitionOffsets.Trend;
 import dev.topoxy.monitor.model.progress.PartitionProgress.Condition;
 import dev.topoxy.monitor.observe.offset.ClockReading;
 import dev.topoxy.monitor.observe.offset.ObservedPartition;
@@ -13,13 +12,11 @@ import dev.topoxy.monitor.observe.offset.OffsetCurve;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 
 /**
- * Computes the numbers of a group in one partition for one diagnosis: how many records wait, how long they have waited,
- * and how fast the group and the end of the log advance.
+ * Computes the backlog of a group in one partition for one diagnosis: how many records wait, and how long they have
+ * waited. {@link PartitionRates} adds how fast the backlog changes.
  *
  * <p>The lag of a healthy consumer is a sawtooth. At 100 records per second and with a commit every 30 s, it swings
  * between 0 and 3,000. Alarms are therefore based on overdue records instead. A record is overdue if it had already
@@ -27,13 +24,6 @@ import java.util.stream.IntStream;
  * the example has no overdue records. If a group commits rarely, its fetches are used to measure its progress.
  */
 final class PartitionFigures {
-    private static final long SHORTEST_TREND_MS = 20_000;
-
-    /**
-     * The random variation of a backlog grows with the square root of the number of records. A backlog must grow by
-     * this multiple of the root to count as growing, which allows for bursts.
-     */
-    private static final int BEYOND_CHANCE = 8;
 
     private final ReadPartition partition;
     private final ObservedPartition facts;
@@ -45,7 +35,6 @@ final class PartitionFigures {
     private final MemberState memberState;
     private final long end;
     private final long readableEnd;
-    private final double recordShare;
 
     PartitionFigures(
             ReadPartition partition,
@@ -64,7 +53,6 @@ final class PartitionFigures {
         memberState = partition.member().map(group.application()::stateOf).orElse(MemberState.GONE);
         end = facts.log().map(ObservedPartition.Log::end).orElse(-1L);
         readableEnd = facts.log().map(ObservedPartition.Log::readableEnd).orElse(-1L);
-        recordShare = facts.fetch().map(ObservedPartition.Fetch::recordShare).orElse(1.0);
     }
 
     ReadPartition partition() {
@@ -73,6 +61,10 @@ final class PartitionFigures {
 
     PartitionProgress progress() {
         return progress;
+    }
+
+    PartitionRates rates() {
+        return new PartitionRates(this, group, rhythm);
     }
 
     boolean memberIs(MemberState state) {
@@ -89,7 +81,7 @@ final class PartitionFigures {
     }
 
     /** Returns whether the group may commit so rarely that its fetches show its progress better. */
-    private boolean fetchesShowProgress() {
+    boolean fetchesShowProgress() {
         return group.commits()
                 && (rhythm.isRare() || !rhythm.isKnown())
                 && partition.isFetched(group)
@@ -102,11 +94,6 @@ final class PartitionFigures {
         return progress.holds(Condition.WAITING)
                 && group.now().toMillis(group.lastCommitOfReader(facts))
                         > progress.since(Condition.WAITING) + rhythm.interval().toMillis();
-    }
-
-    /** Returns whether its member commits, or fetches new records and may not be due to commit them. */
-    boolean memberAdvances() {
-        return memberCommits() || (fetchesShowProgress() && fetchedPerSecond().orElse(0) > 0);
     }
 
     /** Returns whether a group that commits rarely has stopped fetching, so that nothing shows its progress. */
@@ -279,7 +266,7 @@ final class PartitionFigures {
         return Math.max(atLastCommit, unfetched(delay));
     }
 
-    private long unfetched(Duration delay) {
+    long unfetched(Duration delay) {
         long fetchedTo = facts.fetch().map(ObservedPartition.Fetch::offset).orElse(-1L);
         return arrivedBefore(group.observedUntil(), delay, Math.max(progress.offset(), fetchedTo));
     }
@@ -318,28 +305,6 @@ final class PartitionFigures {
                 && facts.commit().isPresent()
                 && progress.ends().at(commitDue() - delay.toMillis()) - progress.firstEnd()
                         > ProcessedOffset.LIKELY_MARKERS;
-    }
-
-    /**
-     * Returns whether the group may be reading with a constant, intended delay. That is possible if no normal delay is
-     * known yet, and the backlog has kept its size while the group advanced.
-     */
-    boolean mayBeConstantDelay() {
-        if (normalDelay().isPresent() || !memberAdvances() || progress.offset() < 0) {
-            return false;
-        }
-        // Use the end of the log at the last commit, which removes the sawtooth from the growth.
-        long endAtCommit = progress.advancedAt() == ClockReading.NEVER || fetchesShowProgress()
-                ? readableEnd()
-                : (long) progress.ends().at(progress.advancedAt());
-        long arrived = Math.max(0, endAtCommit - progress.baseEnd());
-        long processed = Math.max(0, progress.offset() - progress.baseOffset());
-        double perSecond = Math.max(
-                growthPerSecond(DiagnosisTimeouts.WAITING.duration().toMillis()).orElse(0),
-                progressPerSecond().orElse(0));
-        return arrived - processed <= BEYOND_CHANCE * Math.sqrt((double) (arrived + processed))
-                && (perSecond == 0 ? ageMillis() / 1e3 : records() / perSecond)
-                        < DiagnosisTimeouts.USUAL_DELAY.duration().toSeconds();
     }
 
     /**
@@ -413,138 +378,5 @@ final class PartitionFigures {
     /** Returns whether the group has advanced more than once without a proxy. */
     boolean advancesElsewhere() {
         return progress.isReadElsewhere() && progress.advancedAt() > progress.readAt();
-    }
-
-    OptionalDouble consumedPerSecond() {
-        if (!group.isCurrent(commitKnownAt())) {
-            return OptionalDouble.empty();
-        } else if (fetchesShowProgress() && rhythm.isRare()) {
-            return fetchedPerSecond();
-        } else if (isBetweenRareCommits()) {
-            return OptionalDouble.empty();
-        }
-        boolean hasStopped =
-                !hasLiveMember() && !advancesElsewhere() && isLate(Math.max(progress.readAt(), progress.advancedAt()));
-        return hasStopped ? OptionalDouble.of(0) : progressPerSecond();
-    }
-
-    /**
-     * Returns whether the consumer is fetching, and is waiting for its next rare commit. Its processing rate is unknown
-     * during that time.
-     */
-    private boolean isBetweenRareCommits() {
-        return stalled().compareTo(rhythm.isKnown() ? rhythm.late() : Duration.ZERO) > 0
-                && isLate(progress.advancedAt())
-                && partition.isFetched(group)
-                && progress.holds(Condition.READING)
-                && unprocessedFor().compareTo(rhythm.blockedAfter(true)) < 0;
-    }
-
-    private boolean isLate(long time) {
-        return group.observedUntil() - time > rhythm.late().toMillis();
-    }
-
-    /**
-     * Returns the rate at which the position advances. The averaging window ends at the last commit, unless the next
-     * commit is late.
-     */
-    private OptionalDouble progressPerSecond() {
-        OffsetCurve positions = progress.positions();
-        if (stalled().compareTo(rhythm.blockedAfter(false)) >= 0) {
-            return OptionalDouble.of(0);
-        }
-        long dueAt = group.observedUntil() - rhythm.late().toMillis();
-        return inRecords(positions.perSecond(rhythm.window(), Math.max(positions.lastTime(), dueAt)));
-    }
-
-    private OptionalDouble fetchedPerSecond() {
-        return inRecords(progress.fetches()
-                .perSecond(PartitionProgress.WINDOW_MS, progress.fetches().lastTime()));
-    }
-
-    /**
-     * Returns the processing rate of a consumer that is behind. If the consumer has already fetched all waiting
-     * records, only its last commits show the rate.
-     */
-    private OptionalDouble workedOffPerSecond() {
-        if (!fetchesShowProgress()) {
-            return progressPerSecond();
-        }
-        return unfetched(Duration.ZERO) > 0
-                ? fetchedPerSecond()
-                : inRecords(progress.positions()
-                        .perSecond(rhythm.window(), progress.positions().lastTime()));
-    }
-
-    OptionalDouble arrivingPerSecond() {
-        return group.isCurrent(endKnownAt()) ? growthPerSecond(rhythm.window()) : OptionalDouble.empty();
-    }
-
-    private OptionalDouble growthPerSecond(long window) {
-        return inRecords(progress.ends().perSecond(window, progress.ends().lastTime()));
-    }
-
-    /**
-     * Converts offsets per second to records per second. With short transactions, every second offset can be a marker.
-     */
-    private OptionalDouble inRecords(OptionalDouble offsets) {
-        return offsets.isPresent() ? OptionalDouble.of(offsets.getAsDouble() * recordShare) : offsets;
-    }
-
-    /**
-     * Returns the average rate of the input. The older the waiting records are, the longer is the averaging window. The
-     * window then spans the lulls between bursts, but leaves out the burst that the group is still working on.
-     */
-    private OptionalDouble averageInputPerSecond() {
-        return growthPerSecond(Math.min(
-                DiagnosisTimeouts.WAITING.duration().toMillis(), Math.max(SHORTEST_TREND_MS, ageMillis() / 3)));
-    }
-
-    /**
-     * Returns the peaks and troughs of the backlog since records became late. If none are recorded yet, they start at
-     * the current backlog.
-     */
-    CatchUp catchUp() {
-        return progress.catchUp().orElse(new CatchUp(records(), records(), records()));
-    }
-
-    /** Returns the recent rates of input and processing. An unknown rate is replaced by its worst case. */
-    Trend provenRates() {
-        return new Trend(
-                Duration.ZERO,
-                averageInputPerSecond().orElse(Double.POSITIVE_INFINITY),
-                workedOffPerSecond().orElse(0));
-    }
-
-    /**
-     * Returns the best case that the samples of the log allow. Without queries, the end of the log is only seen when the
-     * consumer fetches, and a busy consumer may not fetch for minutes. What has arrived between two such fetches may be
-     * a single burst that is long over. So the input only counts as far as it was steady.
-     */
-    Trend possibleRates() {
-        OffsetCurve ends = progress.ends();
-        Trend proven = provenRates();
-        Duration lastStep = Duration.ofMillis(ends.lastTime() - ends.timeOfPoint(1));
-        if (group.isCurrent(endKnownAt()) && !DiagnosisTimeouts.OFFSETS.isOverAfter(lastStep)) {
-            return proven;
-        }
-        double steady = IntStream.range(0, PartitionProgress.STEADY_STEPS)
-                .mapToObj(back ->
-                        ends.perSecond(ends.timeOfPoint(back) - ends.timeOfPoint(back + 1), ends.timeOfPoint(back)))
-                .flatMapToDouble(step -> inRecords(step).stream())
-                .reduce(proven.arrivingPerSecond(), Math::min);
-        return new Trend(Duration.ZERO, steady, proven.consumedPerSecond());
-    }
-
-    /** Returns the recent rates while records are overdue. */
-    Optional<Trend> trend() {
-        OptionalDouble arriving = progress.holds(Condition.OVERDUE) ? averageInputPerSecond() : OptionalDouble.empty();
-        OptionalDouble consumed = arriving.isPresent() ? workedOffPerSecond() : OptionalDouble.empty();
-        return consumed.isPresent()
-                ? Optional.of(new Trend(
-                        group.observedSince(progress.since(Condition.OVERDUE)),
-                        arriving.getAsDouble(),
-                        consumed.getAsDouble()))
-                : Optional.empty();
     }
 }

@@ -44,9 +44,10 @@ final class TimelinessAssessment {
         List<PartitionFigures> late = ofMember.stream()
                 .filter(each -> judged.get(each) == Timeliness.LATE)
                 .toList();
-        boolean gains = shrinks(late.stream().map(PartitionFigures::provenRates));
+        boolean gains = shrinks(late.stream().map(each -> each.rates().provenRates()));
         boolean isOnTarget = followWait(judged, gains);
-        boolean mayCatchUp = isOnTarget && shrinks(late.stream().map(PartitionFigures::possibleRates));
+        boolean mayCatchUp =
+                isOnTarget && shrinks(late.stream().map(each -> each.rates().possibleRates()));
         // A delay that the operator has declared is a hard limit, even if the member is catching up.
         for (PartitionFigures each :
                 group.application().declaredLimits().maxDelay().isEmpty() ? late : List.<PartitionFigures>of()) {
@@ -56,7 +57,7 @@ final class TimelinessAssessment {
                 // Until a group is known to commit rarely, its fetches prove nothing. A client that hangs may fetch
                 // ahead.
                 judged.put(each, each.memberCommits() || rhythm.isRare() ? Timeliness.CATCHING_UP : Timeliness.UNKNOWN);
-            } else if (mayCatchUp || each.mayBeConstantDelay()) {
+            } else if (mayCatchUp || each.rates().mayBeConstantDelay()) {
                 judged.put(each, Timeliness.UNKNOWN);
             }
         }
@@ -79,10 +80,10 @@ final class TimelinessAssessment {
         List<PartitionFigures> known =
                 ofMember.keySet().stream().filter(PartitionFigures::isKnown).toList();
         long lag = known.stream().mapToLong(PartitionFigures::records).sum();
-        CatchUp all = known.stream().map(PartitionFigures::catchUp).reduce(new CatchUp(0, 0, 0), CatchUp::plus);
+        CatchUp all = known.stream().map(each -> each.rates().catchUp()).reduce(new CatchUp(0, 0, 0), CatchUp::plus);
         long target = 0;
         for (PartitionFigures each : known) {
-            CatchUp next = each.catchUp().after(each.records(), all, lag, gains);
+            CatchUp next = each.rates().catchUp().after(each.records(), all, lag, gains);
             each.progress().catchUp(Optional.of(next));
             target += next.target();
         }
