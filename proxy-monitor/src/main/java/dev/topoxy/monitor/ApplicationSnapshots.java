@@ -3,7 +3,6 @@ package dev.topoxy.monitor;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.monitor.limit.MonitorHeapParts;
-import dev.topoxy.monitor.limit.Packed;
 import dev.topoxy.monitor.model.application.ActivityLog;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.application.LagHistories;
@@ -14,19 +13,24 @@ import dev.topoxy.monitor.model.application.WaitSource;
 import dev.topoxy.monitor.model.discovery.DiscoveredGroup;
 import dev.topoxy.monitor.model.member.MemberLog;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
+import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.model.progress.ClusterOffsets;
 import dev.topoxy.monitor.model.progress.OffsetSources;
 import dev.topoxy.monitor.model.restore.ChangelogReader;
 import dev.topoxy.monitor.model.restore.Restores;
 import dev.topoxy.monitor.observe.group.Membership;
 import dev.topoxy.monitor.observe.offset.ObservedOffsets;
+import dev.topoxy.monitor.observe.offset.PartitionScoped;
 import dev.topoxy.monitor.share.fleet.Fleet;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /**
  * Lists the applications of a cluster, and builds an immutable snapshot ({@link Application}) of everything that is
@@ -124,9 +128,23 @@ final class ApplicationSnapshots {
         return new Verdict.Visibility(
                 fleet.follows(name),
                 offsets.isOnlyListed(name),
-                Packed.of(exportsAsDiscovered(application) ? application.offsets() : here),
+                exportsAsDiscovered(application) ? UnaryOperator.identity() : selecting(here, application.offsets()),
                 fleet.whyMembersAreMissing(name),
                 MissingMetrics.reason(application, sources.metrics(), startedAt, share, telemetryShare));
+    }
+
+    /** Returns a function that selects the same part of the offsets again. It holds one bit for each partition. */
+    private static UnaryOperator<GroupOffsets> selecting(GroupOffsets part, GroupOffsets whole) {
+        if (part.equals(GroupOffsets.NONE)) {
+            return all -> GroupOffsets.NONE;
+        }
+        BitSet selected = new BitSet();
+        part.partitions().forEach(each -> selected.set(indexOf(each, whole)));
+        return all -> all.only(each -> selected.get(indexOf(each, all)));
+    }
+
+    private static int indexOf(PartitionOffsets partition, GroupOffsets offsets) {
+        return Collections.binarySearch(offsets.partitions(), partition, PartitionScoped.BY_NAME);
     }
 
     /**

@@ -47,7 +47,6 @@ public record Verdict(
             return of(application, Packed.of(application));
         }
 
-        /** Keeps an application as it is. A blank one is too small to be worth packing. */
         private static Snapshot plain(Application application) {
             return of(application, () -> application);
         }
@@ -58,6 +57,11 @@ public record Verdict(
                     application.declaredLimits(),
                     application.topicUse().inputs(),
                     whole);
+        }
+
+        @Override
+        public String toString() {
+            return whole.get().toString();
         }
     }
 
@@ -108,19 +112,19 @@ public record Verdict(
      * @param isFollowed false if this proxy is a sidecar that only knows the application while a user is looking at it
      * @param isOnlyListed whether the group is only known from the brokers' list of groups. Such a group may never have
      *     used a proxy, so it must raise no alert.
-     * @param exported the partitions whose metrics this proxy exports. No other proxy counts them.
+     * @param exported selects the partitions whose metrics this proxy exports. No other proxy counts them.
      * @param whyIncomplete why instances of the application may be missing if they use other proxies
      * @param whyNoMetrics why the application's clients report no metrics
      */
     public record Visibility(
             boolean isFollowed,
             boolean isOnlyListed,
-            Packed<GroupOffsets> exported,
+            UnaryOperator<GroupOffsets> exported,
             Optional<String> whyIncomplete,
             Optional<String> whyNoMetrics) {
 
         static final Visibility NONE =
-                new Visibility(false, false, Packed.of(GroupOffsets.NONE), Optional.empty(), Optional.empty());
+                new Visibility(false, false, all -> GroupOffsets.NONE, Optional.empty(), Optional.empty());
 
         Visibility withoutFigures(String reason) {
             return new Visibility(isFollowed, isOnlyListed, NONE.exported, whyIncomplete, Optional.of(reason));
@@ -168,6 +172,18 @@ public record Verdict(
         return snapshot.whole.get();
     }
 
+    /** Returns a copy that keeps its snapshot unpacked, for a reader that passes over all applications many times. */
+    public Verdict unpacked() {
+        return new Verdict(
+                Snapshot.plain(application()),
+                diagnosedAt,
+                whyNotKnownToWork,
+                isCurrent,
+                isStopped,
+                findings,
+                visibility);
+    }
+
     /** Returns the reported problems, the most important one first. */
     public List<Problem> problems() {
         return findings.reported;
@@ -211,7 +227,7 @@ public record Verdict(
      * because a metric cannot show that its value is old.
      */
     public GroupOffsets offsetsHere() {
-        return isCurrent ? visibility.exported.get() : GroupOffsets.NONE;
+        return isCurrent ? visibility.exported.apply(application().offsets()) : GroupOffsets.NONE;
     }
 
     /**

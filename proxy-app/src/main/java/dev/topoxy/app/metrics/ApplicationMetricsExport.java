@@ -358,7 +358,7 @@ public final class ApplicationMetricsExport {
         cluster.diagnosed().stream()
                 .filter(group -> group.visibility().isFollowed()
                         || !group.offsetsHere().partitions().isEmpty())
-                .forEach(group -> groups.put(group.name(), group));
+                .forEach(group -> groups.put(group.name(), group.unpacked()));
         cluster.reporting().forEach(name -> groups.computeIfAbsent(name, cluster::verdictOn));
         return groups.values();
     }

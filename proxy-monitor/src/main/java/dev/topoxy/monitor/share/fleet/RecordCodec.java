@@ -151,7 +151,7 @@ final class RecordCodec {
         } else if (value instanceof OptionalDouble number) {
             return number.isPresent() ? number.getAsDouble() : null;
         } else if (value instanceof Instant time) {
-            return millis(Duration.ofSeconds(time.getEpochSecond(), time.getNano()));
+            return millis(Duration.between(Instant.EPOCH, time));
         } else if (value instanceof Duration duration) {
             return millis(duration);
         }

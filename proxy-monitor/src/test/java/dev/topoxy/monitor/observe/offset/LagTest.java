@@ -50,6 +50,8 @@ class LagTest {
     }
 
     private void assertLagOfTools() {
+        // One diagnosis finds out which offsets to query, and the next one shows them.
+        world.diagnoseNow();
         world.diagnoseNow();
 
         assertThat(world.shop().lag()).hasValue(world.toolLag());

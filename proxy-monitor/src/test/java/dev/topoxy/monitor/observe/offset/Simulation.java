@@ -8,6 +8,7 @@ import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.monitor.Applications;
 import dev.topoxy.monitor.StubbedModel;
+import dev.topoxy.monitor.Verdict;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.application.TrafficSource;
@@ -216,7 +217,14 @@ final class Simulation implements FakeQueries {
 
     /** Diagnoses without letting time pass. That shows what has arrived since the last time, such as answers to its queries. */
     void diagnoseNow() {
-        proxies().forEach(each -> each.model.diagnose());
+        for (Proxy each : proxies()) {
+            List<Verdict> before = each.applications.diagnosed();
+            each.model.diagnose();
+            // The run may have skipped steady applications, which the next one never does.
+            if (each.applications.diagnosed().stream().anyMatch(before::contains)) {
+                each.model.diagnose();
+            }
+        }
     }
 
     private void share(Proxy sender) {

@@ -62,8 +62,11 @@ class SteadyApplicationsTest {
 
     @Test
     void a_rebalance_is_a_sign_of_trouble() {
+        SimulatedConsumer spare = world.start();
         world.run(180);
-        world.start(2);
+        assertThat(diagnosesInOneMinute()).isEqualTo(6);
+
+        spare.stop();
         world.run(5);
 
         assertThat(diagnosesInOneMinute()).isEqualTo(12);
@@ -75,7 +78,7 @@ class SteadyApplicationsTest {
         world.run(seconds);
         world.proxy.groups.pauses().tick();
         world.pause(60);
-        world.diagnoseNow();
+        world.proxy.model.diagnose();
 
         assertThat(verdict().diagnosedAt()).contains(world.now());
         assertThat(verdict().status()).isEqualTo(Status.UNKNOWN);

@@ -24,7 +24,7 @@ class SummarySectionsTest {
         try (MessageOutput out = new MessageOutput(bytes)) {
             SummarySections.write(sent, NOW, out);
         }
-        return sections.read(new MessageInput(new ByteArrayInputStream(bytes.toByteArray()), 10_000), NOW, Map.of());
+        return sections.read(new MessageInput(new ByteArrayInputStream(bytes.toByteArray()), 10_000), NOW);
     }
 
     @Test
