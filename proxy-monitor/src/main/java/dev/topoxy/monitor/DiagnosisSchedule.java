@@ -57,6 +57,8 @@ final class DiagnosisSchedule {
 
     private static boolean isSteady(Untroubled period, ObservedPeriod observed) {
         return DiagnosisTimeouts.STEADY.hasPassed(period.from, period.to)
+                // After a delay of the diagnosis itself, the last result is too old to stand for another run.
+                && !DiagnosisTimeouts.OFFSETS.hasPassed(period.to, observed.to())
                 && observed.isComplete()
                 && observed.from().isBefore(period.from);
     }

@@ -35,7 +35,9 @@ public final class Packed<T extends Record> implements Supplier<T> {
     public static <T extends Record> Packed<T> of(T value) {
         PackedOutput out = new PackedOutput();
         ANY_RECORD.write(value, out);
-        return new Packed<>(out);
+        Packed<T> packed = new Packed<>(out);
+        assert packed.get().equals(value) : "A constructor has changed its own components in " + value;
+        return packed;
     }
 
     /** Returns a record that equals the packed one. Its collections have the same order, and are unmodifiable. */

@@ -84,6 +84,16 @@ class SteadyApplicationsTest {
         assertThat(verdict().status()).isEqualTo(Status.UNKNOWN);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {180, 185})
+    void a_run_that_comes_late_skips_nothing(int seconds) {
+        world.run(seconds);
+        world.diagnosisInterval = seconds + 30;
+        world.run(30);
+
+        assertThat(verdict().diagnosedAt()).contains(world.now());
+    }
+
     @Test
     void the_history_of_the_lag_has_no_gaps_if_runs_take_a_while() {
         world.diagnosisInterval = 6;
