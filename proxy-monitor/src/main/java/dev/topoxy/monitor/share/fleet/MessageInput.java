@@ -43,7 +43,7 @@ final class MessageInput extends DataInputStream {
         T read() throws IOException;
     }
 
-    /** The texts that were read, by their bytes. Most of them are names of fields, which each element repeats. */
+    /** The texts that were read, by their bytes. Many are repeated, such as the names of topics. */
     private final Map<ByteBuffer, String> texts = new HashMap<>();
 
     /** The whole message, to look ahead without a copy. */
@@ -117,6 +117,21 @@ final class MessageInput extends DataInputStream {
         }
         texts.put(encoded.slice(), text);
         return text;
+    }
+
+    /** Skips the next text if it is the given one, which must be ASCII, and returns whether it is. */
+    boolean skipText(String expected) throws IOException {
+        if (peek(Short.BYTES).getShort() != expected.length()) {
+            return false;
+        }
+        ByteBuffer encoded = peek(Short.BYTES + expected.length());
+        for (int i = 0; i < expected.length(); i++) {
+            if (encoded.get(encoded.position() + Short.BYTES + i) != expected.charAt(i)) {
+                return false;
+            }
+        }
+        skipNBytes(encoded.remaining());
+        return true;
     }
 
     /** Returns the next bytes without reading them. The buffer is valid until the next call. */

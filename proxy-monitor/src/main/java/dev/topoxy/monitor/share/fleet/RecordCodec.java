@@ -82,7 +82,24 @@ final class RecordCodec {
         }
     }
 
-    private record Shape(Map<String, Field> fields, Constructor<?> constructor) {}
+    private record Shape(List<Field> fields, Constructor<?> constructor) {
+
+        /**
+         * Reads the name of a field, and returns null if it is unknown. The search starts at the expected index,
+         * because fields are written in their order.
+         */
+        @Nullable
+        Field readName(MessageInput in, int expected) throws IOException {
+            for (int i = 0; i < fields.size(); i++) {
+                Field field = fields.get((expected + i) % fields.size());
+                if (in.skipText(field.accessor().getName())) {
+                    return field;
+                }
+            }
+            in.readText();
+            return null;
+        }
+    }
 
     private static final Object[] NO_ARGUMENTS = {};
 
@@ -112,7 +129,7 @@ final class RecordCodec {
     static void check(Type type) {
         Class<?> raw = raw(type);
         if (raw.isRecord()) {
-            SHAPES.get(raw).fields().values().forEach(field -> check(field.type()));
+            SHAPES.get(raw).fields().forEach(field -> check(field.type()));
         } else if (raw == Optional.class || raw == List.class || raw == Set.class) {
             check(argument(type, 0));
         } else if (raw == Map.class && argument(type, 0) == String.class) {
@@ -160,7 +177,7 @@ final class RecordCodec {
 
     private static void writeRecord(Record record, MessageOutput out) throws IOException {
         out.startFields();
-        for (Field field : SHAPES.get(record.getClass()).fields().values()) {
+        for (Field field : SHAPES.get(record.getClass()).fields()) {
             Object value = plain(field.of(record));
             if (value != null) {
                 out.startField(field.accessor().getName());
@@ -263,15 +280,17 @@ final class RecordCodec {
 
     private @Nullable Object readRecord(MessageInput in, Shape shape) throws IOException {
         @Nullable Object[] arguments = new Object[shape.fields().size()];
-        for (Field field : shape.fields().values()) {
-            arguments[field.index()] = field.ifMissing();
+        for (int i = 0; i < arguments.length; i++) {
+            arguments[i] = shape.fields().get(i).ifMissing();
         }
+        int expected = 0;
         while (in.hasNext()) {
-            Field field = shape.fields().get(in.readText());
+            Field field = shape.readName(in, expected);
             if (field == null) {
                 in.readValue();
             } else {
                 arguments[field.index()] = readValue(in, field.type());
+                expected = field.index() + 1;
             }
         }
         try {
@@ -319,12 +338,11 @@ final class RecordCodec {
 
     private static Shape shapeOf(Class<?> type) {
         RecordComponent[] components = type.getRecordComponents();
-        Map<String, Field> fields = new LinkedHashMap<>();
+        List<Field> fields = new ArrayList<>();
         for (RecordComponent component : components) {
             component.getAccessor().setAccessible(true);
             var missing = ifMissing(component.getType());
-            Field field = new Field(fields.size(), component.getGenericType(), component.getAccessor(), missing);
-            fields.put(component.getName(), field);
+            fields.add(new Field(fields.size(), component.getGenericType(), component.getAccessor(), missing));
         }
         try {
             Constructor<?> constructor = type.getDeclaredConstructor(
