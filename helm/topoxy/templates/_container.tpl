@@ -39,14 +39,11 @@ runAsGroup: 65532
 {{- /* As in lib/options/sidecar, which older images lack. */}}
 - -XX:NewSize=2m
 - -XX:NewRatio=4
-- -XX:SurvivorRatio=8
 - -XX:MinHeapFreeRatio=20
 - -XX:CompileThresholdScaling=10
 - -XX:CompileCommand=CompileThresholdScaling,io.netty.*::*,0.2
 - -XX:CompileCommand=CompileThresholdScaling,dev.topoxy.core.*::*,0.2
 - -XX:CompileCommand=CompileThresholdScaling,io.netty.channel.SingleThreadIoEventLoop::run,0.004
-- -XX:TrimNativeHeapInterval=30000
-- -Xlog:trimnative=off
 - -XX:ActiveProcessorCount=2
 - -XX:+UnlockDiagnosticVMOptions
 - -XX:ArchiveRelocationMode=0
