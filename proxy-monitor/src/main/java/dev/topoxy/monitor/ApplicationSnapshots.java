@@ -198,7 +198,7 @@ final class ApplicationSnapshots {
         return new Snapshot(application, visibility(application, offsets.here(application, seen)));
     }
 
-    /** Continues the history of an application with its last values, and keeps its offsets fresh for the next snapshot. */
+    /** Continues an application's history with its last values, and keeps its offsets fresh for the next snapshot. */
     void skip(String name) {
         lags.repeat(name);
         activity.extend(name, clock.instant().truncatedTo(ChronoUnit.SECONDS));

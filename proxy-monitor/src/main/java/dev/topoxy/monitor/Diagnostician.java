@@ -114,7 +114,7 @@ final class Diagnostician {
         return timelines;
     }
 
-    /** Diagnoses the applications that are due, and replaces their results. Called once per {@link Application#INTERVAL}. */
+    /** Diagnoses the applications that are due. Called once per {@link Application#INTERVAL}. */
     void diagnoseAll() {
         fleet.groups().sweep();
         Set<String> known = names();
@@ -222,8 +222,7 @@ final class Diagnostician {
      */
     private void keepLearned(Application application) {
         int learned = application.offsets().learned().size();
-        Predicate<Verdict> knewAsMuch =
-                last -> last.application().offsets().learned().size() >= learned;
+        Predicate<Verdict> knewAsMuch = last -> last.snapshot().learnedDurations() >= learned;
         if (learned > 0 && verdicts.find(application.name()).filter(knewAsMuch).isEmpty()) {
             checkpoints.saveSoon(application.name());
         }

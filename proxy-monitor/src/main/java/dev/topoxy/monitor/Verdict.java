@@ -41,7 +41,11 @@ public record Verdict(
 
     /** The packed snapshot of an application, beside those of its facts that are needed too often to unpack it. */
     public record Snapshot(
-            String name, DeclaredLimits declaredLimits, Set<String> inputs, Supplier<Application> whole) {
+            String name,
+            DeclaredLimits declaredLimits,
+            Set<String> inputs,
+            int learnedDurations,
+            Supplier<Application> whole) {
 
         static Snapshot packed(Application application) {
             return of(application, Packed.of(application));
@@ -56,6 +60,7 @@ public record Verdict(
                     application.name(),
                     application.declaredLimits(),
                     application.topicUse().inputs(),
+                    application.offsets().learned().size(),
                     whole);
         }
 

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.WeakHashMap;
 
 /**
- * Keeps the summary of each application until its next diagnosis, or until its description changes. An open page asks for
- * all summaries several times between two diagnoses. The cache needs no limit of its own, because each entry is a small
- * extract of a verdict, and is dropped after that verdict. Thread-safe.
+ * Keeps the summary of each application until its next diagnosis, or until its description changes. An open page asks
+ * for all summaries several times between two diagnoses. The cache needs no limit of its own, because each entry is a
+ * small extract of a verdict, and is dropped after that verdict. Thread-safe.
  */
 final class ApplicationSummaryCache {
 

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -43,7 +44,7 @@ final class TrackedGroup {
     private volatile boolean pluginFails;
 
     /** The time of each member's last heartbeat. The key is a digest of the member id, because ids may be long. */
-    private final Map<Uuid, Long> heartbeats = new HashMap<>();
+    private final Map<Uuid, AtomicLong> heartbeats = new HashMap<>();
 
     private boolean describing;
     private boolean failedToDescribe;
@@ -62,13 +63,17 @@ final class TrackedGroup {
     /** Records a heartbeat of a known member, without using more memory. Returns false if the member is unknown. */
     synchronized boolean renewMember(String memberId, long now) {
         seen(now);
-        return heartbeats.replace(digest(memberId), now) != null;
+        AtomicLong last = heartbeats.get(digest(memberId));
+        if (last != null) {
+            last.set(now);
+        }
+        return last != null;
     }
 
     synchronized void addMember(String memberId, long now) {
         dropSilentMembers(now);
         if (heartbeats.size() < MAX_MEMBERS) {
-            heartbeats.put(digest(memberId), now);
+            heartbeats.put(digest(memberId), new AtomicLong(now));
         }
     }
 
@@ -82,7 +87,7 @@ final class TrackedGroup {
     }
 
     private void dropSilentMembers(long now) {
-        heartbeats.values().removeIf(last -> now - last > Member.ASSUMED_SESSION_TIMEOUT.toNanos());
+        heartbeats.values().removeIf(last -> now - last.get() > Member.ASSUMED_SESSION_TIMEOUT.toNanos());
     }
 
     private static Uuid digest(String memberId) {

@@ -7,6 +7,7 @@ import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.risk.UncheckedRisks.Cause;
 import dev.topoxy.monitor.limit.MonitorHeapParts;
+import dev.topoxy.monitor.limit.Packed;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.offset.OffsetBreak;
 import dev.topoxy.monitor.observe.offset.BrokerQueries;
@@ -38,7 +39,7 @@ public final class RiskChecks implements AutoCloseable {
     private final TaskQueue asker;
     private final QueryBudget budget;
     private final Optional<SidecarAnswerExchange> sidecars;
-    private final Map<String, RiskQuestions> questions = new LinkedHashMap<>();
+    private final Map<String, Packed<RiskQuestions>> questions = new LinkedHashMap<>();
     private final Set<String> notedBorrowed = new HashSet<>();
     private volatile Set<String> borrowed = Set.of();
 
@@ -107,7 +108,7 @@ public final class RiskChecks implements AutoCloseable {
         RiskQuestions its = RiskQuestions.of(inspection);
         if (!its.subjects().isEmpty()) {
             sidecars.ifPresent(others -> others.exchange(its));
-            questions.put(application.name(), its);
+            questions.put(application.name(), Packed.of(its));
         }
         return LossesAhead.of(inspection, found);
     }
@@ -117,14 +118,14 @@ public final class RiskChecks implements AutoCloseable {
      * previous call are still running.
      */
     public void askBrokers() {
-        List<RiskQuestions> all = List.copyOf(questions.values());
+        List<Packed<RiskQuestions>> all = List.copyOf(questions.values());
         questions.clear();
         borrowed = Set.copyOf(notedBorrowed);
         notedBorrowed.clear();
         boolean mayAsk = budget.allows(QueryBudget.Priority.PROXIED)
                 && sidecars.filter(SidecarAnswerExchange::awaitsOthers).isEmpty();
         if (mayAsk && asker.isIdle() && !all.isEmpty()) {
-            asker.execute(() -> facts.update(all));
+            asker.execute(() -> facts.update(all.stream().map(Packed::get).toList()));
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The lag and the rates of one application during the last hour. Thread-safe. */
 final class LagHistory {
@@ -30,7 +31,7 @@ final class LagHistory {
      */
     private final Map<String, Ring> topics = new HashMap<>();
 
-    private Optional<String> onlyTopic = Optional.empty();
+    private @Nullable String onlyTopic;
 
     /** Adds the current lag and rates. Returns whether the history has grown in memory. */
     synchronized boolean add(Application application, long nanos) {
@@ -39,9 +40,9 @@ final class LagHistory {
         application.recordsPerSecond(Direction.PRODUCED).ifPresent(rate -> produced.add(rate, nanos));
 
         List<String> names = application.offsets().topics();
-        onlyTopic = names.size() == 1 && topics.isEmpty() ? Optional.of(names.get(0)) : Optional.empty();
+        onlyTopic = names.size() == 1 && topics.isEmpty() ? names.get(0) : null;
         Map<String, Long> lags = new HashMap<>();
-        if (onlyTopic.isEmpty()) {
+        if (onlyTopic == null) {
             names.forEach(topic -> application.figures(topic::equals).lag().ifPresent(lag -> lags.put(topic, lag)));
         }
         int before = topics.size();
@@ -77,7 +78,9 @@ final class LagHistory {
     synchronized MetricsHistory lastHour(Optional<MetricsHistory> reported, Instant now, long nanos) {
         Map<String, float[]> byTopic = new TreeMap<>();
         topics.forEach((topic, ring) -> byTopic.put(topic, ring.read(nanos)));
-        onlyTopic.ifPresent(topic -> byTopic.put(topic, total.read(nanos)));
+        if (onlyTopic != null) {
+            byTopic.put(onlyTopic, total.read(nanos));
+        }
         Instant end = now.minusNanos(Math.floorMod(nanos - Ring.DELAY_NANOS, STEP.toNanos()))
                 .truncatedTo(ChronoUnit.SECONDS);
         float[] latency = reported.map(MetricsHistory::latency).orElseGet(() -> new Ring().read(nanos));

@@ -47,7 +47,10 @@ record TopicCompanions(Application application, Map<String, List<String>> byTopi
             Instant earliest = application.time().minus(RetentionPeriods.RECENT);
             Instant newest =
                     readers.stream().map(this::start).reduce(earliest, BinaryOperator.maxBy(Instant::compareTo));
-            byTopic.put(topic, ids(member -> !isSuccessor(member, topic, newest)));
+            List<String> current = ids(member -> !isSuccessor(member, topic, newest));
+            if (!current.equals(byTopic.get(topic))) {
+                byTopic.put(topic, current);
+            }
         } else if (!ids(member -> application.stateOf(member) == MemberState.RUNNING)
                 .isEmpty()) {
             byTopic.computeIfPresent(topic, (same, known) -> {

@@ -69,7 +69,7 @@ public final class GroupMembers {
     private Optional<Instant> nextProbe = Optional.empty();
     private int generation;
     private long requests;
-    private Instant lastSweep = Instant.MIN;
+    private long lastSweepMillis;
 
     /** Records that the coordinator has accepted a member. */
     public synchronized void accepted(Accepted event, Instant now) {
@@ -322,13 +322,14 @@ public final class GroupMembers {
     }
 
     private void sweepIfDue(Duration interval, Instant now) {
-        if (!now.isBefore(lastSweep.plus(interval)) || now.isBefore(lastSweep)) {
+        long elapsed = now.toEpochMilli() - lastSweepMillis;
+        if (elapsed >= interval.toMillis() || elapsed < 0) {
             removeExpired(now);
         }
     }
 
     private void removeExpired(Instant now) {
-        lastSweep = now;
+        lastSweepMillis = now.toEpochMilli();
         pending.removeExpired(now);
         table.matching(tracked -> tracked.session().isExpired(now))
                 .forEach(tracked -> assignments.timedOut(tracked, now));

@@ -222,7 +222,11 @@ public final class ClientAttribution {
             resolvedVersion = currentVersion;
             Failure.Source source = name.source(current);
             List<String> ofProcess = groups(Key.of(Match.SAME_PROCESS, name, source));
-            groupIds = ofProcess.isEmpty() ? groups(Key.of(Match.SAME_READER, name, source)) : ofProcess;
+            List<String> found = ofProcess.isEmpty() ? groups(Key.of(Match.SAME_READER, name, source)) : ofProcess;
+            // Each new client refreshes all links. The garbage collector would have to copy all their new lists.
+            if (!found.equals(groupIds)) {
+                groupIds = found;
+            }
         }
     }
 }

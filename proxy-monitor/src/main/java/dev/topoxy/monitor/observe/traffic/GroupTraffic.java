@@ -36,7 +36,7 @@ final class GroupTraffic {
 
     private final UsedTopics topics;
     private final FailureLog failures;
-    private final Map<String, InstanceHeartbeats> instances = new HashMap<>();
+    private final Map<String, TrackedInstance> instances = new HashMap<>();
     private final Map<Operation, Throttling> throttling = new EnumMap<>(Operation.class);
 
     /**
@@ -167,25 +167,31 @@ final class GroupTraffic {
      * @param joining what the member says about itself, if it joins
      */
     Optional<Instant> alive(Failure.Source member, Client client, Optional<Profile> joining, Instant now) {
-        InstanceHeartbeats known;
+        Optional<Instant> before;
         synchronized (this) {
-            known = instances.get(member.instance());
-            if (known == null) {
+            TrackedInstance instance = instances.get(member.instance());
+            before = Optional.ofNullable(instance).map(TrackedInstance::seen);
+            if (instance == null) {
                 dropOldInstances(now);
+                String name = Member.instance(client, joining.orElse(Profile.UNKNOWN));
+                instance = new TrackedInstance(new InstanceHeartbeats(
+                        member, client.id(), name, now, now, Optional.empty(), joining.isEmpty()));
+                instances.put(member.instance(), instance);
+            } else if (joining.isPresent()) {
+                instance.joined(Member.instance(client, joining.get()), now);
+            } else {
+                instance.heartbeat(now);
             }
-            String name = known == null || joining.isPresent()
-                    ? Member.instance(client, joining.orElse(Profile.UNKNOWN))
-                    : known.name();
-            InstanceHeartbeats current = known == null
-                    ? new InstanceHeartbeats(member, client.id(), name, now, now, Optional.empty(), joining.isEmpty())
-                    : known.seenAt(now, joining.isPresent()).named(name);
-            instances.put(member.instance(), current);
             // Anyone can fail to log in or to join in an application's name. A running member shows that such errors
             // are harmless, so end them.
-            failures.change(current::isLikeClientOf, Failure::succeeded);
+            failures.change(instance.view()::isLikeClientOf, Failure::succeeded);
         }
-        grownIf(known == null);
-        return Optional.ofNullable(known).map(InstanceHeartbeats::seen);
+        grownIf(before.isEmpty());
+        return before;
+    }
+
+    private List<InstanceHeartbeats> heartbeats() {
+        return instances.values().stream().map(TrackedInstance::view).toList();
     }
 
     /**
@@ -193,7 +199,7 @@ final class GroupTraffic {
      * because that run proves that older failures are over.
      */
     private void dropOldInstances(Instant now) {
-        List<InstanceHeartbeats> old = new ArrayList<>(instances.values());
+        List<InstanceHeartbeats> old = new ArrayList<>(heartbeats());
         old.stream()
                 .filter(each -> each.steady().isPresent())
                 .max(Comparator.comparing(each -> each.steady().orElseThrow().to()))
@@ -252,7 +258,7 @@ final class GroupTraffic {
 
     /** Returns whether an instance at the address of a failure has joined after a time. */
     synchronized boolean hasJoinedAfter(Failure failure, Instant time) {
-        return instances.values().stream()
+        return heartbeats().stream()
                 .anyMatch(
                         each -> each.source().address().equals(failure.source().address())
                                 && each.joined().isAfter(time));
@@ -263,10 +269,10 @@ final class GroupTraffic {
      * since.
      */
     synchronized boolean hasEndedAt(Failure failure, Instant now) {
-        InstanceHeartbeats instance = instances.get(failure.source().instance());
+        TrackedInstance instance = instances.get(failure.source().instance());
         return instance != null
                 && now.isAfter(failure.first().plus(HEARTBEAT.multipliedBy(2)))
-                && (instance.hasJoinedAfter(failure.first())
+                && (instance.view().hasJoinedAfter(failure.first())
                         || Duration.between(instance.seen(), failure.first())
                                         .abs()
                                         .compareTo(HEARTBEAT)
@@ -286,7 +292,7 @@ final class GroupTraffic {
                 failures.all(),
                 List.copyOf(throttling.values()),
                 transactions,
-                List.copyOf(instances.values()),
+                heartbeats(),
                 Optional.ofNullable(lastAssigned),
                 Optional.ofNullable(unassignedSince),
                 failures.successes());

@@ -140,7 +140,10 @@ final class Summaries {
 
     private List<Uuid> proxiesWith(Source source) {
         Stream<Uuid> known = of(source.groupId()).stream().map(Summary::proxy);
-        return Stream.concat(known, Stream.of(source.proxy())).distinct().toList();
+        List<Uuid> all =
+                Stream.concat(known, Stream.of(source.proxy())).distinct().toList();
+        // Prefer the present list, which the garbage collector no longer copies.
+        return proxiesByGroup.find(source.groupId()).filter(all::equals).orElse(all);
     }
 
     /** Removes the summaries of the groups that the predicate rejects, and returns their sources. */
