@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -44,7 +43,7 @@ final class TrackedGroup {
     private volatile boolean pluginFails;
 
     /** The time of each member's last heartbeat. The key is a digest of the member id, because ids may be long. */
-    private final Map<Uuid, AtomicLong> heartbeats = new HashMap<>();
+    private final Map<Uuid, Long> heartbeats = new HashMap<>();
 
     private boolean describing;
     private boolean failedToDescribe;
@@ -63,17 +62,13 @@ final class TrackedGroup {
     /** Records a heartbeat of a known member, without using more memory. Returns false if the member is unknown. */
     synchronized boolean renewMember(String memberId, long now) {
         seen(now);
-        AtomicLong last = heartbeats.get(digest(memberId));
-        if (last != null) {
-            last.set(now);
-        }
-        return last != null;
+        return heartbeats.replace(digest(memberId), now) != null;
     }
 
     synchronized void addMember(String memberId, long now) {
         dropSilentMembers(now);
         if (heartbeats.size() < MAX_MEMBERS) {
-            heartbeats.put(digest(memberId), new AtomicLong(now));
+            heartbeats.put(digest(memberId), now);
         }
     }
 
@@ -87,7 +82,7 @@ final class TrackedGroup {
     }
 
     private void dropSilentMembers(long now) {
-        heartbeats.values().removeIf(last -> now - last.get() > Member.ASSUMED_SESSION_TIMEOUT.toNanos());
+        heartbeats.values().removeIf(last -> now - last > Member.ASSUMED_SESSION_TIMEOUT.toNanos());
     }
 
     private static Uuid digest(String memberId) {
