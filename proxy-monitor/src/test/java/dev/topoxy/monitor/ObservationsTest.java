@@ -127,6 +127,20 @@ class ObservationsTest {
     }
 
     @Test
+    void an_observer_on_the_event_loop_and_a_recorder_can_watch_the_same_request() {
+        Feature direct = new Watching(
+                any -> new Partitions(each -> seen.add("now " + each.batches().to())));
+        Feature recorded = recording((any, each) -> "later " + each.batches().to());
+        new ScriptedConnection(StubBroker.kafka43(), Feature.inOrder(List.of(direct, recorded)))
+                .relay(new FetchRequestData(), 17)
+                .accept(fetched(new FetchResponseData.PartitionData().setRecords(largeRecord(7))));
+        assertThat(seen).containsExactly("now 8");
+
+        time.runDue();
+        assertThat(seen).containsExactly("now 8", "later 8");
+    }
+
+    @Test
     void the_records_of_producers_and_share_consumers_are_not_kept() {
         var connection = new ScriptedConnection(StubBroker.kafka43(), recording((any, each) -> ""));
         var request = new ProduceRequestData().setAcks((short) 1);

@@ -48,7 +48,7 @@ public final class Observers {
 
     private final FieldReader requests = new FieldReader(true);
     private final FieldReader responses = new FieldReader(false);
-    private final ArrayDeque<Tap> idleTaps = new ArrayDeque<>(FREE_TAPS);
+    private final ArrayDeque<ObserverTap> idleTaps = new ArrayDeque<>(FREE_TAPS);
     private int openTaps;
     private @Nullable Recorder recorder;
 
@@ -92,11 +92,26 @@ public final class Observers {
         if (known == null) {
             return null;
         }
+        ObserverTap direct = directTap(known, version);
+        if (recorder == null || !recorder.admit(known, version)) {
+            return direct;
+        }
+        try {
+            return recorder.start(known.key(), version, direct);
+        } catch (RuntimeException | LinkageError | StackOverflowError e) {
+            ObserverGuard.failed(known.key(), e);
+            return direct;
+        }
+    }
+
+    /** Like {@link #tap}, but without the recorder. */
+    @Nullable
+    ObserverTap directTap(KnownApi known, short version) {
         ApiKeys api = known.key();
-        Tap tap = null;
+        ObserverTap tap = null;
         List<Observer> copying = null;
         for (int i = 0; i < apiKeys.length; i++) {
-            if (apiKeys[i] != apiKey) {
+            if (apiKeys[i] != known.id()) {
                 continue;
             }
             FieldObserver fields = fieldObservers[i];
@@ -117,18 +132,6 @@ public final class Observers {
         if (tap != null && copying != null) {
             tap.add(messageTap(api, copying));
         }
-        return recorder != null && recorder.admit(known, version) ? record(recorder, tap, api, version) : tap;
-    }
-
-    private @Nullable Tap record(Recorder by, @Nullable Tap opened, ApiKeys api, short version) {
-        Tap tap = opened == null ? open(api, version) : opened;
-        try {
-            if (tap != null) {
-                tap.add(by.start(api, version));
-            }
-        } catch (RuntimeException | LinkageError | StackOverflowError e) {
-            ObserverGuard.failed(api, e);
-        }
         return tap;
     }
 
@@ -141,18 +144,19 @@ public final class Observers {
         }
     }
 
-    private @Nullable Tap open(ApiKeys api, short version) {
+    private @Nullable ObserverTap open(ApiKeys api, short version) {
         if (openTaps >= FREE_TAPS && !memory.tryAcquireQuietly(BYTES_PER_TAP, memory.capacity() / 2)) {
             return null;
         }
         openTaps++;
-        Tap tap = idleTaps.isEmpty() ? new Tap(this, new FieldTap(requests, responses)) : idleTaps.removeLast();
+        ObserverTap tap =
+                idleTaps.isEmpty() ? new ObserverTap(this, new FieldTap(requests, responses)) : idleTaps.removeLast();
         tap.open(api, version);
         return tap;
     }
 
     /** Takes back a tap for reuse, after its response has ended or will never arrive. */
-    void released(Tap tap) {
+    void released(ObserverTap tap) {
         if (--openTaps >= FREE_TAPS) {
             memory.release(BYTES_PER_TAP);
         }

@@ -77,7 +77,7 @@ final class Playback implements ClientConnection {
     // Only used by the thread that processes the backlog.
     private Peers peers;
     private @Nullable Observers observers;
-    private final List<Tap> openTaps = new ArrayList<>(0);
+    private final List<ObserverTap> openTaps = new ArrayList<>(0);
 
     Playback(ClientConnection live, Peers peers, Recorder.Subscribers subscribers) {
         this.live = live;
@@ -153,7 +153,7 @@ final class Playback implements ClientConnection {
 
     private void closeObservers(boolean isGap) {
         isOver = true;
-        openTaps.forEach(Tap::release);
+        openTaps.forEach(ObserverTap::release);
         observers().connectionClosed();
         observers = null;
         if (isGap) {
@@ -170,15 +170,15 @@ final class Playback implements ClientConnection {
      * ends.
      */
     @Nullable
-    Tap tap(ApiKeys api, short version) {
-        Tap tap = observers().tap(api.id, version);
+    ObserverTap tap(ApiKeys api, short version) {
+        ObserverTap tap = observers().directTap(KnownApi.of(api), version);
         if (tap != null) {
             openTaps.add(tap);
         }
         return tap;
     }
 
-    void release(Tap tap) {
+    void release(ObserverTap tap) {
         openTaps.remove(tap);
         tap.release();
     }

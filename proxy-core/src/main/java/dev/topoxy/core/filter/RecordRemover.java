@@ -100,7 +100,7 @@ final class RecordRemover implements FieldReader.Listener {
 
     private void copyUpTo(ByteBuf chunk, int end, boolean last) {
         if (last || end > position) {
-            Piece piece = new Piece(omitted, RecordedExchange.copy(chunk, position, end));
+            Piece piece = new Piece(omitted, Piece.copy(chunk, position, end));
             if (lastPiece == null) {
                 firstPiece = piece;
             } else {

@@ -1,7 +1,6 @@
 package dev.topoxy.core.filter;
 
 import dev.topoxy.core.wire.FetchedBatchSummary;
-import dev.topoxy.core.wire.FieldReader;
 import dev.topoxy.core.wire.FrameSink;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -9,9 +8,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries one request and its response to observers that must not run on the event loop. The event loop copies each
- * chunk, and a {@link Playback} appends the copy to a queue, the backlog. Later, the thread that processes the backlog
- * shows the copies to the observers.
+ * Carries one request and its response to observers that must not run on the event loop. A {@link RecordingTap}
+ * passes in a copy of each chunk, which the {@link Playback} appends to a queue, the backlog. Later, the thread that
+ * processes the backlog shows the copies to the observers.
  */
 final class RecordedExchange {
     private static final FrameSink NOWHERE = (bytes, last) -> {};
@@ -36,6 +35,12 @@ final class RecordedExchange {
             this.bytes = bytes;
         }
 
+        static byte[] copy(ByteBuf chunk, int from, int to) {
+            byte[] copy = new byte[to - from];
+            chunk.getBytes(from, copy);
+            return copy;
+        }
+
         void followWith(Piece piece) {
             next = piece;
         }
@@ -45,51 +50,28 @@ final class RecordedExchange {
     private final ApiKeys api;
     private final short version;
 
-    // Only used on the event loop.
-    private final @Nullable RecordRemover remover;
-    private boolean isComplete;
-
     // Only used by the thread that processes the backlog.
-    private @Nullable Tap tap;
+    private @Nullable ObserverTap tap;
     private boolean hasRequest;
     private boolean hasResponse;
 
-    /** Starts the request. The remover is null for an API without records. */
-    RecordedExchange(Playback playback, ApiKeys api, short version, @Nullable RecordRemover remover) {
+    RecordedExchange(Playback playback, ApiKeys api, short version) {
         this.playback = playback;
         this.api = api;
         this.version = version;
-        this.remover = remover;
-        if (remover != null && api == ApiKeys.PRODUCE) {
-            remover.startRequest(version);
-        }
     }
 
-    void request(ByteBuf chunk, boolean last) {
-        int to = remover != null && api == ApiKeys.PRODUCE ? remover.request(chunk) : chunk.writerIndex();
-        if (playback.isRecording() && (last || to > chunk.readerIndex())) {
-            byte[] piece = copy(chunk, chunk.readerIndex(), to);
-            playback.append((long) BYTES + piece.length, () -> playRequest(piece, last));
-        }
+    /** Returns whether appending has an effect. */
+    boolean isRecording() {
+        return playback.isRecording();
     }
 
-    /** Returns the reader that will parse the response to skip its records, or null if the whole response is copied. */
-    @Nullable
-    FieldReader startResponse() {
-        return remover == null || api == ApiKeys.PRODUCE ? null : remover.startResponse(api, version);
-    }
-
-    void response(ByteBuf chunk, boolean last) {
-        if (remover != null && api != ApiKeys.PRODUCE) {
-            append(remover.response(chunk, last), last);
-        } else if (playback.isRecording()) {
-            append(new Piece(null, copy(chunk, chunk.readerIndex(), chunk.writerIndex())), last);
-        }
-        isComplete = last;
+    void appendRequest(byte[] piece, boolean last) {
+        playback.append((long) BYTES + piece.length, () -> playRequest(piece, last));
     }
 
     /** Appends all pieces of a chunk as one entry, because each entry costs the event loop several atomic writes. */
-    private void append(@Nullable Piece first, boolean last) {
+    void appendResponse(@Nullable Piece first, boolean last) {
         long bytes = 0;
         for (Piece each = first; each != null; each = each.next) {
             bytes += BYTES + each.bytes.length;
@@ -99,17 +81,9 @@ final class RecordedExchange {
         }
     }
 
-    /** Stops copying. If the response was missing or incomplete, also makes the playback release the observers' tap. */
-    void release() {
-        if (!isComplete) {
-            playback.append(0, this::releaseTap);
-        }
-    }
-
-    static byte[] copy(ByteBuf chunk, int from, int to) {
-        byte[] piece = new byte[to - from];
-        chunk.getBytes(from, piece);
-        return piece;
+    /** Makes the playback release the observers' tap, because the response will be missing or incomplete. */
+    void abandon() {
+        playback.append(0, this::releaseTap);
     }
 
     private void playRequest(byte[] piece, boolean last) {

@@ -103,11 +103,11 @@ public final class Recorder implements LoginObserver {
         to.append(0, () -> subscribers.gaps.unknownVersion(to, api, version));
     }
 
-    RecordedExchange start(ApiKeys api, short version) {
+    Tap start(ApiKeys api, short version, @Nullable ObserverTap direct) {
         if (remover == null && RecordRemover.isNeededFor(api)) {
             remover = new RecordRemover();
         }
-        return new RecordedExchange(playback(), api, version, RecordRemover.isNeededFor(api) ? remover : null);
+        return new RecordingTap(playback(), api, version, RecordRemover.isNeededFor(api) ? remover : null, direct);
     }
 
     void exchanged(ApiKeys api, ApiMessage request, ApiMessage response, AuthorizableRequestContext client) {

@@ -15,8 +15,8 @@ final class InFlightLimit {
      */
     private static final int INITIAL = 6;
 
-    /** Heap of a pending request, including the buffer of a response that waits for its turn. */
-    private static final int BYTES_PER_REQUEST = 256;
+    /** Heap of a pending request, including its recording, and the buffer of a response that waits for its turn. */
+    private static final int BYTES_PER_REQUEST = 320;
 
     /**
      * Heap per request that remains in use after a request is complete, because the queues of the connection never
