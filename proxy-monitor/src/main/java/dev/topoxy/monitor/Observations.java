@@ -35,7 +35,7 @@ final class Observations implements TaskRunner.Backend, ModelClock {
      * The time for which entries are collected into one batch. Each batch starts with cold CPU caches, which costs more
      * than processing many entries. The diagnosis does not wait for a batch, because it processes the backlog itself.
      */
-    private static final Duration LINGER = Duration.ofSeconds(2);
+    private static final Duration LINGER = Duration.ofSeconds(3);
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500);
 

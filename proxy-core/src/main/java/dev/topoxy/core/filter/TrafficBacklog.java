@@ -3,12 +3,12 @@ package dev.topoxy.core.filter;
 import dev.topoxy.core.limit.HeapShare;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The queue that carries copied traffic from the event loops to the thread that runs observers. Observers watch the
@@ -33,14 +33,14 @@ import java.util.function.LongSupplier;
  * free. A connection with 1 MiB needs 4 MiB free. No connection can have more than 8 MiB in the queue.
  */
 public final class TrafficBacklog {
-    /** The heap for an entry, its place in the queue, and a small action. */
-    private static final int ENTRY_BYTES = 128;
+    /** The heap for an entry and a small action. */
+    private static final int ENTRY_BYTES = 96;
 
     /**
      * New entries count as urgent once the queue holds this many bytes, or fewer in a small heap share. Larger batches
      * save no more CPU time.
      */
-    private static final int MAX_BATCH_BYTES = 256 * 1024;
+    private static final int MAX_BATCH_BYTES = 512 * 1024;
 
     private static final int BATCHES_PER_SHARE = 16;
 
@@ -50,23 +50,43 @@ public final class TrafficBacklog {
     /** While only the reserved part is left, a source may hold at most the free bytes divided by this number. */
     private static final int SMALL_PART = 16;
 
-    /** Arranges for a call of {@link #apply}. Called for each entry, and must return at once. */
+    /** Arranges for a call of {@link #apply}. Must return at once. */
     @FunctionalInterface
     public interface Scheduler {
         /**
-         * Called after an entry was appended. An urgent entry must be processed without waiting for a batch to fill.
+         * Called after an entry was appended that is the first of its batch, or urgent. An urgent entry must be
+         * processed without waiting for the batch to fill.
          */
         void appended(boolean isUrgent);
     }
 
-    private record Entry(long nanos, Source source, long bytes, Runnable action) {}
+    private static final class Entry {
+        private final long nanos;
+        private final Source source;
+        private final long bytes;
+        private final Runnable action;
+        /** The next older entry, or the next newer one after {@link #takeBatch}. */
+        private @Nullable Entry link;
+
+        Entry(long nanos, Source source, long bytes, Runnable action) {
+            this.nanos = nanos;
+            this.source = source;
+            this.bytes = bytes;
+            this.action = action;
+        }
+    }
 
     private final HeapShare share;
     private final long batchBytes;
     private final LongSupplier nanoTime;
     private final InstantSource clock;
     private final Scheduler scheduler;
-    private final Queue<Entry> entries = new ConcurrentLinkedQueue<>();
+
+    /**
+     * The entries form a stack, which is taken whole and reversed. Unlike with a {@code ConcurrentLinkedQueue}, an
+     * event loop therefore never touches an older entry, which has left its CPU's cache by then.
+     */
+    private final AtomicReference<@Nullable Entry> newest = new AtomicReference<>();
 
     /** The lock is fair, so that a flood of entries does not starve a second thread that wants to catch up. */
     private final ReentrantLock applying = new ReentrantLock(true);
@@ -145,34 +165,55 @@ public final class TrafficBacklog {
     }
 
     private void append(Entry entry, boolean isUrgent) {
-        entries.add(entry);
+        Entry older;
+        do {
+            older = newest.get();
+            entry.link = older;
+        } while (!newest.compareAndSet(older, entry));
         if (closed) {
             clear();
-        } else {
+        } else if (isUrgent || older == null) {
             scheduler.appended(isUrgent);
         }
     }
 
     /**
      * Runs all actions that were appended before this call, and then the given action. If another thread is running
-     * actions, waits for that thread first.
+     * actions, waits for that thread first. An action must not call this method.
      */
-    @SuppressWarnings("ReferenceEquality")
     public void apply(Runnable last) {
         applying.lock();
         try {
-            Entry end = new Entry(nanoTime.getAsLong(), new Source(), 0, last);
-            origin = clock.instant().minusNanos(end.nanos);
-            entries.add(end);
-            for (Entry entry = entries.poll(); entry != null; entry = entry == end ? null : entries.poll()) {
-                release(entry);
-                // Two event loops may read the clock in one order, and append in the other.
-                appliedNanos += Math.max(0, entry.nanos - appliedNanos);
-                ObserverGuard.run("traffic", entry.action);
+            long now = nanoTime.getAsLong();
+            origin = clock.instant().minusNanos(now);
+            for (Entry entry = takeBatch(); entry != null; entry = release(entry)) {
+                if (!closed) {
+                    run(entry.action, entry.nanos);
+                }
             }
+            run(last, now);
         } finally {
             applying.unlock();
         }
+    }
+
+    private void run(Runnable action, long nanos) {
+        // Two event loops may read the clock in one order, and append in the other.
+        appliedNanos += Math.max(0, nanos - appliedNanos);
+        ObserverGuard.run("traffic", action);
+    }
+
+    /** Empties the queue, and returns the oldest entry. */
+    private @Nullable Entry takeBatch() {
+        Entry newer = null;
+        Entry entry = newest.getAndSet(null);
+        while (entry != null) {
+            Entry older = entry.link;
+            entry.link = newer;
+            newer = entry;
+            entry = older;
+        }
+        return newer;
     }
 
     /**
@@ -188,14 +229,20 @@ public final class TrafficBacklog {
         return applying.isHeldByCurrentThread() ? origin.plusNanos(appliedNanos) : clock.instant();
     }
 
-    private void release(Entry entry) {
+    /** Releases the heap of an entry, and returns the next one. */
+    private @Nullable Entry release(Entry entry) {
         entry.source.held.addAndGet(-entry.bytes);
         share.release(entry.bytes);
+        Entry next = entry.link;
+        // An entry that has reached the old generation would keep all later ones alive.
+        entry.link = null;
+        return next;
     }
 
     private void clear() {
-        for (Entry entry = entries.poll(); entry != null; entry = entries.poll()) {
-            release(entry);
+        Entry entry = takeBatch();
+        while (entry != null) {
+            entry = release(entry);
         }
     }
 
