@@ -124,7 +124,11 @@ final class FieldTap implements Exchange, FieldReader.Listener {
         for (int i = 0; i < kept.length; i++) {
             keptNumbers[2 * i] = requests.number(kept[i]);
             keptNumbers[2 * i + 1] = requests.lowBits(kept[i]);
-            keptTexts[i] = requests.isText(kept[i]) ? requests.text(kept[i]) : "";
+            String text = requests.isText(kept[i]) ? requests.text(kept[i]) : "";
+            // Storing an equal text again would only give the garbage collector more to scan and to copy.
+            if (!text.equals(keptTexts[i])) {
+                keptTexts[i] = text;
+            }
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.topoxy.core.wire;
 
 import io.netty.buffer.ByteBuf;
-import java.nio.ByteBuffer;
+import io.netty.buffer.Unpooled;
 import java.util.Arrays;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -44,8 +44,8 @@ public final class BatchHeaders {
 
     private static final long[] NONE = {};
 
-    private final byte[] bytes = new byte[HEADER_BYTES];
-    private final ByteBuffer header = ByteBuffer.wrap(bytes);
+    /** Collects a header that is split between chunks. */
+    private final ByteBuf splitHeader = Unpooled.wrappedBuffer(new byte[HEADER_BYTES]);
 
     /** The aborted transactions, each as two elements: the producer id and the first offset. */
     private long[] aborted = NONE;
@@ -114,30 +114,34 @@ public final class BatchHeaders {
             at += (int) skip;
             skip = 0;
             int count = Math.min(HEADER_BYTES - filled, to - at);
-            chunk.getBytes(at, bytes, filled, count);
-            at += count;
-            filled += count;
-            if (filled == HEADER_BYTES) {
-                filled = 0;
-                skip = finishHeader();
+            if (count == HEADER_BYTES) {
+                skip = addBatch(chunk, at);
+            } else {
+                chunk.getBytes(at, splitHeader, filled, count);
+                filled += count;
+                if (filled == HEADER_BYTES) {
+                    filled = 0;
+                    skip = addBatch(splitHeader, 0);
+                }
             }
+            at += count;
         }
         skip -= to - at;
     }
 
-    /** Adds the batch, and returns the number of bytes until the next header. */
-    private long finishHeader() {
-        long rest = (long) header.getInt(LENGTH) + AFTER_LENGTH - HEADER_BYTES;
-        long first = header.getLong(BASE_OFFSET);
-        int delta = header.getInt(LAST_OFFSET_DELTA);
-        if (header.get(MAGIC) != 2 || rest < 0 || first < 0 || delta < 0) {
+    /** Adds the batch whose header starts at an index. Returns the number of bytes between it and the next header. */
+    private long addBatch(ByteBuf header, int at) {
+        long rest = (long) header.getInt(at + LENGTH) + AFTER_LENGTH - HEADER_BYTES;
+        long first = header.getLong(at + BASE_OFFSET);
+        int delta = header.getInt(at + LAST_OFFSET_DELTA);
+        if (header.getByte(at + MAGIC) != 2 || rest < 0 || first < 0 || delta < 0) {
             batches.addUnreadRest();
             return Long.MAX_VALUE;
         }
-        int attributes = header.getShort(ATTRIBUTES);
+        int attributes = header.getShort(at + ATTRIBUTES);
         boolean control = (attributes & CONTROL) != 0;
         boolean isTransactional = (attributes & TRANSACTIONAL) != 0;
-        int transaction = isTransactional ? findAborted(header.getLong(PRODUCER_ID), first + delta) : -1;
+        int transaction = isTransactional ? findAborted(header.getLong(at + PRODUCER_ID), first + delta) : -1;
         if (control && transaction >= 0) {
             // This marker ends the producer's aborted transaction, so the producer's later batches must not match it.
             aborted[transaction + 1] = Long.MAX_VALUE;

@@ -36,10 +36,9 @@ public final class FieldReader {
     private long[] numbers = {};
     private @Nullable FieldText[] texts = {};
 
-    /** The field of type string or bytes whose content is being read. */
-    private FieldLayout.@Nullable Stop content;
-
+    /** The unread bytes of the string or field of bytes at which the walker has stopped last. */
     private int contentLeft;
+
     private long bytesLeft;
     private boolean done;
     private @Nullable MalformedFrameException failure;
@@ -60,20 +59,25 @@ public final class FieldReader {
      */
     public void start(ApiKeys api, short version, long fields) {
         if (layout == null || !layout.isFor(api, ofRequests, version, fields)) {
-            layout = FieldLayout.of(api, ofRequests, version, fields);
+            use(FieldLayout.of(api, ofRequests, version, fields), fields);
         }
-        present = layout.present();
+        Arrays.fill(numbers, 0);
+        walker.rewind();
+        contentLeft = 0;
+        bytesLeft = -1;
+        done = false;
+        failure = null;
+    }
+
+    private void use(FieldLayout next, long fields) {
+        layout = next;
+        present = next.present();
         int slots = Long.SIZE - Long.numberOfLeadingZeros(fields);
         if (slots > texts.length) {
             numbers = new long[NUMBERS_PER_FIELD * slots];
             texts = Arrays.copyOf(texts, slots);
         }
-        Arrays.fill(numbers, 0);
-        walker.restart(layout.instructions(), numbers);
-        contentLeft = 0;
-        bytesLeft = -1;
-        done = false;
-        failure = null;
+        walker.restart(next.instructions(), numbers);
     }
 
     /**
@@ -103,7 +107,7 @@ public final class FieldReader {
         LayoutWalker.Stop stop;
         while (true) {
             if (contentLeft > 0 && at < to) {
-                readContent(chunk, at, to, listener);
+                readContent(fields.stopAt(walker.stoppedAt()), chunk, at, to, listener);
             }
             stop = walker.walk(chunk, at, to, frameEnd);
             if (stop != LayoutWalker.Stop.MARKED) {
@@ -128,7 +132,6 @@ public final class FieldReader {
         if (stop.event() == FieldLayout.Event.ARRAY) {
             listener.arrayStarted(field);
         } else if (walker.length() > 0) {
-            content = stop;
             contentLeft = walker.length();
             if (stop.event() == FieldLayout.Event.TEXT) {
                 textOf(field).clear();
@@ -136,12 +139,12 @@ public final class FieldReader {
         }
     }
 
-    private void readContent(ByteBuf chunk, int from, int to, Listener listener) {
+    private void readContent(FieldLayout.Stop content, ByteBuf chunk, int from, int to, Listener listener) {
         int count = Math.min(contentLeft, to - from);
         contentLeft -= count;
-        if (content != null && content.event() == FieldLayout.Event.TEXT) {
+        if (content.event() == FieldLayout.Event.TEXT) {
             textOf(content.field()).append(chunk, from, from + count);
-        } else if (content != null) {
+        } else {
             listener.content(content.field(), chunk, from, from + count);
         }
     }

@@ -65,6 +65,11 @@ public final class LayoutWalker {
             elementsLeft = new int[layout.depth()];
         }
         numbers = values;
+        rewind();
+    }
+
+    /** Starts over with the same layout. */
+    void rewind() {
         depth = -1;
         next = 0;
         skip = 0;
