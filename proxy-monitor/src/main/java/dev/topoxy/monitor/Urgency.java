@@ -19,15 +19,20 @@ record Urgency(boolean losesData, long delayedApplications, Instant since) imple
             .thenComparing(Urgency::since)
             .reversed();
 
+    private static final Urgency NONE = new Urgency(false, 0, Instant.MIN);
+
     /** Returns the urgency of an application. Its most important problem must be first in the list. */
     static Urgency of(List<Problem> problems) {
+        if (problems.isEmpty()) {
+            return NONE;
+        }
         return new Urgency(
                 problems.stream().anyMatch(problem -> problem.kind().leavesHarm()),
                 problems.stream()
                         .flatMap(problem -> problem.affects().stream())
                         .distinct()
                         .count(),
-                problems.stream().map(Problem::since).findFirst().orElse(Instant.MIN));
+                problems.get(0).since());
     }
 
     @Override

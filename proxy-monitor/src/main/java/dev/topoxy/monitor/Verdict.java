@@ -12,7 +12,6 @@ import dev.topoxy.monitor.model.expectation.DeclaredLimits;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -198,10 +197,11 @@ public record Verdict(
         if (!isCurrent) {
             return Status.UNKNOWN;
         }
-        Severity worst = problems().stream()
-                .map(problem -> problem.kind().severity())
-                .min(Comparator.naturalOrder())
-                .orElse(Severity.INFO);
+        Severity worst = Severity.INFO;
+        for (Problem problem : problems()) {
+            Severity severity = problem.kind().severity();
+            worst = severity.compareTo(worst) < 0 ? severity : worst;
+        }
         return switch (worst) {
             case CRITICAL -> Status.CRITICAL;
             case WARNING -> Status.WARNING;

@@ -204,8 +204,14 @@ interface PackedFormat {
             if (size == 0) {
                 return isSet ? Set.of() : List.of();
             }
+            Object first = element.readNullable(in);
+            if (size == 1 && first != null) {
+                // Most collections have one element, and the constructors of records need not copy these forms.
+                return isSet ? Set.of(first) : List.of(first);
+            }
             List<@Nullable Object> elements = new ArrayList<>(size);
-            for (int i = 0; i < size; i++) {
+            elements.add(first);
+            for (int i = 1; i < size; i++) {
                 elements.add(element.readNullable(in));
             }
             return isSet

@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.LongSupplier;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -42,8 +41,6 @@ public final class ActivityTracker implements ObservingFeature {
      * seconds to fail.
      */
     private static final Duration RECONNECT = Duration.ofSeconds(15);
-
-    private static final Pattern PRODUCER = Pattern.compile("(-\\d{1,9}_\\d{1,9})?-producer$");
 
     /** A closed connection. Its client may be waiting to reconnect. */
     private record Lost(Owner owner, long at) {}
@@ -187,12 +184,11 @@ public final class ActivityTracker implements ObservingFeature {
                             each.getValue(),
                             each.getKey() == WaitCause.RETRY ? OptionalInt.empty() : broker))
                     .toList();
-            boolean isProducer = role == ClientRole.PRODUCER;
             threads.add(new ThreadWaits(
-                    isProducer ? PRODUCER.matcher(owner.clientId()).replaceFirst("-consumer") : owner.clientId(),
+                    owner.consumerId(),
                     owner.source().address(),
                     owner.source().instance(),
-                    isOpen && !isProducer,
+                    isOpen && role != ClientRole.PRODUCER,
                     reading.hasFetched(),
                     shares));
         }

@@ -7,6 +7,7 @@ import dev.topoxy.monitor.observe.traffic.ClientRole;
 import dev.topoxy.monitor.observe.traffic.Failure;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,8 +16,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class MeasuredConnection {
 
-    /** The application, client and broker of a measured connection. */
-    record Owner(String groupId, String clientId, Failure.Source source, Optional<Broker> broker) {}
+    private static final Pattern PRODUCER = Pattern.compile("(-\\d{1,9}_\\d{1,9})?-producer$");
+
+    /**
+     * The application, thread and broker of a measured connection.
+     *
+     * @param consumerId the client id of the thread's consumer, even if the connection belongs to the thread's producer
+     */
+    record Owner(String groupId, String consumerId, Failure.Source source, Optional<Broker> broker) {}
 
     private final ActivityTracker tracker;
     private final ClientConnection connection;
@@ -49,7 +56,10 @@ final class MeasuredConnection {
             meter = new ConnectionMeter(now());
         }
         if (owner == null || !owner.groupId.equals(groupId) || !owner.broker.equals(connection.broker())) {
-            owner = new Owner(groupId, connection.client().id(), link.source(), connection.broker());
+            String id = connection.client().id();
+            String consumerId =
+                    role == ClientRole.PRODUCER ? PRODUCER.matcher(id).replaceFirst("-consumer") : id;
+            owner = new Owner(groupId, consumerId, link.source(), connection.broker());
             tracker.opened(meter, owner);
         }
         return meter.hasRoom();

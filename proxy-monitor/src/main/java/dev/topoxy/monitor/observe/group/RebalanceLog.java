@@ -115,11 +115,13 @@ final class RebalanceLog {
         }
 
         private void forgetWaiting(Predicate<String> isForgotten) {
-            stops.asMap().entrySet().stream()
-                    .filter(each -> each.getValue().isWaiting() && isForgotten.test(each.getKey()))
-                    .map(Map.Entry::getKey)
-                    .toList()
-                    .forEach(stops::remove);
+            List<String> forgotten = new ArrayList<>();
+            stops.asMap().forEach((task, stop) -> {
+                if (stop.isWaiting() && isForgotten.test(task)) {
+                    forgotten.add(task);
+                }
+            });
+            forgotten.forEach(stops::remove);
         }
 
         private Rebalance view() {

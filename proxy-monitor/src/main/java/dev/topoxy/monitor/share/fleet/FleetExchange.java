@@ -72,6 +72,10 @@ public final class FleetExchange implements FleetTransport.Receiver, AutoCloseab
     private final SummaryCoverage coverage;
     private final Optional<MetricsExchange> metrics;
     private final int maxSummaryBytes;
+
+    /** Holds the summary that is being received, unless it is unusually large. */
+    private final byte[] inflated = new byte[64 * 1024];
+
     private final LongSupplier nanoTime;
     private final InstantSource clock;
 
@@ -275,7 +279,7 @@ public final class FleetExchange implements FleetTransport.Receiver, AutoCloseab
                 metrics.ifPresent(exchange -> readClients(bytes, exchange.clients()));
             } else {
                 var deflated = new ByteArrayInputStream(message, bytes.position(), bytes.remaining());
-                readSummary(groupId, proxy, new MessageInput(deflated, maxSummaryBytes));
+                readSummary(groupId, proxy, new MessageInput(deflated, maxSummaryBytes, inflated));
             }
         } catch (MessageInput.TooLargeException e) {
             fleet.summaryTooLarge(groupId);

@@ -57,22 +57,30 @@ final class MessageInput extends DataInputStream {
      * @param maxBytes maximum size after inflating
      */
     MessageInput(InputStream deflated, int maxBytes) throws IOException {
-        this(inflate(deflated, maxBytes), maxBytes / MIN_BYTES_PER_ELEMENT);
+        this(deflated, maxBytes, new byte[0]);
     }
 
-    private MessageInput(byte[] bytes, int maxElements) {
-        super(new ByteArrayInputStream(bytes));
-        ahead = ByteBuffer.wrap(bytes);
+    /** Inflates a summary into the given buffer, if it fits. Do not change the buffer while you read the summary. */
+    MessageInput(InputStream deflated, int maxBytes, byte[] buffer) throws IOException {
+        this(inflate(deflated, maxBytes, buffer), maxBytes / MIN_BYTES_PER_ELEMENT);
+    }
+
+    private MessageInput(ByteBuffer bytes, int maxElements) {
+        super(new ByteArrayInputStream(bytes.array(), bytes.arrayOffset(), bytes.capacity()));
+        ahead = bytes;
         elementsLeft = maxElements;
     }
 
-    private static byte[] inflate(InputStream deflated, int maxBytes) throws IOException {
+    private static ByteBuffer inflate(InputStream deflated, int maxBytes, byte[] buffer) throws IOException {
         try (InputStream inflated = new InflaterInputStream(deflated)) {
-            byte[] bytes = inflated.readNBytes(maxBytes);
+            int length = inflated.readNBytes(buffer, 0, Math.min(buffer.length, maxBytes));
+            byte[] rest = inflated.readNBytes(length < buffer.length ? 0 : maxBytes - length);
             if (inflated.read() >= 0) {
                 throw new TooLargeException();
             }
-            return bytes;
+            return rest.length == 0
+                    ? ByteBuffer.wrap(buffer, 0, length).slice()
+                    : ByteBuffer.allocate(length + rest.length).put(buffer).put(rest);
         }
     }
 

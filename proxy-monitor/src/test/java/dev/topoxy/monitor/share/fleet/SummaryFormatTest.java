@@ -20,6 +20,7 @@ import dev.topoxy.monitor.observe.telemetry.TelemetryListener;
 import dev.topoxy.monitor.observe.telemetry.TelemetrySettings;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
@@ -34,6 +35,8 @@ import java.util.OptionalLong;
 import java.util.zip.InflaterInputStream;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Proxies of different releases run together during an upgrade, so version 1 of summaries only grows at its end. */
 class SummaryFormatTest {
@@ -174,6 +177,22 @@ class SummaryFormatTest {
 
         assertThatThrownBy(() -> in.readList(in::readText)).isInstanceOf(MessageInput.TooLargeException.class);
         assertThatThrownBy(() -> new MessageInput(new ByteArrayInputStream(SUMMARY), 100))
+                .isInstanceOf(MessageInput.TooLargeException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 7, 8, 9, 100})
+    void the_size_of_a_reused_buffer_changes_neither_the_content_nor_the_limit(int size) throws IOException {
+        ByteArrayOutputStream written = new ByteArrayOutputStream();
+        try (MessageOutput out = new MessageOutput(written)) {
+            out.writeUTF("orders");
+        }
+        byte[] deflated = written.toByteArray();
+        MessageInput in = new MessageInput(new ByteArrayInputStream(deflated), 8, new byte[size]);
+
+        assertThat(in.readText()).isEqualTo("orders");
+        assertThatThrownBy(in::readText).isInstanceOf(EOFException.class);
+        assertThatThrownBy(() -> new MessageInput(new ByteArrayInputStream(deflated), 7, new byte[size]))
                 .isInstanceOf(MessageInput.TooLargeException.class);
     }
 
