@@ -38,7 +38,7 @@ runAsGroup: 65532
 {{- if eq .Values.mode "sidecar" }}
 {{- /* As in lib/options/sidecar, which older images lack. */}}
 - -XX:NewSize=2m
-- -XX:NewRatio=4
+- -XX:NewRatio=5
 - -XX:MinHeapFreeRatio=20
 - -XX:CompileThresholdScaling=10
 - -XX:CompileCommand=CompileThresholdScaling,io.netty.*::*,0.2
