@@ -48,6 +48,7 @@ record Options(
           --workloads A,B,...   workloads to run (default: all): %s
                                 streams stands for all that start with streams-
           --routes A,B,...      routes to measure, by the ends of their names (default: all), such as HAProxy,sidecar
+                                scale compares with the gateways that you name: off, baseline
           --rate N              requests per second of the latency workloads (default: 1000)
           --seconds N           duration of each latency, streams or scale run (default: 20)
           --applications N,...  sizes of the scale workload (default: 30,300)
@@ -137,6 +138,10 @@ record Options(
                 BigDecimal.valueOf(gigabytes).stripTrailingZeros().toPlainString(),
                 rate,
                 seconds);
+    }
+
+    boolean selects(String route) {
+        return routes.stream().anyMatch(route::endsWith);
     }
 
     long records(int recordBytes) {

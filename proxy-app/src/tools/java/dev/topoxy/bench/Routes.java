@@ -65,8 +65,9 @@ final class Routes {
         List<BenchRoute> routes = new ArrayList<>();
         try {
             start.accept(routes);
-            List<BenchRoute> selected =
-                    routes.stream().filter(route -> isSelected(route.name())).toList();
+            List<BenchRoute> selected = routes.stream()
+                    .filter(route -> options.selects(route.name()))
+                    .toList();
             if (selected.isEmpty()) {
                 throw new IllegalArgumentException(
                         "--routes " + options.routes() + " matches no route. Omit it to see all.");
@@ -77,14 +78,10 @@ final class Routes {
         }
     }
 
-    private boolean isSelected(String route) {
-        return options.routes().stream().anyMatch(route::endsWith);
-    }
-
     /** Leaves out the variants that are not measured, because they would take processor time from the others. */
     private List<TopoxyVariant> variants() {
         return TopoxyVariant.all(options.baseline()).stream()
-                .filter(variant -> isSelected("Topoxy " + variant.name()))
+                .filter(variant -> options.selects("Topoxy " + variant.name()))
                 .toList();
     }
 

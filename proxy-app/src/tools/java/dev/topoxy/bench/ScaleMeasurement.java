@@ -33,9 +33,12 @@ final class ScaleMeasurement implements AutoCloseable {
         this.testbed = testbed;
         this.samples = samples;
         pairs.add(new BusyGateways(TopoxyVariant.built(), "", load));
-        pairs.add(new BusyGateways(TopoxyVariant.built(), TopoxyRoute.MONITORING_OFF, load));
+        if (testbed.options().selects(TopoxyRoute.MONITORING_OFF)) {
+            pairs.add(new BusyGateways(TopoxyVariant.built(), TopoxyRoute.MONITORING_OFF, load));
+        }
         testbed.options()
                 .baseline()
+                .filter(any -> testbed.options().selects(BusyGateways.BASELINE))
                 .ifPresent(other -> pairs.add(new BusyGateways(other, BusyGateways.BASELINE, load)));
         input = new KafkaProducer<>(
                 Map.of("bootstrap.servers", testbed.direct()), new ByteArraySerializer(), new ByteArraySerializer());
