@@ -107,10 +107,11 @@ class TimelineIT {
                 ProxyProcess other = start(otherAdmin, "kafka", topics);
                 RawClient client = RawClient.connect(proxy.bootstrap())) {
             RawMember member = RawMember.of(client, application, "m");
-            member.join("timeline-missing");
             // A proxy without the fleet's summaries only knows what the store has.
             int readerAdmin = FreePorts.one();
             try (ProxyProcess reader = start(readerAdmin, "kafka", "topic: timeline-topologies, fleet.topic: ''")) {
+                // Join only now. On a busy machine, the session would expire while the reader starts.
+                member.join("timeline-missing");
                 await(() -> {
                     member.heartbeat();
                     for (int each : List.of(admin, otherAdmin)) {

@@ -70,7 +70,8 @@ class DeploymentMembersIT {
                 suspended.jvm().resume();
                 Awaitility.await()
                         .atMost(Duration.ofSeconds(60))
-                        .until(() -> Files.readString(suspended.jvm().log())
+                        .untilAsserted(() -> assertThat(
+                                        Files.readString(suspended.jvm().log()))
                                 .contains("The topology of this instance differs"));
                 orders.awaitEachCountedOnce();
                 assertThat(changed.failure()).isEmpty();
