@@ -22,7 +22,7 @@ import dev.topoxy.filters.testkit.TestFilters;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
 import dev.topoxy.monitor.observe.telemetry.DropReason;
 import dev.topoxy.monitor.observe.telemetry.LiveMetrics;
-import dev.topoxy.monitor.observe.telemetry.TelemetryFilters;
+import dev.topoxy.monitor.observe.telemetry.TelemetryPipeline;
 import dev.topoxy.monitor.observe.telemetry.TelemetryListener;
 import dev.topoxy.monitor.observe.telemetry.TelemetrySettings;
 import dev.topoxy.testkit.FreePorts;
@@ -54,13 +54,13 @@ final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
     private final LongAdder stored = new LongAdder();
     private final TestFilters topologies;
     private final HeapShare share = HeapShare.ofBytes(20 << 20);
-    private final TelemetryFilters telemetry;
+    private final TelemetryPipeline telemetry;
     private final ProxyServer server;
 
     CollectingProxy(String bootstrapServers) throws Exception {
         topologies = TestFilters.open(TopologyDescriptionSettings.memory(), Optional.empty());
 
-        telemetry = new TelemetryFilters(
+        telemetry = new TelemetryPipeline(
                 "main",
                 new TelemetrySettings(INTERVAL, List.of(), true, Optional.empty()),
                 share,

@@ -29,7 +29,7 @@ import dev.topoxy.monitor.observe.group.classic.ClassicGroups;
 import dev.topoxy.monitor.observe.offset.BrokerQueries;
 import dev.topoxy.monitor.observe.offset.OffsetFeature;
 import dev.topoxy.monitor.observe.telemetry.LiveMetrics;
-import dev.topoxy.monitor.observe.telemetry.TelemetryFilters;
+import dev.topoxy.monitor.observe.telemetry.TelemetryPipeline;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
 import dev.topoxy.monitor.observe.traffic.TrafficTracker;
 import dev.topoxy.monitor.share.checkpoint.Checkpoints;
@@ -84,7 +84,7 @@ public final class Monitor implements Feature, AutoCloseable {
     private final TaskQueue brokerChecks;
 
     private MonitorSettings settings = ALL_OFF;
-    private Optional<TelemetryFilters> telemetry = Optional.empty();
+    private Optional<TelemetryPipeline> telemetry = Optional.empty();
     private Optional<FleetExchange> fleetExchange = Optional.empty();
     private Optional<Discovery> discovery = Optional.empty();
 
@@ -197,9 +197,9 @@ public final class Monitor implements Feature, AutoCloseable {
             settings.telemetry().ifPresent(telemetry.get()::configure);
             return;
         }
-        telemetry.ifPresent(TelemetryFilters::close);
+        telemetry.ifPresent(TelemetryPipeline::close);
         telemetry = settings.telemetry()
-                .map(each -> new TelemetryFilters(
+                .map(each -> new TelemetryPipeline(
                         setup.cluster(),
                         each,
                         setup.telemetryShare(),
@@ -213,7 +213,7 @@ public final class Monitor implements Feature, AutoCloseable {
         FleetExchange exchange = new FleetExchange(
                 fleet,
                 setup.mode(),
-                telemetry.map(TelemetryFilters::exchange),
+                telemetry.map(TelemetryPipeline::exchange),
                 setup.telemetryShare(),
                 clock::nanoTime,
                 clock);
@@ -242,7 +242,7 @@ public final class Monitor implements Feature, AutoCloseable {
     }
 
     private LiveMetrics liveMetrics() {
-        return telemetry.map(TelemetryFilters::metrics).orElse(LiveMetrics.NONE);
+        return telemetry.map(TelemetryPipeline::metrics).orElse(LiveMetrics.NONE);
     }
 
     private Feature attach() {
@@ -323,7 +323,7 @@ public final class Monitor implements Feature, AutoCloseable {
         diagnoses.closeAndWait(diagnostician::close, CLOSE_TIMEOUT);
         discovery.ifPresent(Discovery::close);
         stopFleetExchange();
-        telemetry.ifPresent(TelemetryFilters::close);
+        telemetry.ifPresent(TelemetryPipeline::close);
         offsets.close();
     }
 }

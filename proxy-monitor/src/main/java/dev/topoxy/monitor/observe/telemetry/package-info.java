@@ -1,6 +1,6 @@
 /**
  * Collects client metrics (KIP-714), even if the brokers do not. Clients send their metrics in PushTelemetry requests,
- * called pushes. {@code TelemetryFilters} connects the parts. The metrics end up in the {@code MetricsTable}, which
+ * called pushes. {@code TelemetryPipeline} connects the parts. The metrics end up in the {@code MetricsTable}, which
  * other packages read through {@code LiveMetrics}. The steps are:
  *
  * <ol>

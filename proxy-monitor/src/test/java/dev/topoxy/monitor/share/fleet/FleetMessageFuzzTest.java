@@ -6,7 +6,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
-import dev.topoxy.monitor.observe.telemetry.TelemetryFilters;
+import dev.topoxy.monitor.observe.telemetry.TelemetryPipeline;
 import dev.topoxy.monitor.observe.telemetry.TelemetryListener;
 import dev.topoxy.monitor.observe.telemetry.TelemetrySettings;
 import java.io.ByteArrayOutputStream;
@@ -34,7 +34,7 @@ class FleetMessageFuzzTest {
                 TelemetrySettings.DEFAULT_INTERVAL,
                 share,
                 System::nanoTime);
-        try (var telemetry = new TelemetryFilters(
+        try (var telemetry = new TelemetryPipeline(
                 "main", TelemetrySettings.DEFAULT, share, share, TelemetryListener.NONE, TaskRunner.SYSTEM)) {
             var exchange = new FleetExchange(
                     fleet,

@@ -9,7 +9,7 @@ import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.filters.testkit.LogLines;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics;
-import dev.topoxy.monitor.observe.telemetry.TelemetryFilters;
+import dev.topoxy.monitor.observe.telemetry.TelemetryPipeline;
 import dev.topoxy.monitor.observe.telemetry.TelemetryListener;
 import dev.topoxy.monitor.observe.telemetry.TelemetrySettings;
 import dev.topoxy.monitor.testkit.RecordFormats;
@@ -66,7 +66,7 @@ class ReleasedSummariesTest {
                         .toFile())
                 .at("/members/0");
         HeapShare share = HeapShare.unlimited();
-        try (var telemetry = new TelemetryFilters(
+        try (var telemetry = new TelemetryPipeline(
                         "main", TelemetrySettings.DEFAULT, share, share, TelemetryListener.NONE, TaskRunner.SYSTEM);
                 LogLines log = new LogLines(FleetExchange.class)) {
             Fleet fleet = new Fleet(

@@ -15,7 +15,7 @@ import dev.topoxy.monitor.observe.telemetry.MemberMetrics.Series;
 import dev.topoxy.monitor.observe.telemetry.MetricsReports;
 import dev.topoxy.monitor.observe.telemetry.ProcessMetrics;
 import dev.topoxy.monitor.observe.telemetry.SeriesKey;
-import dev.topoxy.monitor.observe.telemetry.TelemetryFilters;
+import dev.topoxy.monitor.observe.telemetry.TelemetryPipeline;
 import dev.topoxy.monitor.observe.telemetry.TelemetryListener;
 import dev.topoxy.monitor.observe.telemetry.TelemetrySettings;
 import java.io.ByteArrayInputStream;
@@ -122,7 +122,7 @@ class SummaryFormatTest {
             out.writeList(List.of("a later", "field"), out::writeUTF);
         }
         HeapShare share = HeapShare.ofBytes(1 << 20);
-        try (var telemetry = new TelemetryFilters(
+        try (var telemetry = new TelemetryPipeline(
                         "main", TelemetrySettings.DEFAULT, share, share, TelemetryListener.NONE, TaskRunner.SYSTEM);
                 LogLines log = new LogLines(FleetExchange.class)) {
             Fleet fleet = new Fleet(
@@ -205,7 +205,7 @@ class SummaryFormatTest {
         try (MessageOutput out = new MessageOutput(large)) {
             out.write(new byte[100_000]);
         }
-        try (var telemetry = new TelemetryFilters(
+        try (var telemetry = new TelemetryPipeline(
                 "main", TelemetrySettings.DEFAULT, share, groups, TelemetryListener.NONE, TaskRunner.SYSTEM)) {
             Fleet fleet = new Fleet(
                     new GroupRegistry(groups, () -> 0, () -> NOW), TelemetrySettings.DEFAULT_INTERVAL, groups, () -> 0);

@@ -21,7 +21,7 @@ import java.util.function.Function;
  * filters that answer telemetry requests, and the observers that read metrics and heartbeats from the traffic. It also
  * owns the collected metrics, and their forwarding to an OpenTelemetry collector.
  */
-public final class TelemetryFilters implements AutoCloseable {
+public final class TelemetryPipeline implements AutoCloseable {
 
     /** Maximum size of the PushTelemetry requests that wait to be decoded. The limit is lower with a small heap. */
     private static final int MAX_WAITING_BYTES = 4 * 1024 * 1024;
@@ -46,7 +46,7 @@ public final class TelemetryFilters implements AutoCloseable {
      * @param metricsShare the memory budget for the metrics
      * @param groupsShare the memory budget for remembering which clients may report
      */
-    public TelemetryFilters(
+    public TelemetryPipeline(
             String clusterName,
             TelemetrySettings settings,
             HeapShare metricsShare,
