@@ -1,30 +1,21 @@
 package dev.topoxy.core.session;
 
-import dev.topoxy.core.address.Broker;
-import dev.topoxy.core.address.BrokerProblem;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.address.ListenerEndpoint;
 import dev.topoxy.core.broker.BrokerConnection;
-import dev.topoxy.core.broker.BrokerConnector;
 import dev.topoxy.core.broker.UnreachableException;
-import dev.topoxy.core.broker.UnreachableException.Attempt;
 import dev.topoxy.core.event.CloseReason;
 import dev.topoxy.core.event.Side;
 import dev.topoxy.core.identity.ClientInfo;
 import dev.topoxy.core.limit.ConnectionMemory;
 import dev.topoxy.core.log.ConnectionId;
-import dev.topoxy.core.log.RateLimitedLog;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.EnumSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -32,7 +23,6 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * A client connection and its broker connection. Both connections use the same event loop, and the session runs on that
@@ -51,10 +41,6 @@ import org.slf4j.event.Level;
 public final class Session {
 
     private static final Logger log = LoggerFactory.getLogger(Session.class);
-    private static final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofSeconds(10));
-
-    /** Log for errors caused by clients. Its separate rate limit keeps clients from suppressing other warnings. */
-    private static final RateLimitedLog clientErrors = new RateLimitedLog(log, Duration.ofSeconds(10));
 
     /** Reasons to drop pending responses: the client cannot receive them, or there is no memory for them. */
     private static final Set<CloseReason.Kind> ABORTS = EnumSet.of(
@@ -84,7 +70,7 @@ public final class Session {
     }
 
     private final ConnectionId id;
-    private final long openedNanos = System.nanoTime();
+    private final SessionReporter reporter;
     private final Channel client;
     private final ClientInfo clientInfo;
     private final SessionSettings settings;
@@ -101,9 +87,6 @@ public final class Session {
      * unexpected event ends the session first.
      */
     private @Nullable CloseReason requestedReason;
-
-    /** Whether the session ends because of a broker problem, and that problem has already been logged. */
-    private boolean knownProblem;
 
     /**
      * Whether the session is part of a graceful shutdown, which has its own deadline. Otherwise, {@link #closeTimeout}
@@ -122,6 +105,7 @@ public final class Session {
         this.clientInfo = clientInfo;
         this.settings = settings;
         this.memory = memory;
+        reporter = new SessionReporter(id, clientInfo, settings);
         idleTimeout = new ProgressTimeout(client.eventLoop(), settings.limits().maxIdle());
         closeTimeout = new ProgressTimeout(client.eventLoop(), settings.limits().requestStallTimeout());
     }
@@ -176,52 +160,11 @@ public final class Session {
                 connected(broker, System.nanoTime() - start);
             } else {
                 if (failure instanceof UnreachableException unreachable) {
-                    allFailed(unreachable.attempts());
+                    reporter.allFailed(unreachable.attempts());
                 }
                 close(new CloseReason(CloseReason.Kind.BROKER_UNREACHABLE, String.valueOf(failure.getMessage())));
             }
         });
-    }
-
-    private void allFailed(List<Attempt> attempts) {
-        // Report one problem per host name. Sorting selects the same problem each time, whatever the order in which the
-        // host's IP addresses were tried.
-        Map<HostPort, Attempt> byBroker = new LinkedHashMap<>();
-        attempts.stream()
-                .sorted(Comparator.comparing(Attempt::kind).thenComparing(Attempt::reason))
-                .forEach(attempt -> byBroker.put(attempt.broker(), attempt));
-        knownProblem = true;
-        for (Attempt attempt : byBroker.values()) {
-            knownProblem &= !settings.addresses().failures().report(attempt.broker(), attempt.problem());
-        }
-        connectFailed(
-                attempts.get(0).broker(), attempts.get(attempts.size() - 1).reason());
-    }
-
-    /** Reports a broker that has accepted the connection, but has not responded to ApiVersions. */
-    private void noResponse(Relay relay, String reason) {
-        Attempt attempt = new Attempt(
-                relay.brokerAddress(),
-                BrokerProblem.Kind.UNREACHABLE,
-                reason,
-                "check that a broker runs behind this address, and that security.protocol fits its port");
-        relay.avoidBrokerAddress();
-        if (settings.addresses().failures().report(attempt.broker(), attempt.problem())) {
-            warnings.warn(
-                    settings.clusterName() + attempt,
-                    "Cluster {}: cannot use the broker at {}",
-                    settings.clusterName(),
-                    attempt);
-        }
-        connectFailed(attempt.broker(), reason);
-    }
-
-    private void connectFailed(HostPort address, String reason) {
-        Broker broker = settings.addresses()
-                .brokerAt(clientInfo.endpoint())
-                .filter(known -> known.address().sameAs(address))
-                .orElseGet(() -> new Broker(Broker.BOOTSTRAP, address));
-        settings.features().connectFailed(broker, reason);
     }
 
     private void connected(BrokerConnection broker, long nanos) {
@@ -244,7 +187,7 @@ public final class Session {
     private void expectFirstResponse(Relay relay) {
         Runnable check = () -> {
             if (relay.awaitsApiVersions()) {
-                noResponse(relay, "there was no response");
+                reporter.noResponse(relay, "there was no response");
                 expectFirstResponse(relay);
             }
         };
@@ -330,57 +273,7 @@ public final class Session {
             firstResponseTimeout.cancel(false);
         }
         idleTimeout.cancel();
-        ConnectionSummary summary = new ConnectionSummary(
-                id,
-                settings.clusterName(),
-                clientInfo,
-                System.nanoTime() - openedNanos,
-                Optional.ofNullable(relay).map(Relay::summary),
-                reason);
-        if (relay != null) {
-            reportBrokerFault(relay, reason);
-        }
-        if (reason.kind().isUnexpected() && !knownProblem) {
-            summary.warn(reason.kind().causedByClient() ? clientErrors : warnings);
-        }
-        summary.log(log);
-        settings.listener().connectionClosed(reason.kind());
-    }
-
-    /**
-     * Records a failure of the broker's address if the broker may have caused the end of the session. The client's
-     * retry then goes to another address first.
-     */
-    private void reportBrokerFault(Relay relay, CloseReason reason) {
-        switch (reason.kind()) {
-            case BROKER_CLOSED, BROKER_IO_ERROR -> {
-                // A load balancer or a port mapping accepts connections even if there is no broker behind it.
-                if (relay.awaitsApiVersions()) {
-                    noResponse(relay, "the connection was closed without a response");
-                } else if (relay.awaitsBroker()) {
-                    relay.avoidBrokerAddress();
-                }
-            }
-            case CLIENT_CLOSED, CLIENT_IO_ERROR -> {
-                if (relay.awaitsApiVersions()
-                        && System.nanoTime() - openedNanos >= BrokerConnector.TOO_SLOW.toNanos()) {
-                    relay.avoidBrokerAddress();
-                }
-            }
-            case BROKER_LOGIN_FAILED, MALFORMED_RESPONSE -> {
-                if (relay.hasAcceptedClient() && reason.kind() == CloseReason.Kind.MALFORMED_RESPONSE) {
-                    // The address works, because the broker has accepted the client. A client's request can cause a
-                    // response that the proxy rejects.
-                    return;
-                }
-                Attempt attempt =
-                        new Attempt(relay.brokerAddress(), BrokerProblem.Kind.UNREACHABLE, reason.detail(), "");
-                relay.avoidBrokerAddress();
-                knownProblem = !settings.addresses().failures().report(attempt.broker(), attempt.problem());
-            }
-            case BROKER_VANISHED, OTHER_CLUSTER -> relay.avoidBrokerAddress();
-            default -> {}
-        }
+        reporter.ended(relay, reason);
     }
 
     /**
@@ -448,7 +341,7 @@ public final class Session {
         assert eventLoop().inEventLoop();
         CloseReason reason = ChannelEvents.closeReason(cause, side);
         if (reason.kind() == CloseReason.Kind.INTERNAL_ERROR && !isClosed()) {
-            clientErrors.log(Level.ERROR, cause.toString(), "Connection {}: internal error", id, cause);
+            reporter.internalError(cause);
         }
         if (ABORTS.contains(reason.kind())) {
             abort(reason);
