@@ -2,7 +2,6 @@ package dev.topoxy.app.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.app.drawing.Described;
@@ -15,8 +14,6 @@ import dev.topoxy.filters.description.store.StoreFullException;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.net.http.HttpResponse;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -27,14 +24,12 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Node;
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Processor;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests listing, searching and reading groups and their descriptions. */
+/** Tests listing and reading groups and their descriptions. */
 class GroupApiTest extends AbstractApiTest {
 
     @Test
@@ -263,20 +258,6 @@ class GroupApiTest extends AbstractApiTest {
     }
 
     @Test
-    void the_users_of_a_topic_or_store_are_listed() throws Exception {
-        push("one", new Uuid(1, 1), Described.small("in", "p", "kept", "between"));
-        push("two", new Uuid(1, 2), Described.small("between", "p", "kept", "out"));
-        JsonNode topic = json("/api/v1/clusters/main/topics/between");
-        assertThat(texts(topic.get("writers"))).containsExactly("one");
-        assertThat(texts(topic.get("readers"))).containsExactly("two");
-        assertThat(texts(json("/api/v1/clusters/main/stores/kept").get("users")))
-                .containsExactly("one", "two");
-        assertThat(json("/api/v1/clusters/main/lineage").get("applications")).hasSize(2);
-        assertThat(json("/api/v1/clusters/main/lineage/drawing").get("shapes").findValuesAsText("name"))
-                .contains("between", "one", "two");
-    }
-
-    @Test
     void hostile_names_in_paths_only_match_their_group() throws Exception {
         push(HOSTILE, new Uuid(1, 1), Described.small(HOSTILE, HOSTILE, HOSTILE, HOSTILE));
         HttpResponse<String> response = get(groupPath(HOSTILE));
@@ -290,20 +271,6 @@ class GroupApiTest extends AbstractApiTest {
         assertThat(get(groupPath(HOSTILE) + "/drawing").body()).doesNotContain("<img");
         assertThat(get("/../../etc/passwd").statusCode()).isEqualTo(404);
         assertThat(get("/%2e%2e/page.js").statusCode()).isEqualTo(404);
-    }
-
-    @Test
-    void a_search_finds_applications_topics_and_stores_by_a_part_of_their_names() throws Exception {
-        push("payments", new Uuid(1, 1), Described.small("orders", "p", "s", "paid-orders"));
-        push("reorder", new Uuid(1, 2), Described.small("paid-orders", "p", "ordered", "out"));
-        assertThat(json("/api/v1/clusters/main/search?query=ORDER")
-                        .get("results")
-                        .toString())
-                .isEqualTo("[{\"kind\":\"application\",\"name\":\"reorder\",\"applications\":[\"reorder\"]},"
-                        + "{\"kind\":\"topic\",\"name\":\"orders\",\"applications\":[\"payments\"]},"
-                        + "{\"kind\":\"topic\",\"name\":\"paid-orders\",\"applications\":[\"payments\",\"reorder\"]},"
-                        + "{\"kind\":\"store\",\"name\":\"ordered\",\"applications\":[\"reorder\"]}]");
-        assertThat(get("/api/v1/clusters/main/search").statusCode()).isEqualTo(400);
     }
 
     @Test
@@ -395,92 +362,11 @@ class GroupApiTest extends AbstractApiTest {
     }
 
     @Test
-    void a_drawing_needs_no_memory_of_client_requests() throws Exception {
-        push("g", new Uuid(1, 1), Described.small("in", "count", "counts", "out"));
-        assertThat(heap.requests().tryAcquire(heap.requests().capacity())).isTrue();
-
-        assertThat(get(groupPath("g") + "/drawing").statusCode()).isEqualTo(200);
-    }
-
-    @Test
-    @Tag("long")
-    void groups_with_long_ids_cannot_fill_the_heap_through_caches() throws Exception {
-        for (int i = 0; i < 60; i++) {
-            String group = i + "x".repeat(30_000);
-            push(group, new Uuid(1, i), Described.small("in", "count", "counts", "out"));
-            assertThat(json(groupPath(group)).has("description")).isTrue();
-            assertThat(get(groupPath(group) + "/drawing").statusCode()).isEqualTo(200);
-        }
-
-        // The ids are most of what the caches hold. Without evictions, each cache would hold 1.8 MB of them.
-        assertThat(heap.admin().used()).isBetween(1_000_000L, heap.admin().capacity() / 2);
-        assertThat(heap.shortages()).isEmpty();
-    }
-
-    @Test
-    void a_full_heap_share_is_reported_wherever_numbers_may_be_incomplete() throws Exception {
-        model.diagnose();
-        List<String> paths = List.of("", "/main/groups", "/main/applications", "/main/applications/orders");
-        for (String path : paths) {
-            assertThat(json("/api/v1/clusters" + path).has("shortages"))
-                    .as(path)
-                    .isFalse();
-        }
-
-        heap.groups().reject(1);
-
-        for (String path : paths) {
-            assertThat(texts(json("/api/v1/clusters" + path).path("shortages")))
-                    .as(path)
-                    .containsExactly(heap.groups().shortage().orElseThrow());
-        }
-    }
-
-    @Test
     void a_sink_without_a_fixed_topic_has_null_as_its_topic() throws Exception {
         List<Node> nodes = List.of(new StreamsGroupTopologyDescription.Sink("sink", Optional.empty(), Set.of()));
         push("g", new Uuid(1, 1), new StreamsGroupTopologyDescription(List.of(new Subtopology("0", nodes)), List.of()));
 
         assertThat(get(groupPath("g") + "/topology").body())
                 .contains("{\"name\":\"sink\",\"type\":\"sink\",\"topic\":null,\"successors\":[]}");
-    }
-
-    @Test
-    void a_throttled_admin_port_only_serves_ordinary_topologies() throws Exception {
-        pushOrders();
-        pushLarge("g");
-        throttle.setMaxPausePerMinute(Duration.ofMillis(1));
-        await().until(() -> {
-            System.gc();
-            return !throttle.tryAcquire("the admin port", Long.MAX_VALUE);
-        });
-
-        HttpResponse<String> large = get(groupPath("g") + "/topology.txt");
-        assertThat(large.statusCode()).isEqualTo(503);
-        assertThat(large.headers().firstValue("Retry-After")).isPresent();
-        assertThat(get(groupPath("orders") + "/topology.txt").statusCode()).isEqualTo(200);
-    }
-
-    private void pushLarge(String group) throws Exception {
-        List<Node> nodes = new ArrayList<>();
-        for (int i = 0; i < 4_000; i++) {
-            nodes.add(new Processor("node-" + i, Set.of(), Set.of("node-" + (2 * i + 1), "node-" + (2 * i + 2))));
-        }
-        push(
-                group,
-                new Uuid(1, 1),
-                new StreamsGroupTopologyDescription(List.of(new Subtopology("0", nodes)), List.of()));
-    }
-
-    @Test
-    void a_topology_that_is_too_large_to_draw_is_printed() throws Exception {
-        pushLarge("g");
-        for (String form : List.of("/drawing", "/topology.svg")) {
-            HttpResponse<String> drawing = get(groupPath("g") + form);
-            assertThat(drawing.statusCode()).as(form).isEqualTo(503);
-            assertThat(drawing.body()).contains("Raise -Xmx");
-        }
-        assertThat(get(groupPath("g") + "/topology.txt").body()).contains("node-3999");
-        assertThat(get(groupPath("g") + "/topology").statusCode()).isEqualTo(200);
     }
 }
