@@ -8,7 +8,7 @@ import org.apache.kafka.common.Uuid;
  * Gives a {@link FieldObserver} the field values of one request and its response, while their bytes pass through the
  * proxy. Only the fields that the observer has selected are available, and only after they have passed. A field within
  * an array has the value of the current element. While the response passes, the request's fields outside of arrays are
- * still available, but its fields within arrays are not.
+ * still available, but its fields within arrays must not be read.
  *
  * <p>An exchange is only valid during a call to an observer. The methods allocate nothing, unless their documentation
  * says otherwise.

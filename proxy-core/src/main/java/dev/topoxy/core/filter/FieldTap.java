@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Reads fields from one request and its response while they pass through the proxy, and passes the values to each
  * {@link FieldObserver} that watches the request. Only the fields that these observers have selected are read. An
  * observer that throws an exception is not called again for that request and its response. The object is reused for
- * later requests of the connection.
+ * later requests.
  */
 final class FieldTap implements Exchange, FieldReader.Listener {
     private enum Step {
@@ -26,8 +26,8 @@ final class FieldTap implements Exchange, FieldReader.Listener {
         RESPONSE_END
     }
 
-    private final FieldReader requests;
-    private final FieldReader responses;
+    private final FieldReader requests = new FieldReader(true);
+    private final FieldReader responses = new FieldReader(false);
 
     private ApiKeys api = ApiKeys.API_VERSIONS;
     private short version;
@@ -42,27 +42,8 @@ final class FieldTap implements Exchange, FieldReader.Listener {
 
     private int count;
 
-    /**
-     * Whether this request has been read completely. The reader then moves on to later requests, so the values of this
-     * request are kept in the {@code kept} arrays below.
-     */
-    private boolean requestEnded;
-
-    private Field[] kept = {};
-    private long[] keptNumbers = {};
-    private String[] keptTexts = {};
-
-    /** Created with the first Fetch, because most connections never send a Fetch. */
+    /** Created with the first Fetch, because most taps never see a Fetch. */
     private @Nullable BatchHeaders headers;
-
-    /**
-     * Creates a tap that uses the connection's two readers. All taps of a connection can share these readers, because
-     * only one request and one response pass at a time.
-     */
-    FieldTap(FieldReader requests, FieldReader responses) {
-        this.requests = requests;
-        this.responses = responses;
-    }
 
     void start(ApiKeys nextApi, short nextVersion) {
         api = nextApi;
@@ -70,7 +51,6 @@ final class FieldTap implements Exchange, FieldReader.Listener {
         requestFields = 0;
         responseFields = 0;
         count = 0;
-        requestEnded = false;
     }
 
     /** Adds an observer before the first bytes of the request. */
@@ -80,7 +60,7 @@ final class FieldTap implements Exchange, FieldReader.Listener {
             observers = Arrays.copyOf(observers, count + 1);
             selections = Arrays.copyOf(selections, count + 1);
         }
-        // A connection mostly repeats the same API, so the array often has this observer at this index already.
+        // Requests mostly repeat, so the array often has this observer at this index already.
         if (observers[count] != observer) {
             observers[count] = observer;
             selections[count] = observer.selection();
@@ -109,26 +89,7 @@ final class FieldTap implements Exchange, FieldReader.Listener {
             stop();
         }
         if (last) {
-            keepRequest();
             tell(Step.REQUEST_END, null);
-            requestEnded = true;
-        }
-    }
-
-    private void keepRequest() {
-        kept = requests.topLevelFields();
-        if (keptTexts.length < kept.length) {
-            keptNumbers = new long[2 * kept.length];
-            keptTexts = new String[kept.length];
-        }
-        for (int i = 0; i < kept.length; i++) {
-            keptNumbers[2 * i] = requests.number(kept[i]);
-            keptNumbers[2 * i + 1] = requests.lowBits(kept[i]);
-            String text = requests.isText(kept[i]) ? requests.text(kept[i]) : "";
-            // Storing an equal text again would only give the garbage collector more to scan and to copy.
-            if (!text.equals(keptTexts[i])) {
-                keptTexts[i] = text;
-            }
         }
     }
 
@@ -253,56 +214,35 @@ final class FieldTap implements Exchange, FieldReader.Listener {
 
     @Override
     public boolean has(Field field) {
-        return isKept(field) ? indexOf(field) >= 0 : reader(field).has(field);
+        return reader(field).has(field);
     }
 
     @Override
     public long number(Field field) {
-        return isKept(field) ? keptNumber(field, 0) : reader(field).number(field);
+        return reader(field).number(field);
     }
 
     @Override
     public long lowBits(Field field) {
-        return isKept(field) ? keptNumber(field, 1) : reader(field).lowBits(field);
+        return reader(field).lowBits(field);
     }
 
     @Override
     public String text(Field field) {
-        if (!isKept(field)) {
-            return reader(field).text(field);
-        }
-        int index = indexOf(field);
-        return index < 0 ? "" : keptTexts[index];
+        return reader(field).text(field);
     }
 
     @Override
     public boolean textEquals(Field field, String text) {
-        return isKept(field) ? text(field).equals(text) : reader(field).textEquals(field, text);
+        return reader(field).textEquals(field, text);
     }
 
     @Override
     public int textHash(Field field) {
-        return isKept(field) ? text(field).hashCode() : reader(field).textHash(field);
-    }
-
-    private boolean isKept(Field field) {
-        return field.isInRequest() && requestEnded;
+        return reader(field).textHash(field);
     }
 
     private FieldReader reader(Field field) {
         return field.isInRequest() ? requests : responses;
-    }
-
-    private long keptNumber(Field field, int part) {
-        int index = indexOf(field);
-        return index < 0 ? 0 : keptNumbers[2 * index + part];
-    }
-
-    private int indexOf(Field field) {
-        int index = kept.length - 1;
-        while (index >= 0 && kept[index] != field) {
-            index--;
-        }
-        return index;
     }
 }

@@ -10,26 +10,27 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The tap that calls observers directly, either on the event loop or during a {@link Playback}. The object is reused
- * for later requests of its connection.
+ * for later requests, see {@link TapPool}.
  */
 final class ObserverTap implements Tap, FrameSink {
-    private final Observers owner;
-    private final FieldTap fields;
+    private final FieldTap fields = new FieldTap();
 
     private ApiKeys api = ApiKeys.API_VERSIONS;
     private @Nullable MessageTap messages;
     private @Nullable FrameSink next;
-    private boolean open;
 
-    ObserverTap(Observers owner, FieldTap fields) {
-        this.owner = owner;
-        this.fields = fields;
+    /** The observers of the current request's connection. Null while the tap is idle. */
+    private @Nullable Observers owner;
+
+    void open(Observers nextOwner, ApiKeys nextApi, short version) {
+        owner = nextOwner;
+        api = nextApi;
+        fields.start(nextApi, version);
     }
 
-    void open(ApiKeys nextApi, short version) {
-        api = nextApi;
-        open = true;
-        fields.start(nextApi, version);
+    /** Returns the API of the current or the last request. */
+    ApiKeys api() {
+        return api;
     }
 
     void add(FieldObserver observer) {
@@ -108,11 +109,12 @@ final class ObserverTap implements Tap, FrameSink {
 
     @Override
     public void release() {
-        if (open) {
-            open = false;
+        Observers from = owner;
+        if (from != null) {
+            owner = null;
             fields.stop();
             releaseCopies();
-            owner.released(this);
+            from.released(this);
         }
     }
 }

@@ -1,8 +1,6 @@
 package dev.topoxy.core.filter;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.core.wire.FieldReader;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +28,7 @@ public final class Observers {
     private static final int FREE_TAPS = 6;
 
     /** The heap to reserve for each further concurrent request, including the field values that are kept from it. */
-    private static final int BYTES_PER_TAP = 1024;
+    private static final int BYTES_PER_TAP = 2048;
 
     private final HeapShare memory;
     private final Function<RequestHeaderData, AuthorizableRequestContext> contexts;
@@ -46,9 +44,7 @@ public final class Observers {
      */
     private @Nullable FieldObserver[] fieldObservers = {};
 
-    private final FieldReader requests = new FieldReader(true);
-    private final FieldReader responses = new FieldReader(false);
-    private final ArrayDeque<ObserverTap> idleTaps = new ArrayDeque<>(FREE_TAPS);
+    private final TapPool idleTaps;
     private int openTaps;
     private @Nullable Recorder recorder;
 
@@ -60,6 +56,15 @@ public final class Observers {
             List<Observer> observers,
             HeapShare memory,
             Function<RequestHeaderData, AuthorizableRequestContext> contexts) {
+        this(observers, memory, contexts, new TapPool(FREE_TAPS));
+    }
+
+    Observers(
+            List<Observer> observers,
+            HeapShare memory,
+            Function<RequestHeaderData, AuthorizableRequestContext> contexts,
+            TapPool idleTaps) {
+        this.idleTaps = idleTaps;
         this.memory = memory;
         this.contexts = contexts;
         attach(observers);
@@ -149,9 +154,8 @@ public final class Observers {
             return null;
         }
         openTaps++;
-        ObserverTap tap =
-                idleTaps.isEmpty() ? new ObserverTap(this, new FieldTap(requests, responses)) : idleTaps.removeLast();
-        tap.open(api, version);
+        ObserverTap tap = idleTaps.take(api);
+        tap.open(this, api, version);
         return tap;
     }
 
@@ -160,9 +164,7 @@ public final class Observers {
         if (--openTaps >= FREE_TAPS) {
             memory.release(BYTES_PER_TAP);
         }
-        if (idleTaps.size() < FREE_TAPS) {
-            idleTaps.addLast(tap);
-        }
+        idleTaps.giveBack(tap);
     }
 
     private MessageTap messageTap(ApiKeys api, List<Observer> interested) {

@@ -131,7 +131,8 @@ final class Playback implements ClientConnection {
 
     private void createObservers(HeapShare forCopies) {
         List<Observer> all = subscribers.observers().apply(this);
-        observers = new Observers(all, forCopies, this::contextOf);
+        observers = new Observers(
+                all, forCopies, this::contextOf, subscribers.backlog().idleTaps());
         for (Observer each : all) {
             if (!(each instanceof LoginObserver) && !subscribers.apis().contains(each.apiKey())) {
                 throw new IllegalStateException(each.apiKey() + " has an observer, but is not recorded");

@@ -50,6 +50,8 @@ public final class TrafficBacklog {
     /** While only the reserved part is left, a source may hold at most the free bytes divided by this number. */
     private static final int SMALL_PART = 16;
 
+    private static final int MAX_IDLE_TAPS = 32;
+
     /** Arranges for a call of {@link #apply}. Must return at once. */
     @FunctionalInterface
     public interface Scheduler {
@@ -91,6 +93,7 @@ public final class TrafficBacklog {
     /** The lock is fair, so that a flood of entries does not starve a second thread that wants to catch up. */
     private final ReentrantLock applying = new ReentrantLock(true);
 
+    private final TapPool idleTaps = new TapPool(MAX_IDLE_TAPS);
     private long appliedNanos;
 
     /**
@@ -109,6 +112,14 @@ public final class TrafficBacklog {
         this.scheduler = scheduler;
         batchBytes = Math.min(MAX_BATCH_BYTES, share.capacity() / BATCHES_PER_SHARE);
         appliedNanos = nanoTime.getAsLong();
+    }
+
+    /**
+     * Returns the taps that all playbacks share. Only actions may use them. If each connection had its own taps, every
+     * garbage collection would have to scan all those that were used since the last one.
+     */
+    TapPool idleTaps() {
+        return idleTaps;
     }
 
     public Source newSource() {
@@ -186,14 +197,27 @@ public final class TrafficBacklog {
         try {
             long now = nanoTime.getAsLong();
             origin = clock.instant().minusNanos(now);
-            for (Entry entry = takeBatch(); entry != null; entry = release(entry)) {
-                if (!closed) {
-                    run(entry.action, entry.nanos);
-                }
-            }
+            runBatch();
             run(last, now);
         } finally {
             applying.unlock();
+        }
+    }
+
+    /** Runs all queued actions, even if one throws an error, such as that for a thread that cannot be started. */
+    private void runBatch() {
+        Error failure = null;
+        for (Entry entry = takeBatch(); entry != null; entry = release(entry)) {
+            try {
+                if (!closed) {
+                    run(entry.action, entry.nanos);
+                }
+            } catch (Error e) {
+                failure = e;
+            }
+        }
+        if (failure != null) {
+            throw failure;
         }
     }
 

@@ -53,8 +53,6 @@ final class FieldLayout {
     private final MessageLayout instructions;
     private final Stop[] stops;
     private final long present;
-    private final long texts;
-    private final Field[] topLevel;
     private final boolean endsAtTags;
 
     private FieldLayout(ApiKeys api, boolean inRequest, short version, long selected) {
@@ -81,10 +79,6 @@ final class FieldLayout {
         stops = new Stop[instructions.instructions().length];
         compiler.stops.forEach((index, stop) -> stops[index] = stop);
         present = compiler.present;
-        texts = compiler.texts;
-        topLevel = compiler.selected.values().stream()
-                .filter(field -> (present & field.bit()) != 0 && !field.path().contains("."))
-                .toArray(Field[]::new);
         endsAtTags = count < body.length && body[count].def.type instanceof TaggedFields;
     }
 
@@ -148,16 +142,6 @@ final class FieldLayout {
         return present;
     }
 
-    /** Returns the selected strings, as a set of bits. */
-    long texts() {
-        return texts;
-    }
-
-    /** Returns the selected fields outside of arrays and structures. Callers must not modify the array. */
-    Field[] topLevel() {
-        return topLevel;
-    }
-
     /** Returns whether this layout ends right before the tagged fields at the end of the message. */
     boolean endsAtTags() {
         return endsAtTags;
@@ -167,7 +151,6 @@ final class FieldLayout {
         private final Map<String, Field> selected = new HashMap<>();
         private final Map<Integer, Stop> stops = new HashMap<>();
         private long present;
-        private long texts;
 
         Compiler(List<Field> fields, long bits) {
             for (Field field : fields) {
@@ -253,7 +236,6 @@ final class FieldLayout {
             if (field != null) {
                 layout.stopAfter(instruction);
                 stops.put(instruction, new Stop(event, field));
-                texts |= event == Event.TEXT ? field.bit() : 0;
             }
         }
     }

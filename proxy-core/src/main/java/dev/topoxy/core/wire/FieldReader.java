@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads selected fields from Kafka frames, chunk by chunk, while the frames pass through the proxy. The reader skips
- * all other fields, and keeps the latest value of each selected field. One reader serves either the requests or the
- * responses of a connection. A reader only allocates memory for the first frame of each combination of API, version and
+ * all other fields, and keeps the latest value of each selected field. One reader serves either requests or
+ * responses. A reader only allocates memory for the first frame of each combination of API, version and
  * selected fields. Not thread-safe.
  */
 public final class FieldReader {
@@ -227,15 +227,5 @@ public final class FieldReader {
     /** Returns the index of the next byte to read in the latest chunk. */
     public int position() {
         return walker.position();
-    }
-
-    /** Returns the selected fields outside of arrays, whose values belong to the whole frame. */
-    public Field[] topLevelFields() {
-        return layout == null ? new Field[0] : layout.topLevel();
-    }
-
-    /** Returns whether a field is a string. */
-    public boolean isText(Field field) {
-        return layout != null && (layout.texts() & field.bit()) != 0;
     }
 }

@@ -1,6 +1,7 @@
 package dev.topoxy.core.filter;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.topoxy.core.limit.HeapShare;
 import java.time.InstantSource;
@@ -62,6 +63,19 @@ class TrafficBacklogTest {
 
         assertThat(seen).containsExactly("early", "end", "late", "end");
         assertThat(wakeUps).hasSize(2);
+    }
+
+    @Test
+    void an_error_in_one_action_does_not_lose_the_others() {
+        source.offer(10, false, () -> {
+            throw new InternalError("broken");
+        });
+        source.offer(10, false, () -> seen.add("next"));
+
+        assertThatThrownBy(() -> backlog.apply(() -> {})).hasMessage("broken");
+
+        assertThat(seen).containsExactly("next");
+        assertThat(share.used()).isZero();
     }
 
     @Test
