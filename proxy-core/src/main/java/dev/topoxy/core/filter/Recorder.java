@@ -63,7 +63,7 @@ public final class Recorder implements LoginObserver {
     private @Nullable RecordRemover remover;
 
     /** A connection mostly repeats one API, and this field is quicker to reach than the set of recorded APIs. */
-    private @Nullable ApiKeys lastRecorded;
+    private short lastRecordedId = -1;
 
     public Recorder(ClientConnection connection, Subscribers subscribers) {
         this.connection = connection;
@@ -85,11 +85,11 @@ public final class Recorder implements LoginObserver {
      */
     boolean admit(KnownApi known, short version) {
         ApiKeys api = known.key();
-        if (api != lastRecorded) {
+        if (known.id() != lastRecordedId) {
             if (!subscribers.apis.contains(api)) {
                 return false;
             }
-            lastRecorded = api;
+            lastRecordedId = known.id();
         }
         if (!known.has(version)) {
             ObserverGuard.run(api.name(), () -> reportUnknown(api, version));

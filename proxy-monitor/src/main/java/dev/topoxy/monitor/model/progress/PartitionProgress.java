@@ -147,15 +147,19 @@ final class PartitionProgress {
         // The first committed offset that the brokers return replaces a guess. It does not count as progress, because
         // it may have been committed long ago.
         boolean isFirst = processedTo < 0 || (position.isCommit() && !byReader && !knowsCommit);
+        Move move;
         if (isFirst) {
-            lastMove = Move.JUMPED;
+            move = Move.JUMPED;
         } else if (isRead && isForward) {
-            lastMove = Move.ADVANCED;
+            move = Move.ADVANCED;
             advancedAt = movedAt;
         } else {
-            lastMove = position.isCommit() && !group.hasLiveMembers() && !byReader && (byTool || !isForward)
+            move = position.isCommit() && !group.hasLiveMembers() && !byReader && (byTool || !isForward)
                     ? Move.RESET
                     : Move.JUMPED;
+        }
+        if (move != lastMove) {
+            lastMove = move;
         }
         if (!isFirst && position.isCommit() && !byReader && lastMove != Move.RESET) {
             changedElsewhereAt = movedAt;

@@ -20,7 +20,9 @@ import java.util.Map;
  * <p>For example, a Fetch allows 500 ms and is answered after 800 ms, and the next Fetch follows 200 ms later. That
  * second is 50 % {@code POLL}, 30 % {@code FETCH} and 20 % {@code BETWEEN_FETCHES}.
  */
-@SuppressWarnings("EnumOrdinal") // Times are in an array, because an EnumMap would box one for each request.
+// Enums are kept as ordinals. An EnumMap would box a time for each request, and each stored reference would make the
+// next garbage collection scan this object.
+@SuppressWarnings("EnumOrdinal")
 final class ConnectionMeter {
     /** The most unanswered requests that are measured at a time. Java clients have at most five. */
     private static final int MAX_OPEN = 8;
@@ -47,6 +49,7 @@ final class ConnectionMeter {
     private static final long MAX_SILENCE = SECONDS.toNanos(5);
 
     private static final WaitCause[] WAITS = WaitCause.values();
+    private static final RequestKind[] KINDS = RequestKind.values();
 
     /**
      * The measurements since the previous reading.
@@ -66,7 +69,7 @@ final class ConnectionMeter {
             boolean wasAnswered) {}
 
     // The open requests, oldest first.
-    private final RequestKind[] kinds = new RequestKind[MAX_OPEN];
+    private final int[] kinds = new int[MAX_OPEN];
     private final long[] sentAt = new long[MAX_OPEN];
     private final long[] allowed = new long[MAX_OPEN];
     private int open;
@@ -78,7 +81,7 @@ final class ConnectionMeter {
 
     private long throttledUntil;
     private long refetchesUntil;
-    private WaitCause silence = WaitCause.OTHER;
+    private int silence = WaitCause.OTHER.ordinal();
     private long silenceUntil;
     private boolean hasFetched;
     private boolean hadFetchedAtReading;
@@ -109,7 +112,7 @@ final class ConnectionMeter {
      */
     void requested(RequestKind kind, long allowedNanos, long now) {
         countUntil(now);
-        kinds[open] = kind;
+        kinds[open] = kind.ordinal();
         sentAt[open] = now;
         allowed[open++] = allowedNanos;
         hasFetched |= kind == RequestKind.FETCH;
@@ -131,7 +134,7 @@ final class ConnectionMeter {
         if (allowed[0] > 0) {
             excusedUntil = later(excusedUntil, late > 0 ? now - late : now);
         }
-        silence = kinds[0].afterResponse;
+        silence = KINDS[kinds[0]].afterResponse.ordinal();
         silenceUntil = now + MAX_SILENCE;
         open--;
         System.arraycopy(kinds, 1, kinds, 0, open);
@@ -142,7 +145,7 @@ final class ConnectionMeter {
     /** Records that the last response had an error. */
     void failed(WaitCause backoff, long now) {
         countUntil(now);
-        silence = backoff;
+        silence = backoff.ordinal();
         silenceUntil = now + MAX_BACKOFF;
     }
 
@@ -191,12 +194,13 @@ final class ConnectionMeter {
         nanos[WaitCause.REFETCH.ordinal()] += Math.max(0, Math.min(refetchesUntil - countedUntil, now - countedUntil));
         count(WaitCause.QUOTA, throttledUntil, now);
         if (open == 0) {
-            count(silence, silenceUntil, now);
+            count(WAITS[silence], silenceUntil, now);
             count(WaitCause.OTHER, now, now);
         } else {
-            boolean inBackground = kinds[0] == RequestKind.PRODUCE && open < MAX_IN_FLIGHT;
-            count(kinds[0].untilDue, inBackground ? sentAt[open - 1] + LINGER : dueAt(), now);
-            count(kinds[0].whileDue, now, now);
+            RequestKind oldest = KINDS[kinds[0]];
+            boolean inBackground = oldest == RequestKind.PRODUCE && open < MAX_IN_FLIGHT;
+            count(oldest.untilDue, inBackground ? sentAt[open - 1] + LINGER : dueAt(), now);
+            count(oldest.whileDue, now, now);
         }
     }
 

@@ -48,8 +48,11 @@ final class CandidateGroups {
     @SuppressWarnings("ReferenceEquality") // The link returns the same list until it changes.
     boolean refresh(long now) {
         List<String> current = link.possibleGroupIds();
-        if (current != ids || (!ids.isEmpty() && now - refreshedAt > REFRESH_MS)) {
+        boolean hasChanged = current != ids;
+        if (hasChanged) {
             ids = current;
+        }
+        if (hasChanged || (!ids.isEmpty() && now - refreshedAt > REFRESH_MS)) {
             refreshedAt = now;
             Candidate[] found = current.stream()
                     .map(id -> new Candidate(id, current.size() == 1 ? tracker.add(id) : tracker.get(id)))

@@ -9,6 +9,7 @@ import dev.topoxy.core.wire.FieldSelection;
 import dev.topoxy.monitor.observe.traffic.ClientAttribution;
 import dev.topoxy.monitor.observe.traffic.ClientRole;
 import dev.topoxy.monitor.observe.traffic.TopicNames;
+import java.util.Objects;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -69,9 +70,25 @@ final class FetchObserver implements FieldObserver {
     private final Topic requested = new Topic();
     private final Topic returned = new Topic();
 
-    private static final class Topic {
+    private final class Topic {
         private String name = "";
-        private @Nullable TrackedOffsets group;
+        private CandidateGroups.@Nullable Candidate reader;
+
+        /** Whether the topic's offsets go to the {@link EarlyFetches}, because its group or its name is unknown. */
+        private boolean isKeptForLater;
+
+        void set(String nextName, CandidateGroups.@Nullable Candidate nextReader) {
+            // Storing the same references again would make the next garbage collection scan this object.
+            if (!nextName.equals(name) || !Objects.equals(nextReader, reader)) {
+                name = nextName;
+                reader = nextReader;
+            }
+        }
+
+        @Nullable
+        TrackedOffsets group() {
+            return isKeptForLater ? early.of(connection.id()) : offsetsOf(reader);
+        }
     }
 
     FetchObserver(
@@ -129,8 +146,9 @@ final class FetchObserver implements FieldObserver {
 
     private void enter(Topic topic, Exchange exchange, Field nameField, Field idField) {
         String name = names.nameIn(exchange, nameField, idField);
-        topic.group = groupReading(name);
-        if (topic.group == null && isEarly()) {
+        CandidateGroups.Candidate reader = name == null ? null : groups.reading(name);
+        topic.isKeptForLater = offsetsOf(reader) == null && isEarly();
+        if (topic.isKeptForLater) {
             hasEarlyFetches = true;
             if (usesTopicIds != exchange.has(idField)) {
                 // To switch between ids and names, a client starts a new fetch session, which lists all partitions
@@ -139,13 +157,11 @@ final class FetchObserver implements FieldObserver {
                 early.forget(connection.id());
             }
             name = usesTopicIds ? exchange.uuid(idField).toString() : name;
-            topic.group = early.of(connection.id());
         }
-        topic.name = name == null ? "" : name;
+        topic.set(name == null ? "" : name, reader);
     }
 
-    private @Nullable TrackedOffsets groupReading(@Nullable String topic) {
-        CandidateGroups.Candidate candidate = topic == null ? null : groups.reading(topic);
+    private static @Nullable TrackedOffsets offsetsOf(CandidateGroups.@Nullable Candidate candidate) {
         return candidate == null ? null : candidate.get();
     }
 
@@ -162,7 +178,7 @@ final class FetchObserver implements FieldObserver {
 
     /** Records the offset from which a partition is fetched. An offset of -1 means that it is no longer fetched. */
     private void request(int number, long offset) {
-        TrackedOffsets group = requested.group;
+        TrackedOffsets group = requested.group();
         if (group == null) {
             return;
         }
@@ -178,11 +194,6 @@ final class FetchObserver implements FieldObserver {
     }
 
     @Override
-    public void requestEnded(Exchange exchange) {
-        requested.group = null;
-    }
-
-    @Override
     public void responseStarted(Exchange exchange) {
         now = tracker.millis();
     }
@@ -190,7 +201,7 @@ final class FetchObserver implements FieldObserver {
     private void endPartition(Exchange exchange) {
         int number = (int) exchange.number(NUMBER);
         long error = exchange.number(ERROR);
-        TrackedOffsets group = returned.group;
+        TrackedOffsets group = returned.group();
         if (group == null) {
             return;
         }
@@ -238,7 +249,7 @@ final class FetchObserver implements FieldObserver {
     private boolean handOver(TrackedPartition fetched, boolean readsCommitted) {
         String key = fetched.name().topic();
         String topic = usesTopicIds ? names.nameOf(Uuid.fromString(key)).orElse(null) : key;
-        TrackedOffsets group = groupReading(topic);
+        TrackedOffsets group = topic == null ? null : offsetsOf(groups.reading(topic));
         if (topic == null || group == null) {
             return false;
         }
@@ -253,7 +264,7 @@ final class FetchObserver implements FieldObserver {
 
     @Override
     public void responseEnded(Exchange exchange) {
-        returned.group = null;
+
         // The response to a throttled request is empty, whatever has changed.
         if (exchange.number(SESSION) != 0 && exchange.number(SESSION_ERROR) == 0 && exchange.number(THROTTLE) == 0) {
             session.answered(now);

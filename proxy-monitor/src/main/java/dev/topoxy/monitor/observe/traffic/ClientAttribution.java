@@ -38,6 +38,12 @@ public final class ClientAttribution {
      */
     private static final long HANDOVER_NANOS = Duration.ofMinutes(10).toNanos();
 
+    /**
+     * A claim's entry is marked as used once in this period, which is enough to keep it from eviction. Each mark reorders
+     * the entries, which the garbage collector then has to scan.
+     */
+    private static final long MARK_NANOS = Duration.ofMinutes(1).toNanos();
+
     private static final int MAX_GROUPS_PER_KEY = 32;
 
     /** How closely a client resembles a member. */
@@ -99,10 +105,13 @@ public final class ClientAttribution {
         long now = nanoTime.getAsLong();
         for (Match match : matches) {
             Key key = Key.of(match, name, member);
-            List<Claim> present = claims.use(key);
+            List<Claim> present = claims.get(key);
             if (present != null && present.size() == 1 && present.get(0).groupId.equals(groupId)) {
                 // The usual case, which needs no new objects.
-                present.get(0).nanos.set(now);
+                long renewedAt = present.get(0).nanos.getAndSet(now);
+                if (renewedAt / MARK_NANOS != now / MARK_NANOS) {
+                    claims.use(key);
+                }
                 continue;
             }
             List<String> before = groups(key);
