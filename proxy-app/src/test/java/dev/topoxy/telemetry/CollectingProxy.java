@@ -22,8 +22,9 @@ import dev.topoxy.filters.testkit.TestFilters;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
 import dev.topoxy.monitor.observe.telemetry.DropReason;
 import dev.topoxy.monitor.observe.telemetry.LiveMetrics;
-import dev.topoxy.monitor.observe.telemetry.TelemetryPipeline;
+import dev.topoxy.monitor.observe.telemetry.TelemetryFilters;
 import dev.topoxy.monitor.observe.telemetry.TelemetryListener;
+import dev.topoxy.monitor.observe.telemetry.TelemetryPipeline;
 import dev.topoxy.monitor.observe.telemetry.TelemetrySettings;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.ProxyProcess;
@@ -60,13 +61,8 @@ final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
     CollectingProxy(String bootstrapServers) throws Exception {
         topologies = TestFilters.open(TopologyDescriptionSettings.memory(), Optional.empty());
 
-        telemetry = new TelemetryPipeline(
-                "main",
-                new TelemetrySettings(INTERVAL, List.of(), true, Optional.empty()),
-                share,
-                HeapShare.unlimited(),
-                this,
-                TaskRunner.SYSTEM);
+        var settings = new TelemetrySettings(INTERVAL, List.of(), true, Optional.empty());
+        telemetry = new TelemetryPipeline("main", settings, share, HeapShare.unlimited(), this, TaskRunner.SYSTEM);
         GroupRegistry members = new GroupRegistry(HeapShare.unlimited(), System::nanoTime, InstantSource.system());
         server = ProxyServer.start(
                 new RelaySettings(Duration.ofSeconds(10), Duration.ofSeconds(10), 2, TCP, LIMITS),
@@ -80,7 +76,11 @@ final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
                                 .map(HostPort::parse)
                                 .toList()),
                         0,
-                        Feature.inOrder(List.of(members, topologies, telemetry.feature(members::mayHaveMember))),
+                        Feature.inOrder(List.of(
+                                members,
+                                topologies,
+                                new TelemetryFilters(settings, this),
+                                telemetry.feature(members::mayHaveMember))),
                         RelayListener.NONE)),
                 tls);
     }

@@ -34,9 +34,11 @@ public final class ClusterModel implements ForwardingFeature, AutoCloseable {
     private final BrokerQueries queries;
     private final TaskRunner runner;
 
-    private volatile Optional<Monitor> monitor = Optional.empty();
+    private volatile Optional<MonitorFeature> monitor = Optional.empty();
     private volatile Optional<Applications> applications = Optional.empty();
     private volatile Feature features = Feature.NONE;
+    private Optional<MonitorSettings> monitorSettings = Optional.empty();
+    private boolean isPlainRelay;
 
     /** Creates a model that observes nothing until it is configured. */
     public ClusterModel(Coordinator coordinator, MonitorSetup setup, BrokerQueries queries, TaskRunner runner) {
@@ -48,11 +50,12 @@ public final class ClusterModel implements ForwardingFeature, AutoCloseable {
     }
 
     /**
-     * Applies the settings. An empty argument turns the respective part off. Open connections keep their filters and
-     * observers.
+     * Applies the settings to everything that serves clients. An empty argument turns the respective part off. Open
+     * connections keep their filters and observers. Call {@link #settle} afterwards.
      */
     public void configure(Optional<CoordinatorSettings> descriptions, Optional<MonitorSettings> monitoring) {
-        boolean isPlainRelay = !setup.hasReaders()
+        monitorSettings = monitoring;
+        isPlainRelay = !setup.hasReaders()
                 && descriptions.isEmpty()
                 && monitoring
                         .filter(each ->
@@ -62,11 +65,10 @@ public final class ClusterModel implements ForwardingFeature, AutoCloseable {
         // A proxy that only relays traffic starts no monitor. A monitor that already exists is not dropped for that
         // reason, because it holds the history of the applications.
         if (!isPlainRelay || monitor.isPresent()) {
-            monitoring.ifPresentOrElse(this::runMonitor, this::stopMonitor);
+            monitoring.ifPresentOrElse(this::recordTraffic, this::stopMonitor);
         }
         if (isPlainRelay) {
             features = coordinator.repairs();
-            applications = Optional.empty();
             return;
         }
         features = Feature.inOrder(List.of(
@@ -74,13 +76,22 @@ public final class ClusterModel implements ForwardingFeature, AutoCloseable {
                 coordinator.admission(this::inputs),
                 monitor.map(Feature.class::cast).orElse(Feature.NONE),
                 coordinator.descriptions()));
-        applications = Optional.of(monitor.map(Monitor::newView).orElseGet(this::unmonitoredView));
     }
 
-    private void runMonitor(MonitorSettings settings) {
-        Monitor running = monitor.orElseGet(() -> new Monitor(setup, coordinator, queries, runner));
-        running.configure(settings);
-        monitor = Optional.of(running);
+    /**
+     * Completes a call of {@link #configure}: starts the monitor or applies its settings, and replaces the view of the
+     * applications. The monitor also sees the traffic between the two calls.
+     */
+    public void settle() {
+        Optional<Applications> monitored =
+                monitor.map(feature -> feature.run(monitorSettings.orElseThrow(), coordinator, queries));
+        applications = isPlainRelay ? Optional.empty() : Optional.of(monitored.orElseGet(this::unmonitoredView));
+    }
+
+    private void recordTraffic(MonitorSettings settings) {
+        MonitorFeature feature = monitor.orElseGet(() -> new MonitorFeature(setup, runner));
+        feature.configure(settings.telemetry());
+        monitor = Optional.of(feature);
     }
 
     private void stopMonitor() {
@@ -104,7 +115,7 @@ public final class ClusterModel implements ForwardingFeature, AutoCloseable {
      * Calls the monitor while a client's request is being handled. An exception in the monitor must not fail that
      * request.
      */
-    private void withMonitor(Consumer<Monitor> call) {
+    private void withMonitor(Consumer<MonitorFeature> call) {
         ObserverGuard.run("groups", () -> monitor.ifPresent(call));
     }
 
@@ -121,6 +132,6 @@ public final class ClusterModel implements ForwardingFeature, AutoCloseable {
     /** Closes the monitor. Blocks for a few seconds at most. */
     @Override
     public void close() {
-        monitor.ifPresent(Monitor::close);
+        monitor.ifPresent(MonitorFeature::close);
     }
 }

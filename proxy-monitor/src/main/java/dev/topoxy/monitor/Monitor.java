@@ -3,7 +3,6 @@ package dev.topoxy.monitor;
 import dev.topoxy.core.address.Broker;
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Feature;
-import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.coordinator.Coordinator;
@@ -37,21 +36,21 @@ import dev.topoxy.monitor.share.fleet.Fleet;
 import dev.topoxy.monitor.share.fleet.FleetExchange;
 import dev.topoxy.monitor.share.transport.FleetTransport;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Assembles the monitor of one cluster, which finds out how the cluster's applications are doing. The monitor is a
- * {@link Feature} of the proxy, and so sees the traffic of the clients. It gets its clock and all its threads from one
- * {@link TaskRunner}. It only reaches the outside world through {@link BrokerQueries}, the {@link Coordinator} and the
- * objects in its {@link MonitorSettings}.
+ * Assembles the monitor of one cluster, which finds out how the cluster's applications are doing. The monitor gets the
+ * traffic of the clients, its clock and all its threads from the {@link Observations}, which the {@link MonitorFeature}
+ * fills. It only reaches the outside world through {@link BrokerQueries}, the {@link Coordinator} and the objects in its
+ * {@link MonitorSettings}.
  *
  * <p>When a setting changes, the monitor only replaces the parts that depend on that setting. One thread configures and
  * closes the monitor, while other threads use it.
  */
-public final class Monitor implements Feature, AutoCloseable {
+public final class Monitor implements AutoCloseable {
 
     private static final MonitorSettings ALL_OFF = new MonitorSettings(
             Optional.empty(), Optional.empty(), Optional.empty(), false, DeclaredLimitsByPattern.NONE);
@@ -90,19 +89,28 @@ public final class Monitor implements Feature, AutoCloseable {
 
     private volatile Feature features = Feature.NONE;
 
-    /** Creates a monitor that observes nothing until it is configured. */
-    public Monitor(MonitorSetup setup, Coordinator coordinator, BrokerQueries queries, TaskRunner system) {
+    /**
+     * Creates a monitor that observes nothing until it is configured.
+     *
+     * @param present the real clock, which may be ahead of the clock of the observations
+     */
+    Monitor(
+            MonitorSetup setup,
+            Coordinator coordinator,
+            BrokerQueries queries,
+            Observations observations,
+            InstantSource present) {
         this.setup = setup;
         this.coordinator = coordinator;
         this.queries = queries;
-        observations = new Observations(setup.cluster(), setup.backlogShare(), system);
+        this.observations = observations;
         runner = new TaskRunner(observations);
         clock = runner.clock();
         HeapShare share = setup.groupsShare();
         groups = new GroupRegistry(share, clock::nanoTime, clock);
         traffic = new TrafficTracker(share, clock::nanoTime, clock);
         groups.subscribe(traffic::record);
-        missedTraffic = new MissedTraffic(traffic.attribution(), groups.gaps(), system.clock());
+        missedTraffic = new MissedTraffic(traffic.attribution(), groups.gaps(), present);
         offsets = new OffsetFeature(setup.cluster(), traffic, queries, share, runner);
         fleet = new Fleet(groups, settings.fleetInterval(), share, clock::nanoTime);
         checkpoints = new Checkpoints(fleet, setup.mode(), share, runner);
@@ -171,9 +179,9 @@ public final class Monitor implements Feature, AutoCloseable {
 
     /**
      * Applies the monitor's settings, and picks up the current settings of the coordinator. Open connections keep their
-     * filters and observers.
+     * observers.
      */
-    public void configure(MonitorSettings next) {
+    void configure(MonitorSettings next) {
         MonitorSettings previous = settings;
         settings = next;
         if (!next.telemetryInterval().equals(previous.telemetryInterval())
@@ -206,7 +214,7 @@ public final class Monitor implements Feature, AutoCloseable {
                         setup.groupsShare(),
                         setup.telemetryListener(),
                         runner));
-        telemetry.ifPresent(filters -> filters.nameTopicsWith(topologies::topicsRead));
+        telemetry.ifPresent(pipeline -> pipeline.nameTopicsWith(topologies::topicsRead));
     }
 
     private FleetExchange startFleetExchange(FleetTransport.Connector connector) {
@@ -264,41 +272,31 @@ public final class Monitor implements Feature, AutoCloseable {
     }
 
     /** Returns a view of the applications that users may see. The view is valid until the settings change. */
-    public Applications newView() {
+    Applications newView() {
         Applications all = diagnostician.newView();
         return setup.ownApplicationsOnly() ? all.restrictedTo(own::contains) : all;
     }
 
-    @Override
-    public List<Filter<?, ?>> filters(ClientConnection connection) {
-        return features.filters(connection);
+    /** Returns the observers for the recorded traffic of a connection. */
+    List<Observer> observers(ClientConnection playback) {
+        return features.observers(playback);
     }
 
-    @Override
-    public List<Observer> observers(ClientConnection connection) {
-        return List.of(observations.recorder(connection, features, missedTraffic));
+    MissedTraffic missedTraffic() {
+        return missedTraffic;
     }
 
-    @Override
-    public Set<ApiKeys> observedApis() {
-        return Observations.apis();
+    void connectFailed(Broker broker, String reason) {
+        features.connectFailed(broker, reason);
     }
 
-    @Override
-    public void connectFailed(Broker broker, String reason) {
-        observations.offer(reason, () -> features.connectFailed(broker, reason));
-    }
-
-    @Override
-    public void relayStalled(Duration length) {
-        observations.offer(length, () -> {
-            groups.pauses().stalled(length);
-            features.relayStalled(length);
-        });
+    void relayStalled(Duration length) {
+        groups.pauses().stalled(length);
+        features.relayStalled(length);
     }
 
     /** Returns the topics that a group was seen to read at the last diagnosis. Takes no lock. */
-    public Set<String> inputs(String groupId) {
+    Set<String> inputs(String groupId) {
         return diagnostician
                 .verdicts()
                 .find(groupId)
@@ -307,8 +305,8 @@ public final class Monitor implements Feature, AutoCloseable {
     }
 
     /** Drops the members of a streams group that the broker no longer has. */
-    public void forget(String groupId) {
-        observations.offer(groupId, () -> groups.forget(groupId));
+    void forget(String groupId) {
+        groups.forget(groupId);
     }
 
     /**

@@ -1,7 +1,6 @@
 package dev.topoxy.monitor;
 
 import dev.topoxy.core.filter.ClientConnection;
-import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.filter.Recorder;
 import dev.topoxy.core.filter.TrafficBacklog;
@@ -16,9 +15,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
@@ -60,6 +61,7 @@ final class Observations implements TaskRunner.Backend, ModelClock {
     private final AtomicBoolean isDue = new AtomicBoolean();
     private final AtomicBoolean isLingering = new AtomicBoolean();
     private volatile long caughtUpNanos;
+    private volatile boolean isStarted;
 
     Observations(String cluster, HeapShare share, TaskRunner runner) {
         system = runner.backend();
@@ -69,17 +71,28 @@ final class Observations implements TaskRunner.Backend, ModelClock {
         relay = backlog.newSource();
     }
 
+    /** Starts to process the backlog. Until then, its entries wait for the monitor. Repeated calls have no effect. */
+    void start() {
+        if (!isStarted) {
+            isStarted = true;
+            appended(true);
+        }
+    }
+
     /** Returns the APIs that observers may read. */
     static Set<ApiKeys> apis() {
         return Collections.unmodifiableSet(APIS);
     }
 
     /**
-     * Returns the observer that runs on the event loop. It only records a connection's traffic, which the feature's own
+     * Returns the observer that runs on the event loop. It only records a connection's traffic, which the given
      * observers get later.
      */
-    Observer recorder(ClientConnection connection, Feature feature, Recorder.GapListener gaps) {
-        return new Recorder(connection, new Recorder.Subscribers(backlog, APIS, feature::observers, gaps));
+    Observer recorder(
+            ClientConnection connection,
+            Function<ClientConnection, List<Observer>> observers,
+            Recorder.GapListener gaps) {
+        return new Recorder(connection, new Recorder.Subscribers(backlog, APIS, observers, gaps));
     }
 
     /**
@@ -114,10 +127,15 @@ final class Observations implements TaskRunner.Backend, ModelClock {
         }
     }
 
-    /** Processes the backlog, and then runs an action that may use the state of the observers. */
+    /**
+     * Processes the backlog, and then runs an action that may use the state of the observers. Does neither before
+     * {@link #start}.
+     */
     void catchUp(Runnable action) {
         caughtUpNanos = system.clock().nanoTime();
-        backlog.apply(action);
+        if (isStarted) {
+            backlog.apply(action);
+        }
     }
 
     /**

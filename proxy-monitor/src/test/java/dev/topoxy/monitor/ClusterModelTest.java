@@ -3,6 +3,7 @@ package dev.topoxy.monitor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.store.GroupRecords;
 import dev.topoxy.filters.testkit.ScriptedConnection;
@@ -30,6 +31,7 @@ import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -67,6 +69,53 @@ class ClusterModelTest {
 
     private Applications applications() {
         return model.applications().orElseThrow();
+    }
+
+    @Test
+    void a_join_before_the_start_of_the_monitor_is_observed_with_its_own_time() {
+        ClusterModel starting = TestModel.on(time.newRunner()).startRelaying();
+        Instant joined = time.newRunner().clock().instant();
+        join(starting, "early");
+        time.advance(Duration.ofSeconds(8));
+        assertThat(starting.applications()).isEmpty();
+
+        starting.settle();
+        time.advance(Duration.ofSeconds(6));
+
+        assertThat(starting.applications()
+                        .orElseThrow()
+                        .verdictOn("early")
+                        .application()
+                        .membership()
+                        .members())
+                .singleElement()
+                .satisfies(member -> assertThat(member.lastSeen()).isEqualTo(joined));
+    }
+
+    @Test
+    void a_connection_gets_the_same_filters_before_and_after_the_start_of_the_monitor() {
+        ClusterModel starting = TestModel.on(time.newRunner()).startRelaying();
+        var connection = new ScriptedConnection(StubBroker.kafka43(), starting);
+        List<ApiKeys> before =
+                starting.filters(connection).stream().map(Filter::apiKey).toList();
+
+        starting.settle();
+
+        assertThat(starting.filters(connection).stream().map(Filter::apiKey))
+                .contains(ApiKeys.PUSH_TELEMETRY)
+                .isEqualTo(before);
+    }
+
+    @Test
+    void a_model_that_closes_before_the_start_of_its_monitor_releases_the_recorded_traffic() {
+        HeapShare backlog = HeapShare.unlimited();
+        ClusterModel starting = TestModel.on(time.newRunner()).backlog(backlog).startRelaying();
+        join(starting, "early");
+        assertThat(backlog.used()).isPositive();
+
+        starting.close();
+
+        assertThat(backlog.used()).isZero();
     }
 
     /** Also covers methods that are added later. */

@@ -39,6 +39,7 @@ import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -91,9 +92,15 @@ class ObservationsTest {
         }
     }
 
+    @BeforeEach
+    void start() {
+        observations.start();
+        time.runDue();
+    }
+
     private Feature recording(BiFunction<ClientConnection, Exchange, String> note) {
         Feature deferred = new Watching(connection -> new Partitions(each -> seen.add(note.apply(connection, each))));
-        return new Watching(connection -> observations.recorder(connection, deferred, new NotedGaps(seen)));
+        return new Watching(connection -> observations.recorder(connection, deferred::observers, new NotedGaps(seen)));
     }
 
     private static FetchResponseData fetched(FetchResponseData.PartitionData... partitions) {
@@ -138,6 +145,35 @@ class ObservationsTest {
 
         time.runDue();
         assertThat(seen).containsExactly("now 8", "later 8");
+    }
+
+    @Test
+    void overlapping_requests_of_two_connections_keep_their_own_fields() {
+        Field session = Field.inRequest(ApiKeys.FETCH, "session_id");
+        Feature feature = new Watching(connection -> observations.recorder(
+                connection,
+                any -> List.of(new FieldObserver() {
+                    @Override
+                    public FieldSelection selection() {
+                        return FieldSelection.of(session);
+                    }
+
+                    @Override
+                    public void responseEnded(Exchange exchange) {
+                        seen.add("session " + exchange.number(session));
+                    }
+                }),
+                new NotedGaps(seen)));
+        var first = new ScriptedConnection(StubBroker.kafka43(), feature);
+        var second = new ScriptedConnection(StubBroker.kafka43(), feature);
+
+        first.relay(new FetchRequestData().setSessionId(1), 12).accept(fetched());
+        var slow = second.relay(new FetchRequestData().setSessionId(2), 17);
+        first.relay(new FetchRequestData().setSessionId(3), 12).accept(fetched());
+        slow.accept(fetched());
+        time.runDue();
+
+        assertThat(seen).containsExactly("session 1", "session 3", "session 2");
     }
 
     @Test

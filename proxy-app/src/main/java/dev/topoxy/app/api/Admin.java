@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Assembles the admin port: starts its HTTP server, lists its routes, and runs the background checks of the brokers.
- * Health checks are served from the start. The web page, the API and metrics are served once {@link #serve} has been
- * called.
+ * Health checks are served from the start. Requests for the web page, the API and metrics wait until {@link #serve} has
+ * been called.
  */
 public final class Admin implements AutoCloseable {
 
@@ -71,6 +71,7 @@ public final class Admin implements AutoCloseable {
         this.server = server;
         this.health = health;
         this.metrics = metrics;
+        server.expectRoutes();
         background.scheduleWithFixedDelay(
                 () -> applications.forEach(Admin::measure), MEASURE_SECONDS, MEASURE_SECONDS, TimeUnit.SECONDS);
     }
@@ -97,10 +98,7 @@ public final class Admin implements AutoCloseable {
         return Optional.empty();
     }
 
-    /**
-     * Serves the web page, the API and metrics, and checks periodically whether brokers are reachable. Call this again
-     * to replace the clusters.
-     */
+    /** Serves the web page, the API and metrics. Call this again to replace the clusters. */
     public void serve(List<ClusterConfig> clusters, List<Applications> applications) {
         Set<String> exported = clusters.stream()
                 .filter(config ->
@@ -109,7 +107,6 @@ public final class Admin implements AutoCloseable {
                 .collect(Collectors.toSet());
         server.serve(routes(new ClusterLookup(applications), exported));
         this.applications = List.copyOf(applications);
-        checkBrokers(clusters);
     }
 
     /** Adds the event loops of the relay to the liveness probe and the metrics. */
@@ -184,7 +181,8 @@ public final class Admin implements AutoCloseable {
         }
     }
 
-    private void checkBrokers(List<ClusterConfig> clusters) {
+    /** Checks periodically whether brokers are reachable. Call this again to replace the clusters. */
+    public void checkBrokers(List<ClusterConfig> clusters) {
         brokerChecks.entrySet().removeIf(running -> {
             BrokerCheck check = running.getKey();
             if (clusters.stream().anyMatch(check::isFor)) {

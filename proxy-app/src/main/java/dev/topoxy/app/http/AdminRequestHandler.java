@@ -20,6 +20,7 @@ import io.netty.handler.timeout.IdleStateEvent;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Handles the requests of one HTTP connection to the admin port, one after the other. Passes each complete request to
@@ -28,6 +29,7 @@ import java.util.concurrent.Future;
 final class AdminRequestHandler extends SimpleChannelInboundHandler<Received> {
 
     private static final int MAX_WAITING = 8;
+    private static final int ROUTE_CHECK_MILLIS = 50;
 
     private static final String CONTENT_SECURITY_POLICY = "default-src 'none'; script-src 'self'; style-src 'self';"
             + " img-src 'self' data: blob:; connect-src 'self'; base-uri 'none'; form-action 'none';"
@@ -81,6 +83,11 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<Received> {
 
     private void handle(ChannelHandlerContext ctx, Complete received) {
         AdminRequest request = received.request();
+        if (router.isTooEarly(request)) {
+            handling = Optional.of(
+                    ctx.executor().schedule(() -> handle(ctx, received), ROUTE_CHECK_MILLIS, TimeUnit.MILLISECONDS));
+            return;
+        }
         boolean keepAlive = received.keepAlive() && !timeouts.hasLargeRequest();
         handling = Optional.of(router.handle(request, connection.party(), ctx.executor(), response -> {
             handling = Optional.empty();

@@ -118,6 +118,11 @@ public final class AdminServer implements AutoCloseable {
         listener = Optional.of(bound.channel());
     }
 
+    /** Lets requests for unknown paths wait until the next call of {@link #serve}, instead of answering with 404. */
+    public void expectRoutes() {
+        router.expectRoutes();
+    }
+
     /** Replaces the routes. */
     public void serve(List<Route> routes) {
         router.serve(routes);

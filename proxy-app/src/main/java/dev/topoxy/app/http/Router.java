@@ -31,6 +31,7 @@ final class Router {
     private final AdminServer.Failures failures;
     private volatile AccessControl accessControl;
     private volatile List<Route> routes = List.of();
+    private volatile boolean expectsRoutes;
 
     Router(
             AccessControl accessControl,
@@ -48,6 +49,16 @@ final class Router {
     /** Replaces the routes. Requests in progress still use the previous ones. */
     void serve(List<Route> others) {
         routes = List.copyOf(others);
+        expectsRoutes = false;
+    }
+
+    void expectRoutes() {
+        expectsRoutes = true;
+    }
+
+    /** Returns whether the request has no route, but may get one with the next call of {@link #serve}. */
+    boolean isTooEarly(AdminRequest request) {
+        return expectsRoutes && route(request).isEmpty();
     }
 
     /** Applies changed settings, and reads the token files again. May block. */
@@ -72,6 +83,9 @@ final class Router {
 
     /** Returns the response to a request whose body is larger than {@link #maxBodyBytes}. */
     AdminResponse refuseBody(AdminRequest request) {
+        if (isTooEarly(request)) {
+            return AdminResponse.retryLater(1, "Topoxy is starting. Try again.");
+        }
         long limit = maxBodyBytes(request);
         String fix = limit == maxRequestBytes ? " Raise -Xmx." : "";
         return rejection(request)

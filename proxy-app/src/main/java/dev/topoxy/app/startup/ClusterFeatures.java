@@ -106,17 +106,25 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         return coordination.store();
     }
 
-    /** Applies new settings. The {@link #store} must already have been started with them. */
-    void configure(ClusterConfig next, AlertSettings alerts) {
+    /**
+     * Applies new settings to everything that serves clients. The {@link #store} must already have been started with
+     * them.
+     */
+    void configure(ClusterConfig next) {
         config = next;
         Optional<CoordinatorSettings> descriptions = coordination.prepare(next);
         model.configure(descriptions, monitoring.prepare(next, coordination.kafkaStore(next)));
-        monitoring.settle(next, alerts);
+    }
+
+    /** Completes a call of {@link #configure}: starts or updates the monitor, the webhooks and the metrics. */
+    void settle(AlertSettings alerts) {
+        model.settle();
+        monitoring.settle(config, alerts);
 
         List<MetricSource> sources = new ArrayList<>(coordination.metrics());
         relayMetrics.ifPresent(sources::add);
         applications().ifPresent(all -> sources.add(new GroupCatalogMetrics(all.groups(), all.sizes())));
-        sources.addAll(monitoring.metrics(next, alerts));
+        sources.addAll(monitoring.metrics(config, alerts));
         metrics = sources;
     }
 

@@ -29,7 +29,6 @@ import dev.topoxy.filters.description.plugin.PluginLoadException;
 import dev.topoxy.filters.description.plugin.ServiceSetup;
 import dev.topoxy.filters.description.plugin.StartPolicy;
 import dev.topoxy.monitor.Applications;
-import dev.topoxy.monitor.report.alert.AlertSettings;
 import dev.topoxy.monitor.share.fleet.Mode;
 import java.io.IOException;
 import java.time.Duration;
@@ -87,7 +86,7 @@ public final class RunningProxy implements AutoCloseable {
     }
 
     /**
-     * Starts the proxy. Returns when all listeners are bound.
+     * Starts the proxy. Returns when all listeners are bound, and the monitor and the page have started.
      *
      * @throws IOException if the proxy cannot start; the message can be shown to the user
      * @throws PluginLoadException if a plugin cannot be used; the message can be shown to the user
@@ -113,11 +112,11 @@ public final class RunningProxy implements AutoCloseable {
         throttle.setMaxPausePerMinute(started.gcPausePerMinute());
         // Start the admin server before the relay, so that no client is accepted if the admin server fails to start.
         startAdmin();
+        health.addOptional("configuration", reloader::problem);
         Map<ClusterFeatures, ClusterConfig> clusters = featuresFor(started);
         startStores(clusters, started.startPolicy());
         // A connection gets its filters and observers once, so they must exist before clients can connect.
-        addMetrics();
-        switchTo(clusters, started.alerts());
+        switchTo(clusters);
         if (started.mode() != Mode.VIEWER) {
             server = Optional.of(ProxyServer.start(started.relay(), relayHeap, relaySettings(clusters), tlsReloader));
             admin.ifPresent(running -> running.watch(server.orElseThrow().stalls()));
@@ -126,6 +125,10 @@ public final class RunningProxy implements AutoCloseable {
         }
         health.listening();
         logReady();
+
+        // Clients are served from here on. Their traffic is recorded until the monitor has started.
+        addMetrics();
+        settle(started);
         listening.complete(null);
     }
 
@@ -187,7 +190,6 @@ public final class RunningProxy implements AutoCloseable {
         metrics.add(reloader);
         metrics.add(out -> features.forEach(each -> each.collect(out)));
         metrics.add(out -> brokers.forEach(each -> each.collect(out)));
-        health.addOptional("configuration", reloader::problem);
     }
 
     /**
@@ -222,13 +224,15 @@ public final class RunningProxy implements AutoCloseable {
         Map<ClusterFeatures, ClusterConfig> clusters = featuresFor(next);
         if (server.isEmpty()) {
             startStores(clusters, next.startPolicy());
-            switchTo(clusters, next.alerts());
+            switchTo(clusters);
+            settle(next);
             return;
         }
         try (ProxyServer.Update update =
                 server.get().prepare(relaySettings(clusters), next.relay().limits())) {
             startStores(clusters, next.startPolicy());
-            switchTo(clusters, next.alerts());
+            switchTo(clusters);
+            settle(next);
             update.commit(next.drain().deadline());
         }
         throttle.setMaxPausePerMinute(next.gcPausePerMinute());
@@ -278,22 +282,29 @@ public final class RunningProxy implements AutoCloseable {
         }
     }
 
-    private void switchTo(Map<ClusterFeatures, ClusterConfig> clusters, AlertSettings alerts) {
+    /** Configures the features that serve clients, and the checks for readiness. */
+    private void switchTo(Map<ClusterFeatures, ClusterConfig> clusters) {
         List<ClusterFeatures> removed =
                 features.stream().filter(each -> !clusters.containsKey(each)).toList();
         features = List.copyOf(clusters.keySet());
         removed.forEach(each -> each.removeFrom(health));
         removed.forEach(ClusterFeatures::close);
-        clusters.forEach((each, config) -> each.configure(config, alerts));
+        clusters.forEach(ClusterFeatures::configure);
         features.forEach(each -> each.addTo(health));
         if (started.mode() != Mode.VIEWER) {
             watchBrokers(List.copyOf(clusters.values()));
         }
 
+        admin.ifPresent(running -> running.checkBrokers(List.copyOf(clusters.values())));
+    }
+
+    /** Completes a switch with what clients do not need: the monitors, the page and the API. */
+    private void settle(ProxyConfig config) {
+        features.forEach(each -> each.settle(config.alerts()));
         List<Applications> served =
                 features.stream().flatMap(each -> each.applications().stream()).toList();
-        admin.ifPresent(running -> running.linkTo(alerts.page()));
-        admin.ifPresent(running -> running.serve(List.copyOf(clusters.values()), served));
+        admin.ifPresent(running -> running.linkTo(config.alerts().page()));
+        admin.ifPresent(running -> running.serve(config.clusters(), served));
     }
 
     private void watchBrokers(List<ClusterConfig> clusters) {

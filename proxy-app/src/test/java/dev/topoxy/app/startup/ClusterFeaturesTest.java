@@ -16,6 +16,7 @@ import dev.topoxy.filters.testkit.StubBroker;
 import dev.topoxy.monitor.Applications;
 import dev.topoxy.monitor.Verdict;
 import dev.topoxy.monitor.model.member.MemberHistory;
+import dev.topoxy.monitor.report.alert.AlertSettings;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -51,14 +52,14 @@ class ClusterFeaturesTest {
             ClusterConfig on = config.clusters().get(0);
             var summaries = new TopologySummaryCache(HeapShare.unlimited(), new Throttle());
             try (var cluster = new ClusterFeatures(on, config, Heap.of(256 << 20, config.mode()), false, summaries)) {
-                cluster.configure(on, config.alerts());
+                apply(cluster, on, config.alerts());
                 join(cluster.relaySettings(on).features());
                 MemberHistory before = memberHistory(cluster);
                 assertThat(before.runs()).hasSize(1);
 
-                cluster.configure(config(broker, false).clusters().get(0), config.alerts());
+                apply(cluster, config(broker, false).clusters().get(0), config.alerts());
                 assertThat(cluster.applications()).isEmpty();
-                cluster.configure(on, config.alerts());
+                apply(cluster, on, config.alerts());
 
                 assertThat(memberHistory(cluster)).isEqualTo(before);
             }
@@ -72,7 +73,7 @@ class ClusterFeaturesTest {
             ClusterConfig off = config.clusters().get(0);
             var summaries = new TopologySummaryCache(HeapShare.unlimited(), new Throttle());
             try (var cluster = new ClusterFeatures(off, config, Heap.of(256 << 20), true, summaries)) {
-                cluster.configure(off, config.alerts());
+                apply(cluster, off, config.alerts());
 
                 join(cluster.relaySettings(off).features());
 
@@ -92,7 +93,7 @@ class ClusterFeaturesTest {
             ClusterConfig on = config.clusters().get(0);
             var summaries = new TopologySummaryCache(HeapShare.unlimited(), new Throttle());
             try (var cluster = new ClusterFeatures(on, config, Heap.of(256 << 20), false, summaries)) {
-                cluster.configure(on, config.alerts());
+                apply(cluster, on, config.alerts());
                 Feature features = cluster.relaySettings(on).features();
                 join(features);
                 join(features, "denied", Errors.GROUP_AUTHORIZATION_FAILED);
@@ -171,5 +172,10 @@ class ClusterFeaturesTest {
                         verdict -> !verdict.diagnosedAt().equals(last))
                 .application()
                 .memberHistory();
+    }
+
+    private static void apply(ClusterFeatures features, ClusterConfig config, AlertSettings alerts) {
+        features.configure(config);
+        features.settle(alerts);
     }
 }

@@ -109,6 +109,13 @@ public final class TestModel {
     }
 
     public ClusterModel start() {
+        ClusterModel model = startRelaying();
+        model.settle();
+        return model;
+    }
+
+    /** Returns a model that serves clients, and whose monitor has not started. */
+    public ClusterModel startRelaying() {
         var setup = new MonitorSetup(
                 "main",
                 mode,
@@ -127,11 +134,16 @@ public final class TestModel {
                 PushListener.NONE,
                 runner.clock());
         ClusterModel model = new ClusterModel(coordinator, setup, queries, runner);
-        reload(model);
+        configure(model);
         return model;
     }
 
     public void reload(ClusterModel model) {
+        configure(model);
+        model.settle();
+    }
+
+    private void configure(ClusterModel model) {
         model.configure(
                 descriptions,
                 monitors

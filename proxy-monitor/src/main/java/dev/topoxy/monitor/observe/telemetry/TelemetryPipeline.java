@@ -2,8 +2,8 @@ package dev.topoxy.monitor.observe.telemetry;
 
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Feature;
-import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.filter.ObservingFeature;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.support.HttpEndpoint;
 import dev.topoxy.filters.support.HttpWorker;
@@ -18,8 +18,8 @@ import java.util.function.Function;
 
 /**
  * Sets up the collection of client metrics (KIP-714) for one cluster. For each connection, this class creates the
- * filters that answer telemetry requests, and the observers that read metrics and heartbeats from the traffic. It also
- * owns the collected metrics, and their forwarding to an OpenTelemetry collector.
+ * observers that read metrics and heartbeats from the traffic. It also owns the collected metrics, and their forwarding
+ * to an OpenTelemetry collector.
  */
 public final class TelemetryPipeline implements AutoCloseable {
 
@@ -38,10 +38,9 @@ public final class TelemetryPipeline implements AutoCloseable {
 
     private Optional<HttpEndpoint> otlp = Optional.empty();
     private volatile Optional<OtlpForwarder> forwarder = Optional.empty();
-    private volatile TelemetrySubscription subscription;
 
     /**
-     * Creates the filters of a cluster that has no metrics yet.
+     * Creates the pipeline of a cluster that has no metrics yet.
      *
      * @param metricsShare the memory budget for the metrics
      * @param groupsShare the memory budget for remembering which clients may report
@@ -59,7 +58,7 @@ public final class TelemetryPipeline implements AutoCloseable {
         this.groupsShare = groupsShare;
         this.clients = new VerifiedClients(settings.interval(), groupsShare, clock::nanoTime);
         this.listener = listener;
-        this.subscription = new TelemetrySubscription(settings);
+
         this.table = new MetricsTable(settings.interval(), metricsShare, clock);
         int maxWaitingBytes = (int) Math.min(MAX_WAITING_BYTES, metricsShare.capacity() / 4);
         this.collector = new MetricsCollector(clusterName, table, maxWaitingBytes, listener, runner);
@@ -76,7 +75,7 @@ public final class TelemetryPipeline implements AutoCloseable {
      * time.
      */
     public void configure(TelemetrySettings changed) {
-        subscription = new TelemetrySubscription(changed);
+
         forwardTo(changed.otlp());
     }
 
@@ -99,13 +98,7 @@ public final class TelemetryPipeline implements AutoCloseable {
     public Feature feature(BiPredicate<String, String> mayHaveMember) {
         ReportAuthorizer authorizer = new ReportAuthorizer(clients, mayHaveMember, groupsShare, clock::nanoTime);
         ReportReceiver receiver = new ReportReceiver(clusterName, authorizer, collector, () -> forwarder, listener);
-        return new Feature() {
-            @Override
-            public List<Filter<?, ?>> filters(ClientConnection connection) {
-                return List.of(
-                        new SubscriptionFilter(connection, () -> subscription),
-                        new PushTelemetryFilter(connection, () -> subscription, listener));
-            }
+        return new ObservingFeature() {
 
             @Override
             public List<Observer> observers(ClientConnection connection) {
