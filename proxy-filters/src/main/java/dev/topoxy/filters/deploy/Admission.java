@@ -275,6 +275,11 @@ final class Admission {
     /** Lets the member join if it may. Returns empty if the broker rejects the join because of the running version. */
     private CompletableFuture<Optional<StreamsGroupHeartbeatResponseData>> join(WaitingMember member, Call call) {
         StreamsGroupHeartbeatRequestData join = member.join();
+        if (allowsOnlySafeChanges(member.candidate())) {
+            member.candidate()
+                    .digestForOthers(reviewer.isStoreShared())
+                    .ifPresent(digest -> SoleJoin.tagVersion(join, digest));
+        }
         if (!mustJoinAlone(member.candidate())) {
             return send(member, join, call, accepted -> respond(member, join, accepted, call));
         }
@@ -285,8 +290,12 @@ final class Admission {
                         : send(member, join, call, accepted -> respondIfAlone(sole, member, join, accepted, call)));
     }
 
+    private boolean allowsOnlySafeChanges(WaitingInstance candidate) {
+        return deployments.allowed(candidate.groupId()) == TopologyChanges.ALLOW_SAFE;
+    }
+
     private boolean mustJoinAlone(WaitingInstance candidate) {
-        return deployments.allowed(candidate.groupId()) == TopologyChanges.ALLOW_SAFE
+        return allowsOnlySafeChanges(candidate)
                 && candidate.version().filter(NewVersion::isDeployed).isEmpty()
                 && candidate.mustJoinAlone(reviewer.isStoreShared(), deployments.nanoTime());
     }
@@ -320,7 +329,7 @@ final class Admission {
                     Level.INFO,
                     "description of " + candidate.groupId(),
                     "A new instance of application {} waits for the description of the instances that have joined first."
-                            + " If that was rejected, 'topoxy groups' says why.",
+                            + " If that was rejected, 'topoxy groups' at their proxy says why.",
                     LogText.quoted(candidate.groupId()));
         }
         return startOver(member);

@@ -4,8 +4,11 @@ import dev.topoxy.core.filter.Call;
 import dev.topoxy.filters.group.GroupQueries;
 import dev.topoxy.filters.topology.TopologyDescriptionIds;
 import dev.topoxy.filters.topology.TopologyVersion;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +16,7 @@ import java.util.function.Function;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Member;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.KeyValue;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatRequest;
 
@@ -27,9 +31,18 @@ import org.apache.kafka.common.requests.StreamsGroupHeartbeatRequest;
  * the later one always sees the earlier one, so at most one stays.
  *
  * <p>If two members see each other, both would leave. To avoid that, the member with the lowest id waits briefly for
- * the others to leave. Used only on the connection's event loop.
+ * the others to leave.
+ *
+ * <p>Processes that provably run the same version do not count as others. The proof is a client tag with the digest of
+ * the description, which the proxy adds to the join and the broker returns with each member. So all instances of a
+ * version can join even if the description store rejects their description.
+ *
+ * <p>Used only on the connection's event loop.
  */
 final class SoleJoin {
+
+    /** Proxies of different releases read this key, so it must not change. */
+    private static final String VERSION_TAG = "topoxy.description.digest";
 
     private static final int POLL_MS = 20;
     private static final int MAX_POLLS = 10;
@@ -40,6 +53,18 @@ final class SoleJoin {
     SoleJoin(StreamsGroupHeartbeatRequestData join, Call call) {
         this.join = join;
         this.call = call;
+    }
+
+    /** Adds the digest of the member's description to its join. The broker keeps it until the member joins again. */
+    static void tagVersion(StreamsGroupHeartbeatRequestData join, String digest) {
+        List<KeyValue> tags = new ArrayList<>(tagsOf(join));
+        tags.removeIf(tag -> tag.key().equals(VERSION_TAG));
+        tags.add(new KeyValue().setKey(VERSION_TAG).setValue(digest));
+        join.setClientTags(tags);
+    }
+
+    private static List<KeyValue> tagsOf(StreamsGroupHeartbeatRequestData join) {
+        return Objects.requireNonNullElse(join.clientTags(), List.of());
     }
 
     /**
@@ -91,12 +116,22 @@ final class SoleJoin {
         return member.memberId().equals(join.memberId());
     }
 
-    /** Returns the members of other processes. */
+    /** Returns the members of the processes that may run another version. */
     private List<Member> others(DescribedGroup group) {
+        // One tag is enough for a process, because threads that start after its review join without a tag.
+        Set<String> sameVersion = new HashSet<>();
+        sameVersion.add(join.processId());
+        group.members().stream().filter(this::hasSameVersion).forEach(member -> sameVersion.add(member.processId()));
         return group.members().stream()
-                .filter(member ->
-                        !isJoiningMember(member) && !member.processId().equals(join.processId()))
+                .filter(member -> !isJoiningMember(member) && !sameVersion.contains(member.processId()))
                 .toList();
+    }
+
+    private boolean hasSameVersion(Member member) {
+        return member.clientTags().stream()
+                .filter(tag -> tag.key().equals(VERSION_TAG))
+                .anyMatch(tag ->
+                        tagsOf(join).contains(new KeyValue().setKey(VERSION_TAG).setValue(tag.value())));
     }
 
     private boolean hasLowestId(DescribedGroup group) {

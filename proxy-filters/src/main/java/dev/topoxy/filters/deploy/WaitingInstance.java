@@ -232,7 +232,7 @@ final class WaitingInstance {
      *
      * <p>If the description of those members is missing, the restriction normally ends after 20 seconds. The
      * description may never arrive, because those members may use an old client, or a proxy that keeps descriptions
-     * only in its own memory. The restriction has no time limit if the description is certain to arrive: the previous
+     * only in its own memory. The restriction has no time limit if the description is expected: the previous
      * version has pushed one, and all proxies share the description store.
      */
     synchronized boolean mustJoinAlone(boolean isStoreShared, long now) {
@@ -242,6 +242,16 @@ final class WaitingInstance {
             case DESCRIPTION ->
                 (wasComparedInFull && isStoreShared) || now - foundOthersAt.orElse(now) <= DESCRIPTION_NANOS;
         };
+    }
+
+    /**
+     * Returns the digest by which other instances of this version can recognize this one at the broker. Empty unless
+     * they would otherwise wait for a stored description without a time limit, see {@link #mustJoinAlone}.
+     */
+    synchronized Optional<String> digestForOthers(boolean isStoreShared) {
+        return missing == Missing.DESCRIPTION && wasComparedInFull && isStoreShared
+                ? version.flatMap(known -> known.key().digest())
+                : Optional.empty();
     }
 
     /** Records that the instance could not join alone. */

@@ -57,17 +57,41 @@ class CompetingVersionsTest extends DeploymentFixture {
 
     @Test
     void with_a_store_that_all_proxies_share_the_wait_has_no_limit() {
-        TopologyDescriptionService builtIn = store;
-        store = (TopologyDescriptionService) Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {TopologyDescriptionService.class},
-                (proxy, method, arguments) ->
-                        method.getName().equals("history") ? Optional.empty() : method.invoke(builtIn, arguments));
-        allow(TopologyChanges.ALLOW_SAFE);
+        shareStore();
         deployFirstWhileSecondWaits();
 
         assertThat(run(Duration.ofMinutes(2), SECOND, "second").errorMessage()).isNull();
         assertThat(coordinator.members).containsExactly("first");
+    }
+
+    @Test
+    void an_instance_of_the_same_version_at_another_proxy_needs_no_stored_description() {
+        deployFirstAtAnotherProxyWhileTwinWaits();
+
+        run(A_WHILE, FIRST, "twin");
+
+        assertThat(coordinator.members).containsExactly("first", "twin");
+    }
+
+    @Test
+    void an_instance_of_the_same_version_does_not_vouch_for_other_members() {
+        deployFirstAtAnotherProxyWhileTwinWaits();
+        coordinator.members.add("unknown");
+
+        run(Duration.ofMinutes(1), FIRST, "twin");
+
+        assertThat(coordinator.members).doesNotContain("twin");
+    }
+
+    private void deployFirstAtAnotherProxyWhileTwinWaits() {
+        shareStore();
+        awaitHandover(FIRST, "twin");
+        var ofTwin = connection;
+        allow(TopologyChanges.ALLOW_SAFE);
+        awaitHandover(FIRST, "first");
+        leave("old");
+        assertThat(beat("first").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
+        connection = ofTwin;
     }
 
     @Test
@@ -151,6 +175,16 @@ class CompetingVersionsTest extends DeploymentFixture {
 
         assertThat(beat("first").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
         assertThat(coordinator.broker.received(ApiKeys.STREAMS_GROUP_DESCRIBE)).hasSize(3);
+    }
+
+    private void shareStore() {
+        TopologyDescriptionService builtIn = store;
+        store = (TopologyDescriptionService) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {TopologyDescriptionService.class},
+                (proxy, method, arguments) ->
+                        method.getName().equals("history") ? Optional.empty() : method.invoke(builtIn, arguments));
+        allow(TopologyChanges.ALLOW_SAFE);
     }
 
     private void awaitHandover(AppVersion version, String member) {

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -98,6 +99,7 @@ final class SimulatedCoordinator {
     Runnable afterDescribe = () -> {};
 
     private final Map<String, String> processes = new HashMap<>();
+    private final Map<String, List<StreamsGroupHeartbeatRequestData.KeyValue>> tags = new HashMap<>();
     private boolean isClassic;
 
     SimulatedCoordinator() {
@@ -137,6 +139,7 @@ final class SimulatedCoordinator {
                     .forEach(topic ->
                             topics.putIfAbsent(topic.name(), topic.partitions() > 0 ? topic.partitions() : PARTITIONS));
             processes.put(request.memberId(), request.processId());
+            tags.put(request.memberId(), Objects.requireNonNullElse(request.clientTags(), List.of()));
             afterJoin.run();
         } else if (topology.isEmpty()) {
             return response.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code());
@@ -272,6 +275,11 @@ final class SimulatedCoordinator {
                         .map(member -> new StreamsGroupDescribeResponseData.Member()
                                 .setMemberId(member)
                                 .setProcessId(processes.getOrDefault(member, "process-of-" + member))
+                                .setClientTags(tags.getOrDefault(member, List.of()).stream()
+                                        .map(tag -> new StreamsGroupDescribeResponseData.KeyValue()
+                                                .setKey(tag.key())
+                                                .setValue(tag.value()))
+                                        .toList())
                                 .setClientId("client-of-" + member)
                                 .setClientHost("/127.0.0.1")
                                 .setUserEndpoint(new Endpoint().setHost("h").setPort(1))
