@@ -57,11 +57,9 @@ public final class PluginCheck {
         return inspect(settings, (plugin, type) -> {
             PluginLinkageCheck.Missing missing = PluginLinkageCheck.findMissing(type);
             if (!missing.inOwnCode().isEmpty()) {
+                String problem = list(missing.inOwnCode());
                 throw plugin.failure(
-                        NOT_LINKED,
-                        "cannot be linked (" + list(missing.inOwnCode()) + "): " + PluginClass.ADD_LIBRARIES
-                                + ", in the versions that it was compiled against. Topoxy only provides the plugin API"
-                                + " and its dependencies");
+                        NOT_LINKED, "cannot be linked (" + problem + "): " + PluginClass.fixForMissingCode(problem));
             }
             List<String> warnings = new ArrayList<>();
             if (!missing.inLibraries().isEmpty()) {

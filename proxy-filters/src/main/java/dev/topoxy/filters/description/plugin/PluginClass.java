@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
@@ -31,8 +32,8 @@ final class PluginClass implements Closeable {
         T run() throws Exception;
     }
 
-    static final String ADD_LIBRARIES =
-            "put the plugin's jar and its libraries into one sub-directory of plugins.directory";
+    private static final Pattern MISSING_CLASS_OF_JAVA =
+            Pattern.compile("missing class java\\.|NoClassDefFoundError: 'java/");
 
     private static final ClassLoader PRODUCT = PluginClass.class.getClassLoader();
     private static final Class<?> INTERFACE_OF_KIP = StreamsGroupTopologyDescriptionPlugin.class;
@@ -152,8 +153,16 @@ final class PluginClass implements Closeable {
                 ? "requires a newer Java version than " + Runtime.version() + " (" + error.getMessage()
                         + "): run the proxy with that version, or compile the plugin for this one"
                 : "requires a class that is missing or incompatible (" + PluginFailures.describe(error) + "): "
-                        + ADD_LIBRARIES;
+                        + fixForMissingCode(PluginFailures.describe(error));
         return failure(NOT_LINKED, problem, error);
+    }
+
+    /** Returns the advice for a message about missing classes or methods. */
+    static String fixForMissingCode(String problem) {
+        return MISSING_CLASS_OF_JAVA.matcher(problem).find()
+                ? "this Java runtime lacks a module. For Topoxy's image, add the module to docker/options/modules, and build the image again"
+                : "put the plugin's jar and its libraries into one sub-directory of plugins.directory, in the versions that"
+                        + " it was compiled against. Topoxy only provides the plugin API and its dependencies";
     }
 
     PluginLoadException failure(Reason reason, String problem) {

@@ -97,6 +97,20 @@ class PluginCheckTest {
     }
 
     @Test
+    void a_missing_class_of_java_is_not_blamed_on_the_libraries(@TempDir Path elsewhere) throws Exception {
+        Path module = PluginJar.in(elsewhere)
+                .with("java.absent.Bean", "package java.absent; public class Bean {}")
+                .writeTo(elsewhere.resolve("module.jar"));
+        plugin("Runnable later = () -> new java.absent.Bean();")
+                .withDependency(module)
+                .writeTo(plugins().resolve("shelf.jar"));
+
+        assertThatThrownBy(() -> check(Map.of()))
+                .hasMessageContainingAll("java.absent.Bean", "docker/options/modules")
+                .hasMessageNotContaining("plugins.directory");
+    }
+
+    @Test
     void another_version_of_a_library_lacks_a_method_a_constructor_and_a_field() throws Exception {
         Path jar = plugins().resolve("shelf/library.jar");
         library("public int port; public Client(String url) {} public void send(int bytes) {}", jar);
