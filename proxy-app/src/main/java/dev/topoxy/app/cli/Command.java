@@ -63,10 +63,15 @@ public abstract class Command {
         return all().stream().filter(command -> command.name.equals(name)).findFirst();
     }
 
-    /** Lets a slow command report its progress, which is otherwise discarded. */
+    /** Lets the command report its progress and its warnings, which are otherwise discarded. */
     public final Command withProgressTo(PrintWriter standardError) {
         err = standardError;
         return this;
+    }
+
+    final void warn(String text) {
+        err.println("topoxy: warning: " + text);
+        err.flush();
     }
 
     final ProgressLine progress() {

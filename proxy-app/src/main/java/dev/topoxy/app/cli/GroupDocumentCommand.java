@@ -1,5 +1,8 @@
 package dev.topoxy.app.cli;
 
+import dev.topoxy.app.api.GroupState;
+import dev.topoxy.core.log.LogText;
+import dev.topoxy.filters.coordinator.version.DescriptionState;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -87,7 +90,24 @@ final class GroupDocumentCommand extends Command {
                 .filter(options::hasOption)
                 .map(name -> name + "=" + AdminClient.encode(options.getOptionValue(name)))
                 .collect(Collectors.joining("&", "?", ""));
-        return Terminal.printable(client.get("clusters/" + AdminClient.encode(client.cluster()) + "/groups/"
-                + AdminClient.encode(group) + "/" + document + extension + query));
+        String path = "clusters/" + AdminClient.encode(client.cluster()) + "/groups/" + AdminClient.encode(group);
+        String text = client.get(path + "/" + document + extension + query);
+        if (parameters.stream().noneMatch(options::hasOption)) {
+            warnIfRejected(client, path);
+        }
+        return Terminal.printable(text);
+    }
+
+    /** After a rejection, the latest stored topology is not the one that runs. */
+    private void warnIfRejected(AdminClient client, String groupPath) {
+        try {
+            GroupState group = client.get(groupPath, GroupState.class);
+            if (group.state().equalsIgnoreCase(DescriptionState.REFUSED.name())
+                    || group.reason().startsWith(DescriptionState.LATEST_REJECTED)) {
+                warn("the group may run another topology: " + LogText.escape(group.reason()));
+            }
+        } catch (CommandException e) {
+            warn("cannot check whether the group runs this topology: " + e.getMessage());
+        }
     }
 }

@@ -6,11 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.topoxy.app.cli.Command;
 import dev.topoxy.app.cli.CommandException;
 import dev.topoxy.app.drawing.Described;
+import dev.topoxy.filters.topology.TopologyVersion;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +50,22 @@ class ApiCommandsTest extends AbstractApiTest {
                 .startsWith("<svg");
         assertThatThrownBy(() -> run("describe", "--group", "unknown"))
                 .hasMessageStartingWith("No topology of this group is known.");
+    }
+
+    @Test
+    void describe_warns_if_a_later_description_was_rejected() throws Exception {
+        StringWriter err = new StringWriter();
+        Command describe = Command.named("describe").orElseThrow().withProgressTo(new PrintWriter(err));
+        List<String> arguments = List.of("orders", "--admin", "http://" + listen);
+        pushOrders();
+        streams.learn(new TopologyVersion("orders", 0, new Uuid(1, 1)));
+        String stored = describe.run(arguments, Map.of());
+        assertThat(err.toString()).isEmpty();
+
+        streams.pushed("orders", Optional.of("It is too large."));
+
+        assertThat(describe.run(arguments, Map.of())).isEqualTo(stored);
+        assertThat(err.toString()).contains("It is too large.");
     }
 
     @Test

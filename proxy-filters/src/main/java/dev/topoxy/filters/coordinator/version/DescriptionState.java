@@ -13,6 +13,9 @@ public enum DescriptionState {
     NOT_REQUESTED("no member has received a request for the description yet"),
     PARTIAL("its clients are older than 4.4 and cannot send descriptions");
 
+    /** The start of the reason for {@link #STORED} if the stored description is not the latest. */
+    public static final String LATEST_REJECTED = "an earlier description is stored, and the latest one was rejected: ";
+
     private final String text;
 
     DescriptionState(String text) {

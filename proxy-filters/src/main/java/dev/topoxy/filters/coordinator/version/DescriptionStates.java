@@ -51,9 +51,7 @@ final class DescriptionStates {
                 id,
                 state,
                 rejection
-                        .map(why -> state == DescriptionState.STORED
-                                ? "an earlier description is stored, and the latest one was rejected: " + why
-                                : why)
+                        .map(why -> state == DescriptionState.STORED ? DescriptionState.LATEST_REJECTED + why : why)
                         .orElseGet(() -> state == DescriptionState.NOT_REQUESTED && catalog.hasOutage()
                                 ? "the description store or plugin is unavailable: see the proxy log"
                                 : state.reason(origin, seen, view)),
