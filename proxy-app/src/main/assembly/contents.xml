@@ -77,7 +77,17 @@
             </includes>
             <excludes>
                 <exclude>examples/plugin/target/**</exclude>
+                <exclude>helm/topoxy/files/**</exclude>
             </excludes>
+        </fileSet>
+        <!-- In a clone these are symbolic links, about which Helm warns. -->
+        <fileSet>
+            <directory>${project.basedir}/../docs/monitoring</directory>
+            <outputDirectory>helm/topoxy/files</outputDirectory>
+            <includes>
+                <include>grafana-dashboard.json</include>
+                <include>prometheus-alerts.yaml</include>
+            </includes>
         </fileSet>
         <fileSet>
             <directory>${project.basedir}/../docker</directory>
