@@ -9,6 +9,10 @@ import org.apache.kafka.common.config.ConfigException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * To test a rule of your own, call {@code push(startPlugin(), "group", Uuid.randomUuid(), description("node"))}. If the
+ * plugin rejects the description, that call throws.
+ */
 class DirectoryPluginTest extends PluginContract {
 
     @TempDir
