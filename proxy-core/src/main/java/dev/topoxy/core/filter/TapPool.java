@@ -16,21 +16,21 @@ final class TapPool {
         this.capacity = capacity;
     }
 
-    /** Returns an idle or a new tap. Prefers a tap that last served the same API, because it is set up for its fields. */
+    /** Returns an idle tap that is already set up for the fields of this API, or else a new one. */
     ObserverTap take(ApiKeys api) {
-        if (idle.isEmpty()) {
-            return new ObserverTap();
+        for (int i = idle.size() - 1; i >= 0; i--) {
+            if (idle.get(i).api() == api) {
+                return idle.remove(i);
+            }
         }
-        int index = idle.size() - 1;
-        while (index > 0 && idle.get(index).api() != api) {
-            index--;
-        }
-        return idle.remove(index);
+        return new ObserverTap();
     }
 
+    /** Keeps a tap. A full pool drops the tap that has been idle for the longest time. */
     void giveBack(ObserverTap tap) {
-        if (idle.size() < capacity) {
-            idle.add(tap);
+        if (idle.size() == capacity) {
+            idle.remove(0);
         }
+        idle.add(tap);
     }
 }
