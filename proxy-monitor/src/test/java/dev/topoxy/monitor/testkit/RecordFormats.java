@@ -44,7 +44,8 @@ public record RecordFormats(
 
     private void addSections(TestModel setup) {
         try (ClusterModel model = setup.start()) {
-            Optional<?> monitor = field(model, "monitor", Optional.class);
+            Object feature = field(model, "monitor", Optional.class).orElseThrow();
+            Optional<?> monitor = field(feature, "monitor", Optional.class);
             shared.putAll(sections(monitor.orElseThrow(), "fleet"));
             checkpoint.putAll(sections(monitor.orElseThrow(), "checkpoints"));
         }
