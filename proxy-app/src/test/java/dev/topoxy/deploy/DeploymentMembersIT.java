@@ -16,6 +16,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -34,6 +38,18 @@ import org.junit.jupiter.api.io.TempDir;
 class DeploymentMembersIT {
 
     private static final Map<String, String> EXACTLY_ONCE = Map.of("processing.guarantee", "exactly_once_v2");
+
+    /**
+     * Two bugs of Kafka 4.4.0 can end the stream thread of an instance that was suspended within a transaction. The
+     * instances replace such a thread, as an application must. If Topoxy rejects them, they still stop.
+     *
+     * <ul>
+     *   <li>The broker answers the commit of a timed-out transaction with INVALID_TXN_STATE instead of PRODUCER_FENCED
+     *       (KAFKA-20785).
+     *   <li>If the consumer is fenced while it unsubscribes, its late callback clears the next subscription.
+     * </ul>
+     */
+    private static final String KAFKA_BUGS = ".*(InvalidTxnStateException|Consumer is not subscribed to any topics).*";
 
     private final KafkaCluster cluster = KafkaCluster.start(ClusterSpec.of(KafkaArtifacts.V4_4)
             .withProperty("group.streams.min.session.timeout.ms", "12000")
@@ -70,8 +86,7 @@ class DeploymentMembersIT {
                 suspended.jvm().resume();
                 Awaitility.await()
                         .atMost(Duration.ofSeconds(60))
-                        .untilAsserted(() -> assertThat(
-                                        Files.readString(suspended.jvm().log()))
+                        .untilAsserted(() -> assertThat(latestWarnings(suspended))
                                 .contains("The topology of this instance differs"));
                 orders.awaitEachCountedOnce();
                 assertThat(changed.failure()).isEmpty();
@@ -154,12 +169,22 @@ class DeploymentMembersIT {
         }
     }
 
+    /** Returns the warnings and errors in the log, newest first, because reports cut off a long failure message. */
+    private static String latestWarnings(StreamsAppProcess instance) throws IOException {
+        List<String> lines = new ArrayList<>(Files.readAllLines(instance.jvm().log()));
+        lines.removeIf(line -> !line.matches("(\\S+ WARN|\\S+ ERROR|Caused by:) .*"));
+        Collections.reverse(lines);
+        return String.join("\n", lines);
+    }
+
     private StreamsAppProcess startProcess(DeployedApplication application, String name) {
+        Map<String, String> settings = new HashMap<>(EXACTLY_ONCE);
+        settings.put(StreamsApp.REPLACE_THREAD_AFTER, KAFKA_BUGS);
         return StreamsAppProcess.start(
                 KafkaArtifacts.V4_4,
                 proxy.bootstrap(),
                 application.setup().applicationId(),
-                EXACTLY_ONCE,
+                settings,
                 directory.resolve(name + ".log"));
     }
 }

@@ -30,6 +30,12 @@ import org.jspecify.annotations.Nullable;
 /** A running Kafka Streams application that is a member of a streams group. It uses the client version of this JVM. */
 public final class StreamsApp implements AutoCloseable {
 
+    /**
+     * A setting with a regular expression. A stream thread is replaced if the cause of its failure matches. Any other
+     * failure stops the application.
+     */
+    public static final String REPLACE_THREAD_AFTER = "test.replace.thread.after";
+
     private static final Duration RUNNING_TIMEOUT = Duration.ofSeconds(60);
 
     /**
@@ -99,6 +105,10 @@ public final class StreamsApp implements AutoCloseable {
             }
         });
         streams.setUncaughtExceptionHandler(e -> {
+            String survivable = setup.settings().get(REPLACE_THREAD_AFTER);
+            if (survivable != null && String.valueOf(e.getCause()).matches(survivable)) {
+                return StreamThreadExceptionResponse.REPLACE_THREAD;
+            }
             failure.compareAndSet(null, e);
             running.countDown();
             return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
