@@ -88,7 +88,7 @@ final class ApiVersionsFilter implements Filter<ApiVersionsRequestData, ApiVersi
     private ApiVersionsResponseData adjust(ApiVersionsResponseData response) {
         BrokerApis broker = BrokerApis.of(response);
         if (response.errorCode() == Errors.NONE.code()) {
-            connection.setBrokerApis(broker);
+            connection.proxyRequests().setBrokerApis(broker);
             for (Filter<?, ?> filter : connection.chains()) {
                 offer(response, filter.apiKey().id, filter.offer(broker));
             }

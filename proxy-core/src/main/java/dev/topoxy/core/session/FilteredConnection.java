@@ -1,8 +1,6 @@
 package dev.topoxy.core.session;
 
 import dev.topoxy.core.address.Broker;
-import dev.topoxy.core.address.OtherClusterException;
-import dev.topoxy.core.event.Side;
 import dev.topoxy.core.filter.BrokerApis;
 import dev.topoxy.core.filter.Client;
 import dev.topoxy.core.filter.ClientConnection;
@@ -15,23 +13,15 @@ import dev.topoxy.core.identity.SaslObserver;
 import dev.topoxy.core.identity.SaslRejection;
 import dev.topoxy.core.limit.DecodeBudget;
 import dev.topoxy.core.log.ConnectionId;
-import dev.topoxy.core.wire.ApiVersionRange;
 import dev.topoxy.core.wire.FrameDecoder;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.message.ApiVersionsRequestData;
-import org.apache.kafka.common.message.ApiVersionsResponseData;
-import org.apache.kafka.common.message.MetadataRequestData;
-import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -41,50 +31,26 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link ClientConnection} of one client. This class holds the connection's filters, which can change or answer
- * requests, and its observers, which only watch. It gives both of them information about the client and the broker. The
- * broker's API versions and the cluster id are taken from the responses to the client's requests. If the client has not
- * asked for them, the proxy asks the broker on demand. Runs on the connection's event loop.
+ * requests, and its observers, which only watch. It gives both of them information about the client and the broker, and
+ * passes their queries to {@link ProxyRequests}. Runs on the connection's event loop.
  */
 final class FilteredConnection implements ClientConnection {
 
     /** The name that Kafka's Java client reports, in all versions. */
     private static final String JAVA_CLIENT = "apache-kafka-java";
 
-    /** The first version of Metadata in which brokers find a topic by its id. */
-    private static final short METADATA_BY_ID = 12;
-
-    /** A version of Metadata that all brokers since Kafka 1.0 support, and whose response contains the cluster id. */
-    private static final short METADATA_OF_ALL_BROKERS = 4;
-
-    /** Maximum size of the response to a topic lookup. This is enough for a topic with thousands of partitions. */
-    private static final int MAX_TOPIC_BYTES = 256 * 1024;
-
-    /**
-     * Maximum number of topic lookups per period. Lookups are limited because each of them delays the client's
-     * requests.
-     */
-    private static final int MAX_LOOKUPS = 100;
-
-    private static final long LOOKUP_PERIOD_NANOS = 10_000_000_000L;
-
-    /**
-     * How long a request of the proxy may have to wait at the broker behind the client's earlier requests. The client's
-     * login must stay valid for at least this long.
-     */
-    private static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
-
     private final Relay relay;
     private final Session session;
     private final SessionSettings settings;
     private final DecodeBudget.Account decodeAccount;
     private final Observers observers;
+    private final ProxyRequests proxyRequests;
 
     private final List<FilterChain> chains;
 
     /** The API key of each chain, so that relayed requests pass without a call to a filter. */
     private final int[] apiKeys;
 
-    private @Nullable BrokerApis brokerApis;
     private String clientId = "";
     private boolean clientIdSettled;
     private @Nullable Client client;
@@ -95,21 +61,14 @@ final class FilteredConnection implements ClientConnection {
     private boolean saslStarted;
     private boolean loginVerified;
     private int pendingRequests;
-    private int lookups;
-    private long lookupsSince;
     private @Nullable FilteredRequest waiting;
-
-    /**
-     * Completes when the client next sends a request that is not a SASL request. Null unless requests of the proxy are
-     * waiting for that moment.
-     */
-    private @Nullable CompletableFuture<Void> nextRequest;
 
     /** Creates the filters of a connection. The filters can send requests to the broker immediately. */
     FilteredConnection(Session session, Relay relay) {
         this.session = session;
         this.relay = relay;
         settings = session.settings();
+        proxyRequests = new ProxyRequests(session, relay, this);
         decodeAccount = settings.decodeBudget().newAccount();
         List<Filter<?, ?>> filters = new ArrayList<>(settings.features().filters(this));
         observers = new Observers(List.of(), settings.observerMemory(), this::contextOf);
@@ -125,6 +84,10 @@ final class FilteredConnection implements ClientConnection {
 
     List<FilterChain> chains() {
         return chains;
+    }
+
+    ProxyRequests proxyRequests() {
+        return proxyRequests;
     }
 
     Observers observers() {
@@ -143,7 +106,7 @@ final class FilteredConnection implements ClientConnection {
         }
         loggingIn = apiKey == ApiKeys.SASL_HANDSHAKE.id || apiKey == ApiKeys.SASL_AUTHENTICATE.id;
         if (!loggingIn) {
-            resumeProxyRequests();
+            proxyRequests.resume();
         }
         int text = index + FrameDecoder.REQUEST_HEADER_BYTES + Short.BYTES;
         if (!clientIdSettled && text <= bytes.writerIndex()) {
@@ -165,7 +128,9 @@ final class FilteredConnection implements ClientConnection {
         for (int i = 0; i < apiKeys.length; i++) {
             if (apiKeys[i] == apiKey) {
                 Filter<?, ?> filter = chains.get(i);
-                return !filter.isInterested() || filter.isHandledByBroker(supportedApis()) ? null : filter;
+                return !filter.isInterested() || filter.isHandledByBroker(proxyRequests.supportedApis())
+                        ? null
+                        : filter;
             }
         }
         return null;
@@ -203,7 +168,7 @@ final class FilteredConnection implements ClientConnection {
      * whether the broker has returned the metadata.
      */
     CompletableFuture<Boolean> verifyLogin() {
-        return learnAddresses().handle((metadata, failure) -> {
+        return proxyRequests.learnAddresses().handle((metadata, failure) -> {
             loginVerified = failure == null
                     && (metadata.clusterId() != null || !metadata.brokers().isEmpty());
             return loginVerified;
@@ -233,7 +198,7 @@ final class FilteredConnection implements ClientConnection {
 
     /** Drops the waiting request, if there is one. Called when the connection has ended. */
     void release() {
-        resumeProxyRequests();
+        proxyRequests.resume();
         if (waiting != null) {
             waiting.drop();
             waiting = null;
@@ -303,180 +268,28 @@ final class FilteredConnection implements ClientConnection {
         javaClient = name.equals(JAVA_CLIENT);
     }
 
-    void setBrokerApis(BrokerApis apis) {
-        brokerApis = apis;
-    }
-
-    /** Returns the broker's API versions. If they are unknown, the broker is assumed to support all versions. */
-    BrokerApis supportedApis() {
-        return brokerApis == null ? BrokerApis.ALL_SUPPORTED : brokerApis;
-    }
-
     @Override
     public Optional<BrokerApis> knownBrokerApis() {
-        return Optional.ofNullable(brokerApis);
+        return proxyRequests.knownBrokerApis();
     }
 
     @Override
     public CompletableFuture<BrokerApis> brokerApis() {
-        if (brokerApis != null) {
-            return CompletableFuture.completedFuture(brokerApis);
-        }
-        return send(new ApiVersionsRequestData(), (short) 0).thenApply(response -> {
-            BrokerApis received = BrokerApis.of((ApiVersionsResponseData) response);
-            setBrokerApis(received);
-            return received;
-        });
+        return proxyRequests.brokerApis();
     }
 
     @Override
     public CompletableFuture<String> clusterId() {
-        return settings.addresses()
-                .knownClusterId()
-                .map(CompletableFuture::completedFuture)
-                .orElseGet(() -> learnAddresses().thenApply(metadata -> {
-                    String clusterId = metadata.clusterId();
-                    if (clusterId == null) {
-                        throw new UnsupportedVersionException("The broker does not report a cluster id.");
-                    }
-                    return clusterId;
-                }));
-    }
-
-    /**
-     * Requests the addresses of the cluster's nodes from the broker, which responds only if it has accepted the client.
-     * The future fails if the broker closes the connection instead.
-     */
-    CompletableFuture<MetadataResponseData> learnAddresses() {
-        return brokerApis()
-                .thenCompose(apis -> learnAddresses(newestMetadata(apis)
-                        .orElseThrow(
-                                () -> new UnsupportedVersionException("No common Metadata version with the broker."))));
-    }
-
-    /**
-     * Asks the broker for its cluster id, ahead of the request that has just arrived. If the broker belongs to a
-     * different cluster, the session ends before the response to that request is read.
-     */
-    void checkCluster() {
-        Optional<Short> version = brokerApis == null
-                ? settings.addresses().knownClusterId().map(known -> METADATA_OF_ALL_BROKERS)
-                : newestMetadata(brokerApis).filter(newest -> newest >= METADATA_OF_ALL_BROKERS);
-        version.ifPresent(chosen -> {
-            var unused = learnAddresses(chosen);
-        });
-    }
-
-    private static Optional<Short> newestMetadata(BrokerApis apis) {
-        return apis.range(ApiKeys.METADATA)
-                .flatMap(ApiVersionRange.supported(ApiKeys.METADATA)::intersect)
-                .map(ApiVersionRange::max);
-    }
-
-    private CompletableFuture<MetadataResponseData> learnAddresses(short version) {
-        MetadataRequestData noTopics =
-                new MetadataRequestData().setTopics(List.of()).setAllowAutoTopicCreation(false);
-        return send(noTopics, version).thenApply(response -> {
-            MetadataResponseData metadata = (MetadataResponseData) response;
-            try {
-                relay.addresses().learn(metadata);
-            } catch (OtherClusterException e) {
-                session.failed(e, Side.BROKER);
-                throw e;
-            }
-            return metadata;
-        });
+        return proxyRequests.clusterId();
     }
 
     @Override
     public CompletableFuture<MetadataResponseData> describeTopic(Uuid topicId) {
-        MetadataRequestData request = new MetadataRequestData()
-                .setTopics(
-                        List.of(new MetadataRequestTopic().setTopicId(topicId).setName(null)))
-                .setAllowAutoTopicCreation(false);
-        return whenLoginHolds(() -> sendIfHarmless(request)).thenApply(MetadataResponseData.class::cast);
+        return proxyRequests.describeTopic(topicId);
     }
 
     @Override
     public <R extends ApiMessage> CompletableFuture<R> ask(ApiMessage request, int newestVersion) {
-        return whenLoginHolds(() -> brokerApis().thenCompose(apis -> sendAsClient(request, newestVersion, apis)));
-    }
-
-    private <R extends ApiMessage> CompletableFuture<R> sendAsClient(
-            ApiMessage request, int newestVersion, BrokerApis apis) {
-        short version = apis.range(ApiKeys.forId(request.apiKey()))
-                .flatMap(ApiVersionRange.of(0, newestVersion)::intersect)
-                .orElseThrow(() -> new UnsupportedVersionException("No common version with the broker."))
-                .max();
-        RequestHeaderData header = new RequestHeaderData()
-                .setRequestApiKey(request.apiKey())
-                .setRequestApiVersion(version)
-                .setClientId(clientId);
-        FilterCall call = new FilterCall(session, relay, this, header);
-        return call.<R>sendToBroker(request, version).whenComplete((response, failure) -> call.release());
-    }
-
-    /**
-     * Sends a request of the proxy from a task of the event loop, once the client's login is valid. A broker closes the
-     * connection if it gets a request during a SASL login, or after the login has expired. An idle client only logs in
-     * again before its next request, so the proxy's request may have to wait until the client sends a request.
-     */
-    private <R> CompletableFuture<R> whenLoginHolds(Supplier<CompletableFuture<R>> send) {
-        return proofOfLogin()
-                .thenComposeAsync(
-                        any -> loggingIn || relay.isEnding()
-                                ? CompletableFuture.failedFuture(
-                                        new IllegalStateException("The connection cannot take a request."))
-                                : send.get(),
-                        eventLoop());
-    }
-
-    private CompletableFuture<Void> proofOfLogin() {
-        if (relay.isEnding() || (!loggingIn && !session.clientInfo().loginExpiresWithin(LONGEST_WAIT))) {
-            return CompletableFuture.completedFuture(null);
-        }
-        if (nextRequest == null) {
-            nextRequest = new CompletableFuture<>();
-        }
-        return nextRequest;
-    }
-
-    private void resumeProxyRequests() {
-        if (nextRequest != null) {
-            nextRequest.complete(null);
-            nextRequest = null;
-        }
-    }
-
-    /**
-     * Looks up a topic by its id, within the limit for lookups. The broker must be known to support Metadata version
-     * 12, because a broker closes the connection if it gets an unknown version.
-     */
-    private CompletableFuture<ApiMessage> sendIfHarmless(MetadataRequestData request) {
-        boolean supported = knownBrokerApis()
-                .flatMap(apis -> apis.range(ApiKeys.METADATA))
-                .filter(versions -> versions.contains(METADATA_BY_ID))
-                .isPresent();
-        if (!supported || !tryCountLookup()) {
-            return CompletableFuture.failedFuture(new IllegalStateException("The connection cannot take a request."));
-        }
-        return relay.send(request, METADATA_BY_ID, "", frameBytes -> frameBytes <= MAX_TOPIC_BYTES);
-    }
-
-    private boolean tryCountLookup() {
-        long now = System.nanoTime();
-        if (lookups == 0 || now - lookupsSince > LOOKUP_PERIOD_NANOS) {
-            lookups = 0;
-            lookupsSince = now;
-        }
-        return ++lookups <= MAX_LOOKUPS;
-    }
-
-    /**
-     * Sends a request without a limit for the size of the response. Only use this method if no client can influence
-     * that size.
-     */
-    private CompletableFuture<ApiMessage> send(ApiMessage request, short version) {
-        return relay.send(request, version, "", frameBytes -> true);
+        return proxyRequests.ask(request, newestVersion);
     }
 }

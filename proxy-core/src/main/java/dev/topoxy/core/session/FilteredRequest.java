@@ -84,7 +84,7 @@ final class FilteredRequest extends PendingRequest {
                 // Also accept versions that the broker does not support. The broker's error response tells the client
                 // which versions to use.
                 ? ApiVersionRange.supported(ApiKeys.API_VERSIONS).contains(version)
-                : filter.accepts(version, connection.supportedApis());
+                : filter.accepts(version, connection.proxyRequests().supportedApis());
         if (accepted) {
             int max = Math.min(filter.maxRequestBytes(), OversizedRequest.MAX_FRAME_BYTES);
             int keep = frameBytes <= max ? frameBytes : Math.min(max, OversizedRequest.MAX_START_BYTES);

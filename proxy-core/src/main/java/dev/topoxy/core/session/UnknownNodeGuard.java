@@ -64,7 +64,7 @@ final class UnknownNodeGuard {
         if (!clusterChecked && needsClusterCheck(apiKey, version)) {
             clusterChecked = true;
             if (!relay.addresses().hasReportedClusterId()) {
-                connection.checkCluster();
+                connection.proxyRequests().checkCluster();
             }
         }
         if (atNode || FOR_ANY_NODE.contains(apiKey)) {
@@ -77,7 +77,7 @@ final class UnknownNodeGuard {
             passed = atNode && (clusterChecked || relay.addresses().hasReportedClusterId());
             if (!atNode) {
                 failed = true;
-                var unused = connection.learnAddresses();
+                var unused = connection.proxyRequests().learnAddresses();
                 session.closeWhenIdle(new CloseReason(
                         CloseReason.Kind.BROKER_MOVED, "the broker's address was unknown when the client connected"));
             }
