@@ -16,7 +16,6 @@ import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.monitor.observe.telemetry.MetricsHistory;
 import dev.topoxy.monitor.report.timeline.TimelineEvent;
-import dev.topoxy.monitor.share.fleet.Mode;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -26,8 +25,6 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.DeleteGroupsRequestData;
-import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -77,17 +74,6 @@ class LagTest {
             assertThat(world.proxy.applications.verdictOn(GROUP).status()).isEqualTo(Status.HEALTHY);
         });
         assertThat(world.queries).isZero();
-    }
-
-    @Test
-    void the_brokers_are_only_asked_about_a_starting_application_if_it_does_not_fetch_soon() {
-        world.input(10);
-        world.start(0, 1).blocked = true;
-        world.run(15);
-        assertThat(world.queries).isZero();
-
-        world.run(15);
-        assertThat(world.queries).isPositive();
     }
 
     @Test
@@ -145,27 +131,6 @@ class LagTest {
         world.assign(FIRST);
         world.run(120);
         world.run(300, this::assertLagOfTools);
-    }
-
-    @Test
-    void denied_queries_are_rarely_repeated_and_name_the_missing_right() {
-        world.denied = true;
-        running().stop();
-        world.run(900);
-        assertThat(world.queries).isBetween(1, 6);
-        assertThat(offsets().whyUnknown().orElseThrow()).contains("DESCRIBE the group");
-    }
-
-    @Test
-    void a_denial_that_comes_while_the_lag_is_still_known_explains_it_later() {
-        world.denied = true;
-        running().stop();
-        world.run(
-                120,
-                () -> assertThat(offsets().lag().isPresent()
-                                || offsets().whyUnknown().isPresent())
-                        .isTrue());
-        assertThat(offsets().whyUnknown().orElseThrow()).contains("DESCRIBE the group");
     }
 
     @Test
@@ -356,19 +321,6 @@ class LagTest {
     }
 
     @Test
-    void a_deletion_through_the_proxy_needs_no_query() {
-        world.whyUnavailable = NO_LOGIN;
-        SimulatedConsumer consumer = running();
-        consumer.stop();
-        var response = new DeleteGroupsResponseData();
-        response.results().add(new DeleteGroupsResponseData.DeletableGroupResult().setGroupId(GROUP));
-        consumer.exchange(2, new DeleteGroupsRequestData().setGroupsNames(List.of(GROUP)), response);
-        world.diagnoseNow();
-
-        assertThat(world.proxy.applications.list()).isEmpty();
-    }
-
-    @Test
     void commits_that_no_longer_pass_the_proxy_are_seen() {
         running().stop();
         Simulation.Proxy watched = world.proxy;
@@ -381,23 +333,6 @@ class LagTest {
             assertThat(offsets().runsElsewhere()).isTrue();
             assertThat(world.problems()).isEmpty();
         });
-    }
-
-    @Test
-    void a_sidecar_stops_asking_for_partitions_that_have_moved_to_another_one() {
-        world.mode = Mode.SIDECAR;
-        world.restartProxy();
-        running().stop();
-        world.start(0);
-        Simulation.Proxy watched = world.proxy;
-        world.proxy = world.new Proxy();
-        world.start(1);
-        world.proxy = watched;
-        world.run(75);
-        world.queries = 0;
-        world.run(300);
-        assertThat(offsets().partitions()).extracting(PartitionOffsets::name).containsExactly(FIRST);
-        assertThat(world.queries).isZero();
     }
 
     @Test

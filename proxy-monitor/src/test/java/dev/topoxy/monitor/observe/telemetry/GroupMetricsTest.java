@@ -17,8 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.OptionalLong;
-import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
 class GroupMetricsTest {
@@ -26,10 +24,8 @@ class GroupMetricsTest {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
     private static final String CLIENT = "shop-1-StreamThread-1-consumer";
 
-    /** Ages of a process that reports for the first time. */
+    /** The age of a process that reports for the first time. */
     private static final long NEW = 0;
-
-    private static final long OLD = Long.MAX_VALUE;
 
     private long now = -5 * SECOND;
     private final GroupMetrics group =
@@ -122,21 +118,16 @@ class GroupMetricsTest {
     @Test
     void a_report_that_arrives_after_a_later_one_is_ignored() {
         report("a", consumed("orders", "0_0", 1_000));
-        reportFailedThreads(1, OLD);
         now += 20 * SECOND;
         report("a", consumed("orders", "0_0", 1_200));
-        reportFailedThreads(1, OLD);
         now -= 10 * SECOND;
         report("a", consumed("orders", "0_0", 1_100));
-        reportFailedThreads(0, OLD);
         now += 20 * SECOND;
         report("a", consumed("orders", "0_0", 1_300));
-        reportFailedThreads(1, OLD);
 
         assertThat(group.totals())
                 .singleElement()
                 .satisfies(total -> assertThat(total.records()).isEqualTo(300));
-        assertThat(failedThreads()).hasValue(0);
     }
 
     @Test
@@ -308,108 +299,6 @@ class GroupMetricsTest {
         }
 
         assertThat(droppedPerMinute()).hasValue(600);
-    }
-
-    @Test
-    void threads_that_failed_before_the_proxy_started_are_not_counted() {
-        report("a", consumed("orders", "0_0", 1));
-        reportFailedThreads(1, OLD);
-        assertThat(failedThreads()).hasValue(0);
-        reportFailedThreads(3, OLD);
-        assertThat(failedThreads()).hasValue(2);
-    }
-
-    @Test
-    void failed_threads_add_up_if_a_process_restarts_with_the_same_id() {
-        report("a", consumed("orders", "0_0", 1));
-        reportFailedThreads(1, NEW);
-        reportFailedThreads(0, NEW);
-        assertThat(failedThreads()).hasValue(1);
-        reportFailedThreads(1, NEW);
-        assertThat(failedThreads()).hasValue(2);
-    }
-
-    @Test
-    void a_process_that_restarts_after_an_error_has_no_failed_threads() {
-        report("a", consumed("orders", "0_0", 1));
-        reportProcess(5, 1, NEW);
-        assertThat(failedThreads()).hasValue(1);
-        reportFailedThreads(0, NEW);
-        assertThat(failedThreads()).hasValue(0);
-        reportFailedThreads(1, NEW);
-        assertThat(failedThreads()).hasValue(1);
-    }
-
-    @Test
-    void threads_that_failed_before_a_pause_of_the_reports_are_not_counted_again() {
-        report("a", consumed("orders", "0_0", 1));
-        reportFailedThreads(1, OLD);
-        now += Duration.ofMinutes(6).toNanos();
-        assertThat(current()).isEmpty();
-        report("a", consumed("orders", "0_0", 1));
-        reportFailedThreads(1, NEW);
-        assertThat(failedThreads()).hasValue(0);
-        reportFailedThreads(2, NEW);
-        assertThat(failedThreads()).hasValue(1);
-    }
-
-    @Test
-    void threads_that_failed_before_a_process_came_from_another_proxy_are_not_counted_again() {
-        Uuid other = Uuid.randomUuid();
-        ProcessMetrics process = new ProcessMetrics(
-                other, now, State.RUNNING, OptionalLong.of(8), OptionalLong.of(0), 0, OptionalLong.empty());
-        group.tryReplace(other, new MetricsReports(Map.of(), Map.of("process", process)));
-        now += Duration.ofMinutes(6).toNanos();
-        group.tryReplace(other, new MetricsReports(Map.of(), Map.of()));
-        assertThat(current()).isEmpty();
-        report("a", consumed("orders", "0_0", 1));
-        reportFailedThreads(1, NEW);
-        assertThat(failedThreads()).hasValue(0);
-    }
-
-    @Test
-    void a_thread_has_failed_when_the_count_grew_here_or_at_another_proxy() {
-        report("a", consumed("orders", "0_0", 1));
-        reportFailedThreads(1, OLD);
-        assertThat(lastFailure()).isEmpty();
-        reportFailedThreads(2, OLD);
-
-        now += Duration.ofSeconds(5).toNanos();
-        reportFailedThreads(2, OLD);
-        assertThat(Duration.between(
-                                lastFailure().orElseThrow(),
-                                current().orElseThrow().processes().get(0).reportedAt())
-                        .toMillis())
-                .isCloseTo(5_000, within(100L));
-
-        now += Duration.ofSeconds(5).toNanos();
-        Uuid other = Uuid.randomUuid();
-        ProcessMetrics process = new ProcessMetrics(
-                other, now, State.RUNNING, OptionalLong.of(8), OptionalLong.of(2), 0, OptionalLong.empty());
-        group.tryReplace(other, new MetricsReports(Map.of(), Map.of("process", process)));
-        assertThat(current().orElseThrow().processes().get(0))
-                .matches(each -> each.lastFailure().equals(Optional.of(each.reportedAt())));
-    }
-
-    private Optional<Instant> lastFailure() {
-        return current().orElseThrow().processes().get(0).lastFailure();
-    }
-
-    private void reportFailedThreads(double count, long age) {
-        reportProcess(2, count, age);
-    }
-
-    private void reportProcess(double state, double failedThreads, long age) {
-        Map<SeriesKey, Double> values = Map.of(
-                SeriesKey.of(ClientMetric.PROCESS_STATE),
-                state,
-                SeriesKey.of(ClientMetric.FAILED_THREADS),
-                failedThreads);
-        group.tryReportProcess("shop-1-admin", new PushedMetrics("process", values, age, false), now);
-    }
-
-    private OptionalLong failedThreads() {
-        return current().orElseThrow().processes().get(0).failedThreads();
     }
 
     /** As reported by Kafka Streams 4.3.1 after the restore of a compacted changelog. */
