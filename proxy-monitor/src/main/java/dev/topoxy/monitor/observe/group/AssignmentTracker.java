@@ -111,6 +111,14 @@ record AssignmentTracker(MemberTable table, RebalanceLog rebalances, Supplier<Gr
         remove(tracked, Cause.TIMED_OUT, RebalanceTrigger.UNKNOWN, lastSeen, now);
     }
 
+    /**
+     * Removes a member whose session has ended. The removal has the time of that end, and not of the check that has
+     * found it. Other proxies calculate the same time, so a timeline lists the removal once.
+     */
+    void expired(TrackedMember tracked) {
+        timedOut(tracked, rebalances.notBeforeLastChange(tracked.session().end()));
+    }
+
     void remove(TrackedMember tracked, Cause cause, RebalanceTrigger trigger, Instant workedUntil, Instant now) {
         log(cause, trigger, tracked, now);
         table.remove(tracked);

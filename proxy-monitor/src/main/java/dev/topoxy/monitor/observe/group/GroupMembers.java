@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * this member has not released.
  *
  * <p>For example, a member with a session timeout of 45 s sends its last heartbeat at 12:00:00. The first check after
- * 12:00:45 records that the member has timed out. Its tasks count as interrupted since 12:00:00.
+ * 12:00:45 records that the member timed out at 12:00:45. Its tasks count as interrupted since 12:00:00.
  */
 public final class GroupMembers {
 
@@ -331,8 +331,7 @@ public final class GroupMembers {
     private void removeExpired(Instant now) {
         lastSweepMillis = now.toEpochMilli();
         pending.removeExpired(now);
-        table.matching(tracked -> tracked.session().isExpired(now))
-                .forEach(tracked -> assignments.timedOut(tracked, now));
+        table.matching(tracked -> tracked.session().isExpired(now)).forEach(assignments::expired);
         if (table.matching(tracked -> tracked.session().isWaiting()).isEmpty()) {
             rebalances.forgetWaiting(now.minus(Member.ASSUMED_SESSION_TIMEOUT));
         }

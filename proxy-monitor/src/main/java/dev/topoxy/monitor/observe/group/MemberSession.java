@@ -107,12 +107,21 @@ final class MemberSession {
     }
 
     boolean isExpired(Instant now) {
+        return endMillis() < now.toEpochMilli();
+    }
+
+    /** Returns when the session ends unless the member sends another request. */
+    Instant end() {
+        return Instant.ofEpochMilli(endMillis());
+    }
+
+    private long endMillis() {
         long longestJoin =
                 known(rebalanceTimeout).orElse(Member.ASSUMED_REBALANCE_TIMEOUT).toMillis();
         long session =
                 known(sessionTimeout).orElse(Member.ASSUMED_SESSION_TIMEOUT).toMillis();
-        long end = waiting ? Math.max(sessionStart, joinSent + longestJoin) : sessionStart;
-        return end + session < now.toEpochMilli();
+        long start = waiting ? Math.max(sessionStart, joinSent + longestJoin) : sessionStart;
+        return start + session;
     }
 
     /** Returns a copy of the member with the times and timeouts of this session. */

@@ -138,7 +138,7 @@ public record Membership(
         }
         Rebalance removal = new Rebalance(
                 rebalances.isEmpty() ? 1 : rebalances.get(0).number() + 1,
-                lost.get(lost.size() - 1).sessionEnd(),
+                lost.get(0).sessionEnd(),
                 Rebalance.Cause.TIMED_OUT,
                 lost.stream().map(Member::id).toList(),
                 lost.stream().map(Member::instance).distinct().toList(),

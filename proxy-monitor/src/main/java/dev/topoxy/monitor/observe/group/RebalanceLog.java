@@ -167,6 +167,12 @@ final class RebalanceLog {
         newest.changed = now;
     }
 
+    /** Returns the earliest time from the given one on that a new change may have, so that the log stays in order. */
+    Instant notBeforeLastChange(Instant time) {
+        Entry newest = newestFirst.peekFirst();
+        return newest != null && newest.changed.isAfter(time) ? newest.changed : time;
+    }
+
     private static boolean isOver(Entry entry, Duration time, Instant now) {
         return entry.changed.plus(time).isBefore(now);
     }

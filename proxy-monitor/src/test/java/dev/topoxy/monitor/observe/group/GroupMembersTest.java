@@ -210,6 +210,22 @@ class GroupMembersTest {
     }
 
     @Test
+    void a_timeout_has_the_same_time_however_late_and_at_whichever_proxy_it_is_noticed() {
+        join("a", "0_0");
+        Instant firstSessionEnd = now.plusSeconds(60);
+        pass(3);
+        join("b", "0_1");
+        List<Member> lastShared = group.view(now).members();
+        pass(68);
+
+        assertThat(last().members()).containsExactly("a", "b");
+        assertThat(last().time()).isEqualTo(firstSessionEnd);
+        assertThat(Membership.NONE.withUnobserved(lastShared, now).rebalances())
+                .extracting(Rebalance::time)
+                .containsExactly(firstSessionEnd);
+    }
+
+    @Test
     void a_task_that_is_restored_after_its_move_stands_still_until_it_is_restored() {
         join("a", "0_0", "0_1");
         join("b");
