@@ -34,8 +34,9 @@ import org.apache.kafka.common.requests.StreamsGroupHeartbeatRequest;
  * the others to leave.
  *
  * <p>Processes that provably run the same version do not count as others. The proof is a client tag with the digest of
- * the description, which the proxy adds to the join and the broker returns with each member. So all instances of a
- * version can join even if the description store rejects their description.
+ * the description, which the proxy adds to the join and the broker returns with each member. So the instances that
+ * have waited for a deployment can all join even if the description store rejects their description. A process that
+ * has joined without a full review, or through a proxy before 0.3.0, has no tag and counts as another version.
  *
  * <p>Used only on the connection's event loop.
  */
