@@ -1,7 +1,7 @@
 package dev.topoxy.monitor;
 
 import dev.topoxy.core.filter.ClientConnection;
-import dev.topoxy.core.filter.Recorder;
+import dev.topoxy.core.tap.Recorder;
 import dev.topoxy.monitor.observe.group.HeartbeatSampler;
 import dev.topoxy.monitor.observe.group.ObservationGaps;
 import dev.topoxy.monitor.observe.traffic.ClientAttribution;

@@ -2,10 +2,10 @@ package dev.topoxy.monitor;
 
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Observer;
-import dev.topoxy.core.filter.Recorder;
-import dev.topoxy.core.filter.TrafficBacklog;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.HeapSize;
+import dev.topoxy.core.tap.Recorder;
+import dev.topoxy.core.tap.TrafficBacklog;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;

@@ -50,7 +50,7 @@ public non-sealed interface FieldObserver extends Observer {
     /**
      * Gets the next part of a selected field of bytes or records, from index {@code from} up to {@code to}. The chunk
      * is about to be forwarded, so do not change its content, its indexes or its reference count. An observer that gets
-     * its traffic from a {@link Recorder} gets no records.
+     * its traffic from a {@code Recorder} gets no records.
      */
     default void content(Field field, ByteBuf chunk, int from, int to, Exchange exchange) {}
 

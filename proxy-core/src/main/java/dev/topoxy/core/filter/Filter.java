@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * respond itself. Requests without a filter are relayed without being decoded. To only watch an API, use an
  * {@link Observer}.
  *
- * <p>The filters of one API form a {@link FilterChain}. The proxy does not replace broker addresses in a response that
+ * <p>The filters of one API form a {@code FilterChain}. The proxy does not replace broker addresses in a response that
  * a filter returns.
  *
  * <p>All methods are called on the connection's event loop and must not block. State that is only used on that event

@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * list the API in {@link Feature#observedApis}.
  *
  * <p>All methods are called on the connection's event loop, and must return at once. This does not apply to an observer
- * that gets its traffic from a {@link Recorder}. The recorder queues copies of the traffic in a {@link TrafficBacklog},
+ * that gets its traffic from a {@code Recorder}. The recorder queues copies of the traffic in a {@code TrafficBacklog},
  * and another thread calls the observer later.
  */
 public sealed interface Observer permits MessageObserver, FieldObserver, LoginObserver {

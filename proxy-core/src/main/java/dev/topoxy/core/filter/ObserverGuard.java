@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 public final class ObserverGuard {
 
     private static final RateLimitedLog log =
-            new RateLimitedLog(LoggerFactory.getLogger(Observers.class), Duration.ofMinutes(1));
+            new RateLimitedLog(LoggerFactory.getLogger(ObserverGuard.class), Duration.ofMinutes(1));
     private static final LongAdder FAILURES = new LongAdder();
 
     private ObserverGuard() {}
@@ -36,7 +36,8 @@ public final class ObserverGuard {
         }
     }
 
-    static void failed(ApiKeys api, Throwable failure) {
+    /** Logs and counts an exception that the caller has caught. */
+    public static void failed(ApiKeys api, Throwable failure) {
         // It is up to the broker to reject an invalid request.
         if (!(failure instanceof MalformedFrameException)) {
             failed(api.name(), failure);

@@ -2,7 +2,7 @@ package dev.topoxy.monitor.observe.offset;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.filter.Observers;
+import dev.topoxy.core.tap.Observers;
 import dev.topoxy.filters.testkit.LogLines;
 import java.util.List;
 import org.apache.kafka.common.Uuid;

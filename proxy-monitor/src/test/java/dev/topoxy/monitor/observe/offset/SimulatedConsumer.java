@@ -1,10 +1,10 @@
 package dev.topoxy.monitor.observe.offset;
 
 import dev.topoxy.core.filter.Feature;
-import dev.topoxy.core.filter.Observers;
 import dev.topoxy.core.filter.RequestContext;
-import dev.topoxy.core.filter.Tap;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.tap.Observers;
+import dev.topoxy.core.tap.Tap;
 import dev.topoxy.core.wire.FrameSink;
 import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.MemberEvent;

@@ -1,5 +1,6 @@
-package dev.topoxy.core.filter;
+package dev.topoxy.core.tap;
 
+import dev.topoxy.core.filter.ObserverGuard;
 import dev.topoxy.core.limit.HeapShare;
 import java.time.Instant;
 import java.time.InstantSource;

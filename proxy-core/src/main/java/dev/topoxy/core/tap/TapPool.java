@@ -1,4 +1,4 @@
-package dev.topoxy.core.filter;
+package dev.topoxy.core.tap;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.topoxy.core.filter;
+package dev.topoxy.core.tap;
 
 import dev.topoxy.core.wire.FieldReader;
 import dev.topoxy.core.wire.FrameSink;

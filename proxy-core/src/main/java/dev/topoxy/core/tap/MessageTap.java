@@ -1,4 +1,4 @@
-package dev.topoxy.core.filter;
+package dev.topoxy.core.tap;
 
 import dev.topoxy.core.limit.DecodeBudget;
 import dev.topoxy.core.limit.HeapShare;

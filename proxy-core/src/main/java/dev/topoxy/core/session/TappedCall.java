@@ -1,5 +1,8 @@
-package dev.topoxy.core.filter;
+package dev.topoxy.core.session;
 
+import dev.topoxy.core.filter.Call;
+import dev.topoxy.core.tap.Observers;
+import dev.topoxy.core.tap.Tap;
 import dev.topoxy.core.wire.Messages;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;

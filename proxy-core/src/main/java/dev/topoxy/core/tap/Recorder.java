@@ -1,5 +1,9 @@
-package dev.topoxy.core.filter;
+package dev.topoxy.core.tap;
 
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.LoginObserver;
+import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.filter.ObserverGuard;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.HeapSize;
 import java.util.List;

@@ -1,5 +1,8 @@
-package dev.topoxy.core.filter;
+package dev.topoxy.core.tap;
 
+import dev.topoxy.core.filter.Exchange;
+import dev.topoxy.core.filter.FieldObserver;
+import dev.topoxy.core.filter.ObserverGuard;
 import dev.topoxy.core.wire.BatchHeaders;
 import dev.topoxy.core.wire.FetchedBatchSummary;
 import dev.topoxy.core.wire.Field;

@@ -1,6 +1,12 @@
-package dev.topoxy.core.filter;
+package dev.topoxy.core.tap;
 
 import dev.topoxy.core.address.Broker;
+import dev.topoxy.core.filter.BrokerApis;
+import dev.topoxy.core.filter.Client;
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.LoginObserver;
+import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.filter.RequestContext;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.core.log.ConnectionId;

@@ -1,5 +1,10 @@
-package dev.topoxy.core.filter;
+package dev.topoxy.core.tap;
 
+import dev.topoxy.core.filter.FieldObserver;
+import dev.topoxy.core.filter.LoginObserver;
+import dev.topoxy.core.filter.MessageObserver;
+import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.filter.ObserverGuard;
 import dev.topoxy.core.limit.HeapShare;
 import java.util.ArrayList;
 import java.util.List;
@@ -200,7 +205,7 @@ public final class Observers {
     }
 
     /** Shows the observers a request as the last filter has sent it, together with the response. Never throws. */
-    void exchanged(ApiKeys api, ApiMessage request, ApiMessage response, AuthorizableRequestContext client) {
+    public void exchanged(ApiKeys api, ApiMessage request, ApiMessage response, AuthorizableRequestContext client) {
         Recorder by = recorder;
         if (by != null) {
             ObserverGuard.run(api.name(), () -> by.exchanged(api, request, response, client));

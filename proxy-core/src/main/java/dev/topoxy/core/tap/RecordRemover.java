@@ -1,6 +1,6 @@
-package dev.topoxy.core.filter;
+package dev.topoxy.core.tap;
 
-import dev.topoxy.core.filter.RecordedExchange.Piece;
+import dev.topoxy.core.tap.RecordedExchange.Piece;
 import dev.topoxy.core.wire.BatchHeaders;
 import dev.topoxy.core.wire.FetchedBatchSummary;
 import dev.topoxy.core.wire.Field;

@@ -1,5 +1,11 @@
-package dev.topoxy.core.filter;
+package dev.topoxy.core.session;
 
+import dev.topoxy.core.filter.BrokerApis;
+import dev.topoxy.core.filter.Call;
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.filter.OversizedRequest;
+import dev.topoxy.core.tap.Observers;
 import dev.topoxy.core.wire.ApiVersionRange;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,4 +1,4 @@
-package dev.topoxy.core.filter;
+package dev.topoxy.core.tap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

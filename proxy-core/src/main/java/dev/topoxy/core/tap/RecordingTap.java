@@ -1,6 +1,7 @@
-package dev.topoxy.core.filter;
+package dev.topoxy.core.tap;
 
-import dev.topoxy.core.filter.RecordedExchange.Piece;
+import dev.topoxy.core.filter.ObserverGuard;
+import dev.topoxy.core.tap.RecordedExchange.Piece;
 import dev.topoxy.core.wire.FieldReader;
 import dev.topoxy.core.wire.FrameSink;
 import io.netty.buffer.ByteBuf;
