@@ -1,8 +1,8 @@
 package dev.topoxy.app.api;
 
-import dev.topoxy.app.config.AdminConfig;
-import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.config.Heap;
+import dev.topoxy.app.config.admin.AdminConfig;
+import dev.topoxy.app.config.cluster.ClusterConfig;
 import dev.topoxy.app.drawing.Drawing;
 import dev.topoxy.app.http.AccessControl.Access;
 import dev.topoxy.app.http.AdminPort;

@@ -1,6 +1,6 @@
 package dev.topoxy.app.api;
 
-import dev.topoxy.app.config.Role;
+import dev.topoxy.app.config.admin.Role;
 import dev.topoxy.app.http.AdminResponse;
 import dev.topoxy.app.http.Caller;
 import dev.topoxy.app.http.Route;

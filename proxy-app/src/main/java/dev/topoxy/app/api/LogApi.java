@@ -4,7 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.topoxy.app.config.Role;
+import dev.topoxy.app.config.admin.Role;
 import dev.topoxy.app.http.AdminResponse;
 import dev.topoxy.app.http.AuditLog;
 import dev.topoxy.app.http.HttpException;

@@ -1,6 +1,6 @@
 package dev.topoxy.app.cli;
 
-import dev.topoxy.app.config.ClusterConfig;
+import dev.topoxy.app.config.cluster.ClusterConfig;
 import dev.topoxy.core.address.BrokerAddressing;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.tls.BrokerTlsSettings;

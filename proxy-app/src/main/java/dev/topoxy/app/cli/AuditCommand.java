@@ -1,9 +1,9 @@
 package dev.topoxy.app.cli;
 
-import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.config.CommandLineSetting;
 import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.InvalidConfigException;
+import dev.topoxy.app.config.cluster.ClusterConfig;
 import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.filters.support.ModelClock;

@@ -1,6 +1,6 @@
 package dev.topoxy.app.cli;
 
-import dev.topoxy.app.config.Suggestion;
+import dev.topoxy.app.config.schema.Suggestion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package dev.topoxy.app.cli;
 
-import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.InvalidConfigException;
 import dev.topoxy.app.config.ProxyConfig;
+import dev.topoxy.app.config.cluster.ClusterConfig;
 import dev.topoxy.monitor.share.fleet.Mode;
 import java.util.List;
 import java.util.Map;

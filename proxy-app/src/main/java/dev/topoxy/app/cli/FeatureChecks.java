@@ -1,6 +1,6 @@
 package dev.topoxy.app.cli;
 
-import dev.topoxy.app.config.ClusterConfig;
+import dev.topoxy.app.config.cluster.ClusterConfig;
 import dev.topoxy.filters.deploy.GroupReset;
 import dev.topoxy.filters.deploy.TopologyChangeSettings;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.topoxy.app.cli;
 
-import dev.topoxy.app.config.ClusterConfig;
+import dev.topoxy.app.config.cluster.ClusterConfig;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ExecutionException;

@@ -1,5 +1,14 @@
 package dev.topoxy.app.config;
 
+import dev.topoxy.app.config.admin.AccessSection;
+import dev.topoxy.app.config.admin.AdminSection;
+import dev.topoxy.app.config.alert.WebhookSection;
+import dev.topoxy.app.config.cluster.ClusterSection;
+import dev.topoxy.app.config.cluster.TopologySection;
+import dev.topoxy.app.config.connection.UpstreamSection;
+import dev.topoxy.app.config.schema.ConfigKey;
+import dev.topoxy.app.config.schema.Section;
+
 /** Settings that can also be given as command line options. */
 public enum CommandLineSetting {
     BOOTSTRAP_SERVERS("--bootstrap-servers", "HOST:PORT", "Brokers of the cluster, separated by commas."),

@@ -1,5 +1,15 @@
 package dev.topoxy.app.config;
 
+import dev.topoxy.app.config.admin.AdminAccess;
+import dev.topoxy.app.config.alert.WebhookSection;
+import dev.topoxy.app.config.schema.Section;
+import dev.topoxy.app.config.schema.SectionReader;
+import dev.topoxy.app.config.syntax.ConfigErrors;
+import dev.topoxy.app.config.syntax.ConfigNode;
+import dev.topoxy.app.config.syntax.ConfigSyntaxException;
+import dev.topoxy.app.config.syntax.EnvironmentSubstitution;
+import dev.topoxy.app.config.syntax.Origin;
+import dev.topoxy.app.config.syntax.YamlFile;
 import dev.topoxy.monitor.report.alert.AlertSettings;
 import java.io.File;
 import java.io.IOException;
@@ -61,7 +71,9 @@ public final class ConfigLoader {
         } catch (IOException e) {
             problem = "cannot be read: " + e.getMessage();
         }
-        throw new ConfigErrors().fatal(new Origin(file.toString(), 1, 1), problem);
+        ConfigErrors errors = new ConfigErrors();
+        errors.add(new Origin(file.toString(), 1, 1), "", problem);
+        throw new InvalidConfigException(errors, Optional.empty());
     }
 
     /**
@@ -71,13 +83,16 @@ public final class ConfigLoader {
      */
     public ProxyConfig fromText(String name, String text) throws InvalidConfigException {
         ConfigErrors errors = new ConfigErrors();
+        Optional<AdminAccess> access;
         try {
             return read(YamlFile.read(name, text, new EnvironmentSubstitution(environment), errors), errors);
+        } catch (ConfigSyntaxException e) {
+            access = Optional.empty();
         } catch (InvalidConfigException e) {
-            YamlFile.reportInvisibleCharacters(name, text, errors);
-            errors.throwIfAny(e.access());
-            throw e;
+            access = e.access();
         }
+        YamlFile.reportInvisibleCharacters(name, text, errors);
+        throw new InvalidConfigException(errors, access);
     }
 
     /** Creates a configuration with one cluster from command line options. */
@@ -88,15 +103,19 @@ public final class ConfigLoader {
     /** Returns the webhook in the options or the environment, for a command that needs no cluster. */
     public AlertSettings webhookFromOptions(Map<CommandLineSetting, String> options) throws InvalidConfigException {
         ConfigErrors errors = new ConfigErrors();
-        SectionReader root = SectionReader.of(written(ProxySection.SECTION, options), home, checksFiles, errors);
+        SectionReader root = SectionReader.of(
+                ProxySection.SECTION, written(ProxySection.SECTION, options), home, checksFiles, errors);
         AlertSettings alerts = new AlertSettings(
                 Optional.empty(), WebhookSection.read(root.section(WebhookSection.SECTION), environment));
-        errors.throwIfAny(Optional.empty());
+        if (!errors.isEmpty()) {
+            throw new InvalidConfigException(errors, Optional.empty());
+        }
         return alerts;
     }
 
     private ProxyConfig read(ConfigNode root, ConfigErrors errors) throws InvalidConfigException {
-        return ProxySection.read(SectionReader.of(root, home, checksFiles, errors), environment, errors);
+        return ProxySection.read(
+                SectionReader.of(ProxySection.SECTION, root, home, checksFiles, errors), environment, errors);
     }
 
     /** Converts command-line options to the nodes that a file with the same settings would yield. */

@@ -1,5 +1,7 @@
 package dev.topoxy.app.config;
 
+import dev.topoxy.app.config.admin.AdminAccess;
+import dev.topoxy.app.config.syntax.ConfigErrors;
 import java.util.List;
 import java.util.Optional;
 
@@ -8,9 +10,9 @@ public final class InvalidConfigException extends Exception {
     private final List<String> errors;
     private final transient Optional<AdminAccess> access;
 
-    InvalidConfigException(List<String> errors, Optional<AdminAccess> access) {
-        super(String.join(System.lineSeparator(), errors));
-        this.errors = errors;
+    InvalidConfigException(ConfigErrors found, Optional<AdminAccess> access) {
+        super(String.join(System.lineSeparator(), found.errors()));
+        this.errors = found.errors();
         this.access = access;
     }
 

@@ -1,5 +1,7 @@
 package dev.topoxy.app.config;
 
+import dev.topoxy.app.config.cluster.ClusterConfig;
+import dev.topoxy.app.config.cluster.TopologySection;
 import dev.topoxy.core.limit.ClientLimits;
 import dev.topoxy.core.limit.ConnectionMemory;
 import dev.topoxy.core.limit.DecodeBudget;

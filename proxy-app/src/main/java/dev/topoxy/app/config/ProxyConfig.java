@@ -1,5 +1,8 @@
 package dev.topoxy.app.config;
 
+import dev.topoxy.app.config.admin.AdminConfig;
+import dev.topoxy.app.config.admin.ServedApplications;
+import dev.topoxy.app.config.cluster.ClusterConfig;
 import dev.topoxy.core.server.DrainSettings;
 import dev.topoxy.core.server.RelaySettings;
 import dev.topoxy.filters.description.plugin.StartPolicy;

@@ -1,6 +1,22 @@
 package dev.topoxy.app.config;
 
-import dev.topoxy.app.config.ClusterSection.Cluster;
+import dev.topoxy.app.config.admin.AdminConfig;
+import dev.topoxy.app.config.admin.AdminSection;
+import dev.topoxy.app.config.admin.ServedApplications;
+import dev.topoxy.app.config.alert.NormalSection;
+import dev.topoxy.app.config.alert.WebhookSection;
+import dev.topoxy.app.config.cluster.ClusterConfig;
+import dev.topoxy.app.config.cluster.ClusterSection;
+import dev.topoxy.app.config.cluster.ClusterSection.Cluster;
+import dev.topoxy.app.config.cluster.MonitorWarnings;
+import dev.topoxy.app.config.cluster.PortSet;
+import dev.topoxy.app.config.schema.ConfigKey;
+import dev.topoxy.app.config.schema.Section;
+import dev.topoxy.app.config.schema.SectionReader;
+import dev.topoxy.app.config.schema.ValueTypes;
+import dev.topoxy.app.config.syntax.ConfigErrors;
+import dev.topoxy.app.config.syntax.ConfigNode;
+import dev.topoxy.app.config.syntax.Origin;
 import dev.topoxy.core.limit.ClientLimits;
 import dev.topoxy.core.server.DrainSettings;
 import dev.topoxy.core.server.RelaySettings;
@@ -31,7 +47,8 @@ final class ProxySection {
             "connect.timeout.ms",
             ValueTypes.millis(1, ValueTypes.HOUR_MS),
             "10000",
-            "Time limit for resolving the name of a broker, and for connecting to one of its addresses.");
+            "Time limit for resolving the name of a broker, and for connecting to one of its addresses."
+                    + " Also how long a cluster may be silent before clients move to another one.");
     private static final ConfigKey<Duration> HANDSHAKE_TIMEOUT = ConfigKey.of(
             "handshake.timeout.ms",
             ValueTypes.millis(1, ValueTypes.HOUR_MS),
@@ -245,7 +262,9 @@ final class ProxySection {
                 .lines()
                 .filter(line -> !line.isBlank())
                 .forEach(line -> errors.warn(Origin.of(WARNINGS_VARIABLE), "", line.strip()));
-        errors.throwIfAny(root.isMap() ? Optional.of(admin.access()) : Optional.empty());
+        if (!errors.isEmpty()) {
+            throw new InvalidConfigException(errors, root.isMap() ? Optional.of(admin.access()) : Optional.empty());
+        }
         return new ProxyConfig(
                 mode,
                 failsFast ? StartPolicy.FAIL_FAST : StartPolicy.RETRY,

@@ -1,5 +1,6 @@
 package dev.topoxy.app.config;
 
+import dev.topoxy.app.config.cluster.ClusterConfig;
 import dev.topoxy.core.tls.ClientAuthentication;
 import dev.topoxy.core.tls.ServerTlsSettings;
 import dev.topoxy.filters.description.DescribeTopics;

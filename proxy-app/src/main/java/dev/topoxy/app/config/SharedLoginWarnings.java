@@ -1,5 +1,11 @@
 package dev.topoxy.app.config;
 
+import dev.topoxy.app.config.admin.AdminSection;
+import dev.topoxy.app.config.cluster.ClusterConfig;
+import dev.topoxy.app.config.cluster.ClusterSection;
+import dev.topoxy.app.config.cluster.TopologySection;
+import dev.topoxy.app.config.connection.UpstreamSection;
+import dev.topoxy.app.config.schema.SectionReader;
 import dev.topoxy.core.broker.LoginSettings;
 import dev.topoxy.core.server.ListenSettings;
 import dev.topoxy.core.tls.ClientAuthentication;

@@ -1,7 +1,7 @@
 package dev.topoxy.app.http;
 
-import dev.topoxy.app.config.AdminConfig;
-import dev.topoxy.app.config.Role;
+import dev.topoxy.app.config.admin.AdminConfig;
+import dev.topoxy.app.config.admin.Role;
 import dev.topoxy.app.http.Caller.Login;
 import io.netty.util.NetUtil;
 import java.util.List;

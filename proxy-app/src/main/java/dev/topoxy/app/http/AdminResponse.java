@@ -1,6 +1,6 @@
 package dev.topoxy.app.http;
 
-import dev.topoxy.app.config.Role;
+import dev.topoxy.app.config.admin.Role;
 import dev.topoxy.app.json.Json;
 import dev.topoxy.app.json.JsonRecords;
 import io.netty.handler.codec.http.HttpResponseStatus;

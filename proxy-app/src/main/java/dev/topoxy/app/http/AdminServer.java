@@ -1,6 +1,6 @@
 package dev.topoxy.app.http;
 
-import dev.topoxy.app.config.AdminConfig;
+import dev.topoxy.app.config.admin.AdminConfig;
 import dev.topoxy.app.http.AdminConnections.Connection;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.limit.HeapShare;

@@ -1,11 +1,11 @@
 package dev.topoxy.app.http;
 
-import dev.topoxy.app.config.AdminAccess;
-import dev.topoxy.app.config.AdminAccess.Publish;
-import dev.topoxy.app.config.AdminAccess.Rule;
-import dev.topoxy.app.config.AdminAccess.SingleSignOn;
-import dev.topoxy.app.config.AdminAccess.Token;
-import dev.topoxy.app.config.Role;
+import dev.topoxy.app.config.admin.AdminAccess;
+import dev.topoxy.app.config.admin.AdminAccess.Publish;
+import dev.topoxy.app.config.admin.AdminAccess.Rule;
+import dev.topoxy.app.config.admin.AdminAccess.SingleSignOn;
+import dev.topoxy.app.config.admin.AdminAccess.Token;
+import dev.topoxy.app.config.admin.Role;
 import dev.topoxy.app.http.Caller.Login;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;

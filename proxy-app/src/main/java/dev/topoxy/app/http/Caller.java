@@ -1,7 +1,7 @@
 package dev.topoxy.app.http;
 
-import dev.topoxy.app.config.AdminAccess.Grant;
-import dev.topoxy.app.config.Role;
+import dev.topoxy.app.config.admin.AdminAccess.Grant;
+import dev.topoxy.app.config.admin.Role;
 import dev.topoxy.core.log.LogText;
 import java.util.Arrays;
 import java.util.Comparator;

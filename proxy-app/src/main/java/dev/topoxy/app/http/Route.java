@@ -1,6 +1,6 @@
 package dev.topoxy.app.http;
 
-import dev.topoxy.app.config.Role;
+import dev.topoxy.app.config.admin.Role;
 import dev.topoxy.app.http.AccessControl.Access;
 import dev.topoxy.app.http.Workers.Work;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package dev.topoxy.app.http;
 
-import dev.topoxy.app.config.AdminConfig;
+import dev.topoxy.app.config.admin.AdminConfig;
 import dev.topoxy.core.log.RateLimitedLog;
 import java.time.Duration;
 import java.util.ArrayList;

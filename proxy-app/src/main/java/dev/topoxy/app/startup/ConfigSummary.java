@@ -1,10 +1,10 @@
 package dev.topoxy.app.startup;
 
-import dev.topoxy.app.config.AdminAccess;
-import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.config.Heap;
 import dev.topoxy.app.config.MemoryWarnings;
 import dev.topoxy.app.config.ProxyConfig;
+import dev.topoxy.app.config.admin.AdminAccess;
+import dev.topoxy.app.config.cluster.ClusterConfig;
 import dev.topoxy.core.address.BrokerAddressing;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.address.NodePorts;

@@ -1,11 +1,11 @@
 package dev.topoxy.app.startup;
 
 import dev.topoxy.app.Topoxy;
-import dev.topoxy.app.config.AdminAccess;
-import dev.topoxy.app.config.AdminConfig;
 import dev.topoxy.app.config.InvalidConfigException;
 import dev.topoxy.app.config.ProxyConfig;
 import dev.topoxy.app.config.RemovedSettings;
+import dev.topoxy.app.config.admin.AdminAccess;
+import dev.topoxy.app.config.admin.AdminConfig;
 import dev.topoxy.app.metrics.Metric;
 import dev.topoxy.app.metrics.MetricSource;
 import dev.topoxy.app.metrics.Samples;

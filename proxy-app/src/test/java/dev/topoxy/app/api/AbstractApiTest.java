@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.topoxy.app.config.AdminAccess;
-import dev.topoxy.app.config.AdminConfig;
 import dev.topoxy.app.config.Heap;
+import dev.topoxy.app.config.admin.AdminAccess;
+import dev.topoxy.app.config.admin.AdminConfig;
 import dev.topoxy.app.drawing.Described;
 import dev.topoxy.app.http.AdminPorts;
 import dev.topoxy.app.http.AdminServer;

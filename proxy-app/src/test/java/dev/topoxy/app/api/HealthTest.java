@@ -2,9 +2,9 @@ package dev.topoxy.app.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.app.config.AdminAccess;
-import dev.topoxy.app.config.AdminConfig;
 import dev.topoxy.app.config.Heap;
+import dev.topoxy.app.config.admin.AdminAccess;
+import dev.topoxy.app.config.admin.AdminConfig;
 import dev.topoxy.app.http.AbstractAdminServerTest;
 import dev.topoxy.app.http.AdminPorts;
 import dev.topoxy.app.metrics.Metrics;

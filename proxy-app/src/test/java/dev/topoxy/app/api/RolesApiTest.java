@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.app.cli.Command;
-import dev.topoxy.app.config.AdminAccess;
-import dev.topoxy.app.config.AdminAccess.Grant;
-import dev.topoxy.app.config.AdminAccess.Token;
-import dev.topoxy.app.config.AdminConfig;
-import dev.topoxy.app.config.Role;
+import dev.topoxy.app.config.admin.AdminAccess;
+import dev.topoxy.app.config.admin.AdminAccess.Grant;
+import dev.topoxy.app.config.admin.AdminAccess.Token;
+import dev.topoxy.app.config.admin.AdminConfig;
+import dev.topoxy.app.config.admin.Role;
 import dev.topoxy.app.drawing.Described;
 import dev.topoxy.app.http.AccessControl.Access;
 import dev.topoxy.app.http.AdminPorts;

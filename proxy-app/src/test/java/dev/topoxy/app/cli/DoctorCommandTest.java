@@ -3,8 +3,8 @@ package dev.topoxy.app.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.config.ConfigLoader;
+import dev.topoxy.app.config.cluster.ClusterConfig;
 import dev.topoxy.testkit.FreePorts;
 import java.nio.file.Path;
 import java.util.List;

@@ -8,6 +8,8 @@ import com.fasterxml.jackson.core.util.Separators;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.topoxy.app.config.schema.ConfigKey;
+import dev.topoxy.app.config.schema.Section;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,8 @@ package dev.topoxy.app.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.topoxy.app.config.cluster.ClusterConfig;
+import dev.topoxy.app.config.syntax.EnvironmentSubstitution;
 import dev.topoxy.core.address.BrokerAddressing;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.address.NodePorts;

@@ -1,5 +1,7 @@
 package dev.topoxy.app.config;
 
+import dev.topoxy.app.config.schema.ConfigKey;
+import dev.topoxy.app.config.schema.Section;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 

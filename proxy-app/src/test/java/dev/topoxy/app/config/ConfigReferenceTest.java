@@ -2,6 +2,11 @@ package dev.topoxy.app.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.app.config.schema.ConfigKey;
+import dev.topoxy.app.config.schema.Section;
+import dev.topoxy.app.config.syntax.ConfigErrors;
+import dev.topoxy.app.config.syntax.ConfigNode;
+import dev.topoxy.app.config.syntax.Origin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

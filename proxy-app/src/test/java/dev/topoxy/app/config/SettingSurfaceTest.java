@@ -1,5 +1,7 @@
 package dev.topoxy.app.config;
 
+import dev.topoxy.app.config.schema.ConfigKey;
+import dev.topoxy.app.config.schema.Section;
 import dev.topoxy.filters.description.store.BuiltInStores;
 import dev.topoxy.filters.description.store.StoreConfigKeys;
 import dev.topoxy.filters.support.KafkaAccess;

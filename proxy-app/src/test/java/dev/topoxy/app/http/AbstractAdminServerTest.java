@@ -1,10 +1,10 @@
 package dev.topoxy.app.http;
 
 import dev.topoxy.app.api.Health;
-import dev.topoxy.app.config.AdminAccess;
-import dev.topoxy.app.config.AdminAccess.Token;
-import dev.topoxy.app.config.AdminConfig;
-import dev.topoxy.app.config.Role;
+import dev.topoxy.app.config.admin.AdminAccess;
+import dev.topoxy.app.config.admin.AdminAccess.Token;
+import dev.topoxy.app.config.admin.AdminConfig;
+import dev.topoxy.app.config.admin.Role;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.testkit.FreePorts;

@@ -2,7 +2,7 @@ package dev.topoxy.app.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.app.config.AdminConfig;
+import dev.topoxy.app.config.admin.AdminConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

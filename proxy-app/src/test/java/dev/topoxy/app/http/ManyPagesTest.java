@@ -2,8 +2,8 @@ package dev.topoxy.app.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.app.config.AdminConfig;
 import dev.topoxy.app.config.ConfigLoader;
+import dev.topoxy.app.config.admin.AdminConfig;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.testkit.FreePorts;

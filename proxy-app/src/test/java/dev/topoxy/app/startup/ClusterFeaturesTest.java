@@ -3,10 +3,10 @@ package dev.topoxy.app.startup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.Heap;
 import dev.topoxy.app.config.ProxyConfig;
+import dev.topoxy.app.config.cluster.ClusterConfig;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.Throttle;

@@ -1,0 +1,204 @@
+package dev.topoxy.app.config.connection;
+
+import dev.topoxy.app.config.schema.ConfigKey;
+import dev.topoxy.app.config.schema.Section;
+import dev.topoxy.app.config.schema.SectionReader;
+import dev.topoxy.app.config.schema.ValueType.MapOf;
+import dev.topoxy.app.config.schema.ValueTypes;
+import dev.topoxy.core.address.HostPort;
+import dev.topoxy.core.broker.LoginSettings;
+import dev.topoxy.core.server.UpstreamSettings;
+import dev.topoxy.core.tls.BrokerTlsSettings;
+import dev.topoxy.filters.description.plugin.KafkaClientPlugins;
+import dev.topoxy.filters.support.ClientLogin;
+import dev.topoxy.filters.support.KafkaAccess;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+
+/**
+ * Defines and reads the section {@code upstream} of a cluster's configuration: how the proxy connects to the brokers.
+ *
+ * <p>There are two kinds of broker connections. The nested sections {@code tls} and {@code sasl} configure the
+ * connections that are relayed for clients. {@link ClientProperties} configure Topoxy's own Kafka clients. If one kind
+ * has no settings, it uses the settings of the other kind.
+ *
+ * <p>There is one exception: relayed connections only use the credentials of Topoxy's own clients if
+ * {@code client.login} is {@code shared}, because every client can then act as Topoxy's user.
+ */
+public final class UpstreamSection {
+
+    /**
+     * Whose credentials the brokers see on a relayed connection: the client's own, or Topoxy's, which all clients
+     * share.
+     */
+    public enum Logins {
+        OWN,
+        SHARED
+    }
+
+    public static final ConfigKey<Path> COMMAND_CONFIG = ConfigKey.optional(
+            "command.config",
+            ValueTypes.FILE,
+            "none",
+            "A `client.properties`. Its `bootstrap.servers`, `security.protocol`, `ssl.*` and `sasl.*` are used. The"
+                    + " credentials serve the `kafka` store and Topoxy's own queries. See"
+                    + " [managed clusters](installing.md#managed-clusters).");
+    static final ConfigKey<Map<String, String>> CLIENT_PROPERTIES = ConfigKey.optional(
+            "client.properties",
+            new MapOf<>("values", ValueTypes.TEXT),
+            "empty",
+            "Settings that add to those of `command.config`. `security.protocol`, `ssl.*` and `sasl.*` can also be"
+                    + " written directly in `upstream`.");
+    public static final ConfigKey<Logins> CLIENT_LOGIN = ConfigKey.of(
+            "client.login",
+            ValueTypes.oneOf(Logins.class),
+            "own",
+            "`shared` lets clients use the login and certificate of those settings, so anyone who reaches the proxy"
+                    + " acts as that user.");
+    private static final ConfigKey<Boolean> SEND_PROXY_PROTOCOL = ConfigKey.of(
+            "proxy.protocol.send",
+            ValueTypes.BOOLEAN,
+            "false",
+            "Whether to send a PROXY protocol header (version 2) with the client's address at the start of each "
+                    + "broker connection. Kafka brokers do not support it, but a load balancer in front of them may.");
+
+    public static final Section SECTION = new Section(
+            "clusters[].upstream",
+            "How the proxy connects to brokers.",
+            List.of(COMMAND_CONFIG, CLIENT_PROPERTIES, CLIENT_LOGIN, SEND_PROXY_PROTOCOL),
+            List.of(TlsSection.BROKERS, UpstreamLoginSection.SECTION),
+            Optional.of(new Section.InlineMap(CLIENT_PROPERTIES, ClientProperties::isSecuritySetting)));
+
+    /** How relayed connections and Topoxy's own clients reach the brokers. */
+    public record Upstream(UpstreamSettings relay, KafkaAccess access) {}
+
+    private final SectionReader upstream;
+    private final ClientProperties properties;
+    private final Optional<Path> pluginsDirectory;
+    private final boolean isShared;
+
+    private UpstreamSection(SectionReader upstream, Optional<Path> pluginsDirectory) {
+        this.upstream = upstream;
+        this.pluginsDirectory = pluginsDirectory;
+        properties = new ClientProperties(upstream, KafkaClientPlugins.of(pluginsDirectory));
+        isShared = upstream.getOrDefault(CLIENT_LOGIN) == Logins.SHARED;
+    }
+
+    /**
+     * Reads the settings, and the cluster's {@code bootstrap.servers}.
+     *
+     * @param pluginsDirectory the directory of plugins, if it exists
+     */
+    public static Upstream read(
+            SectionReader cluster, ConfigKey<BootstrapServers> serversKey, Optional<Path> pluginsDirectory) {
+        UpstreamSection section = new UpstreamSection(cluster.section(SECTION), pluginsDirectory);
+        BootstrapServers servers = section.servers(cluster, serversKey);
+        return section.read(servers.addresses(), section.protocol(servers));
+    }
+
+    private BootstrapServers servers(SectionReader cluster, ConfigKey<BootstrapServers> key) {
+        if (cluster.has(key)) {
+            return cluster.get(key).orElse(BootstrapServers.NONE);
+        }
+        if (!properties.hasServers() && !properties.isUnreadable() && cluster.isMap()) {
+            cluster.error(key.name() + " is missing: specify " + key.type().description());
+        }
+        return properties.servers().orElse(BootstrapServers.NONE);
+    }
+
+    /** Returns the protocol of the brokers, if the user has stated it. */
+    private Optional<SecurityProtocol> protocol(BootstrapServers servers) {
+        Optional<SecurityProtocol> written = properties.protocol();
+        Optional<SecurityProtocol> protocol = written.or(servers::protocol);
+        if (servers.protocol().isPresent() && !protocol.equals(servers.protocol())) {
+            properties.error(
+                    ClientProperties.PROTOCOL,
+                    "differs from " + servers.protocol().get() + ":// in bootstrap.servers: remove one of them");
+        }
+        boolean hasSasl = !properties.withPrefix("sasl.").isEmpty();
+        boolean hasSsl = !properties.withPrefix("ssl.").isEmpty();
+        if (protocol.isEmpty() && !properties.has(ClientProperties.PROTOCOL) && (hasSasl || hasSsl)) {
+            properties.error(
+                    ClientProperties.PROTOCOL,
+                    "is missing, so the " + (hasSasl ? "sasl" : "ssl") + ".* settings would have no effect: specify "
+                            + (hasSasl ? "SASL_SSL or SASL_PLAINTEXT" : "SSL or SASL_SSL"));
+        }
+        if (protocol.isPresent() && ((hasSasl && !usesSasl(protocol.get())) || (hasSsl && !usesTls(protocol.get())))) {
+            properties.warn(
+                    ClientProperties.PROTOCOL,
+                    protocol.get() + " ignores the " + (hasSasl && !usesSasl(protocol.get()) ? "sasl" : "ssl")
+                            + ".* settings: change it, or remove them");
+        }
+        return protocol;
+    }
+
+    private Upstream read(List<HostPort> servers, Optional<SecurityProtocol> protocol) {
+        Optional<BrokerTlsSettings> section =
+                upstream.optionalSection(TlsSection.BROKERS).map(TlsSection::readBroker);
+        boolean usesTls = protocol.map(UpstreamSection::usesTls).orElse(section.isPresent());
+        if (section.isPresent() && !usesTls) {
+            upstream.error("has the section tls, but the protocol of the brokers is " + protocol.orElseThrow()
+                    + ": change the protocol, or remove the section");
+        }
+        Optional<BrokerTlsSettings> ownTls = usesTls
+                ? properties.tls().or(() -> section).or(() -> Optional.of(BrokerTlsSettings.DEFAULT))
+                : Optional.empty();
+        Optional<BrokerTlsSettings> relayTls = section.or(() -> ownTls.map(tls -> isShared ? tls : tls.withoutKeys()));
+
+        KafkaAccess.Plugins plugins = KafkaClientPlugins.of(pluginsDirectory);
+        SaslProperties sasl = new SaslProperties(properties);
+        Optional<ClientLogin> ownLogin =
+                protocol.filter(UpstreamSection::usesSasl).flatMap(any -> sasl.read(plugins));
+        Optional<SectionReader> loginSection = upstream.optionalSection(UpstreamLoginSection.SECTION);
+        Optional<LoginSettings> relayLogin = loginSection.isPresent() || !isShared
+                ? loginSection.flatMap(login -> UpstreamLoginSection.read(login, pluginsDirectory))
+                : ownLogin.flatMap(login -> sasl.forRelay(login, pluginsDirectory));
+
+        var relay = new UpstreamSettings(servers, relayTls, relayLogin, upstream.getOrDefault(SEND_PROXY_PROTOCOL));
+        KafkaAccess ofRelay = KafkaAccess.of(relay, plugins);
+        var access = new KafkaAccess(
+                ofRelay.bootstrapServers(),
+                ownTls,
+                ownLogin.map(login -> renewing(login, plugins)).or(ofRelay::login),
+                plugins);
+        checkSharing(relay, access, loginSection.isPresent());
+        return new Upstream(relay, access);
+    }
+
+    /**
+     * Returns a login that is reread from {@code command.config} on each use. A login that is shared with clients is
+     * not reread, because it must match the login of relayed connections, which only changes with a reload.
+     */
+    private ClientLogin renewing(ClientLogin login, KafkaAccess.Plugins plugins) {
+        Optional<Path> file = upstream.file(COMMAND_CONFIG);
+        return isShared || file.isEmpty() ? login : new LoginFile(file.get(), plugins).renewing(login);
+    }
+
+    private void checkSharing(UpstreamSettings relay, KafkaAccess access, boolean hasLoginSection) {
+        if (isShared && hasLoginSection) {
+            upstream.error(
+                    CLIENT_LOGIN, "cannot be shared, because the section sasl has another login: remove one of them");
+        } else if (isShared && !access.hasCredentials() && !upstream.hasErrors()) {
+            upstream.error(CLIENT_LOGIN, "there are no credentials to share: add them to command.config, or use own");
+        } else if (!isShared
+                && access.protocol() == SecurityProtocol.SSL
+                && access.hasCredentials()
+                && !KafkaAccess.of(relay, access.plugins()).hasCredentials()) {
+            properties.warn(
+                    ClientProperties.PROTOCOL,
+                    "only Topoxy uses the client certificate, so brokers that require one reject all applications: to"
+                            + " let them use it, set upstream.client.login or --client-login to shared");
+        }
+    }
+
+    private static boolean usesTls(SecurityProtocol protocol) {
+        return protocol == SecurityProtocol.SSL || protocol == SecurityProtocol.SASL_SSL;
+    }
+
+    private static boolean usesSasl(SecurityProtocol protocol) {
+        return protocol == SecurityProtocol.SASL_PLAINTEXT || protocol == SecurityProtocol.SASL_SSL;
+    }
+}

@@ -1,0 +1,87 @@
+package dev.topoxy.app.config.syntax;
+
+import dev.topoxy.app.config.syntax.ConfigNode.Scalar;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+
+/**
+ * Reads a file in the format of {@link Properties}, and records the line number of each value. Error messages never
+ * quote the file's content, which may include passwords.
+ */
+public final class PropertiesFile {
+
+    private static final int MAX_BYTES = 1 << 20;
+
+    private PropertiesFile() {}
+
+    /**
+     * Returns the keys and values in the order of the file.
+     *
+     * @throws IOException with a message for the user
+     */
+    public static List<Map.Entry<String, Scalar>> read(Path file) throws IOException {
+        byte[] content;
+        try (InputStream in = Files.newInputStream(file)) {
+            content = in.readNBytes(MAX_BYTES + 1);
+        }
+        if (content.length > MAX_BYTES) {
+            throw new IOException("'" + file + "' is larger than 1 MiB: specify a client.properties");
+        }
+        return parse(file.toString(), decode(content));
+    }
+
+    /**
+     * Decodes the file as UTF-16 if it starts with that byte order mark, or else as UTF-8. If it is not valid UTF-8,
+     * falls back to ISO 8859-1, which Kafka's tools use.
+     */
+    private static String decode(byte[] content) {
+        String latin = new String(content, StandardCharsets.ISO_8859_1);
+        if (latin.startsWith("\u00ff\u00fe") || latin.startsWith("\u00fe\u00ff")) {
+            return new String(content, StandardCharsets.UTF_16);
+        }
+        String utf8 = new String(content, StandardCharsets.UTF_8);
+        return utf8.contains("\uFFFD") ? latin : utf8.replace("\uFEFF", "");
+    }
+
+    public static List<Map.Entry<String, Scalar>> parse(String name, String text) throws IOException {
+        List<Map.Entry<String, Scalar>> entries = new ArrayList<>();
+        List<String> lines = text.lines().toList();
+        int start = 0;
+        while (start < lines.size()) {
+            int end = start + 1;
+            String first = lines.get(start).stripLeading();
+            boolean isComment = first.startsWith("#") || first.startsWith("!");
+            while (!isComment && end < lines.size() && continues(lines.get(end - 1))) {
+                end++;
+            }
+            Origin origin = new Origin(name, start + 1, 1);
+            Properties one = new Properties();
+            try {
+                one.load(new StringReader(String.join("\n", lines.subList(start, end))));
+            } catch (IllegalArgumentException e) {
+                throw new IOException(origin + " has a backslash before 'u': write \\\\ for a backslash", e);
+            }
+            one.forEach((key, value) -> entries.add(Map.entry(
+                    key.toString(), new Scalar(origin, value.toString().strip()))));
+            start = end;
+        }
+        return entries;
+    }
+
+    /** Returns whether the line ends with a backslash that is not escaped. */
+    private static boolean continues(String line) {
+        int end = line.length();
+        while (end > 0 && line.charAt(end - 1) == '\\') {
+            end--;
+        }
+        return (line.length() - end) % 2 == 1;
+    }
+}

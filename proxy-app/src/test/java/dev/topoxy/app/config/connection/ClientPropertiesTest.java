@@ -1,0 +1,378 @@
+package dev.topoxy.app.config.connection;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import com.sun.net.httpserver.HttpServer;
+import dev.topoxy.app.config.CommandLineSetting;
+import dev.topoxy.app.config.ConfigLoader;
+import dev.topoxy.app.config.InvalidConfigException;
+import dev.topoxy.app.config.ProxyConfig;
+import dev.topoxy.app.config.RemovedSettings;
+import dev.topoxy.app.config.cluster.ClusterConfig;
+import dev.topoxy.app.config.syntax.PropertiesFile;
+import dev.topoxy.app.startup.ConfigSummary;
+import dev.topoxy.core.broker.LoginSettings;
+import dev.topoxy.core.tls.Secret;
+import dev.topoxy.filters.support.ClientLogin;
+import dev.topoxy.filters.support.KafkaAccess;
+import dev.topoxy.testkit.FreePorts;
+import dev.topoxy.testkit.SelfSigned;
+import dev.topoxy.testkit.TestPluginJar;
+import java.io.StringReader;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URLDecoder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.security.oauthbearer.JwtBearerJwtRetriever;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+@Tag("long")
+class ClientPropertiesTest {
+
+    private static final String SECRET = "s3cret";
+    private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule";
+
+    private static final String CONFLUENT = """
+        bootstrap.servers=pkc-1.example.com:9092
+        security.protocol=SASL_SSL
+        sasl.jaas.config=%s required username='KEY' password='s3cret';
+        sasl.mechanism=PLAIN
+        # For consumers
+        client.dns.lookup=use_all_dns_ips
+        session.timeout.ms=45000
+        acks=all
+        schema.registry.url=https://psrc-1.example.com
+        basic.auth.user.info=KEY:s3cret
+        """.formatted(PLAIN);
+
+    private static final String AIVEN = """
+        bootstrap.servers=kafka.example.com:12345
+        security.protocol=SSL
+        ssl.protocol=TLS
+        ssl.keystore.type=PKCS12
+        ssl.keystore.location=client.p12
+        ssl.keystore.password=keystore-secret
+        ssl.key.password=keystore-secret
+        ssl.truststore.location=client-trust.p12
+        ssl.truststore.password=keystore-secret
+        """;
+
+    @TempDir
+    static Path directory;
+
+    private static SelfSigned key;
+
+    @BeforeAll
+    static void makeKey() {
+        key = SelfSigned.make(directory, "client", "CN=client", "dns:client");
+    }
+
+    private static ProxyConfig load(byte[] properties, String login) throws Exception {
+        Path file = Files.write(directory.resolve("client.properties"), properties);
+        return new ConfigLoader(Path.of("elsewhere"), Map.of(), true)
+                .fromOptions(Map.of(
+                        CommandLineSetting.COMMAND_CONFIG, file.toString(), CommandLineSetting.CLIENT_LOGIN, login));
+    }
+
+    private static ProxyConfig load(String properties, String login) throws Exception {
+        return load(properties.getBytes(UTF_8), login);
+    }
+
+    private static ClusterConfig cluster(String properties, String login) throws Exception {
+        return load(properties, login).clusters().get(0);
+    }
+
+    static Stream<String> filesWithALogin() throws Exception {
+        String start = "bootstrap.servers=b:9093\nsecurity.protocol=SASL_SSL\n";
+        String scram = """
+            sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required \\
+                username="me" \\
+                password="s3cret";
+            """;
+        return Stream.of(
+                CONFLUENT,
+                CONFLUENT.replaceAll("(?m)^(?=\\w)", "spring.kafka.properties."),
+                // librdkafka
+                start + "sasl.mechanisms=PLAIN\nsasl.username=KEY\nsasl.password=s3cret\n",
+                // Event Hubs
+                start + "sasl.mechanism=PLAIN\nsasl.jaas.config=" + PLAIN + " required username=\"$ConnectionString\""
+                        + " password=\"Endpoint=sb://ns.example.com/;SharedAccessKeyName=k;SharedAccessKey=s3cret=\";",
+                // MSK and Redpanda
+                start + "sasl.mechanism = SCRAM-SHA-512 \nssl.enabled.protocols=TLSv1.2,TLSv1.1,TLSv1\n" + scram,
+                // Strimzi
+                start
+                        + "sasl.mechanism=SCRAM-SHA-512\n"
+                        + "ssl.endpoint.identification.algorithm=\n"
+                        + "ssl.truststore.type=PEM\n"
+                        + scram + "ssl.truststore.certificates="
+                        + Files.readString(key.pem())
+                                .replaceAll("(?s)-----BEGIN PRIVATE.*END PRIVATE KEY-----", "")
+                                .replaceAll("\\R", "\\\\\n"),
+                // OAuth in guides for Kafka 3
+                start + """
+                    sasl.mechanism=OAUTHBEARER
+                    sasl.oauthbearer.token.endpoint.url=https://issuer.example.com/token
+                    sasl.login.callback.handler.class=org.apache.kafka.common.security.oauthbearer.secured.OAuthBearerLoginCallbackHandler
+                    sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required \\
+                      clientId='me' clientSecret='s3cret' extension_logicalCluster='lkc-1';
+                    """);
+    }
+
+    @ParameterizedTest
+    @MethodSource("filesWithALogin")
+    void clients_get_the_tls_of_a_file_but_its_login_only_on_request(String file) throws Exception {
+        ProxyConfig own = load(file, "own");
+        ProxyConfig shared = load(file, "shared");
+
+        assertThat(own.warnings()).isEmpty();
+        assertThat(own.clusters().get(0).access().login()).isPresent();
+        assertThat(own.clusters().get(0).upstream().tls()).isPresent();
+        assertThat(own.clusters().get(0).upstream().login()).isEmpty();
+        assertThat(shared.clusters().get(0).upstream().login()).isPresent();
+        assertThat(ConfigSummary.of(own).get(0)).contains("security.protocol=SASL_PLAINTEXT, and log in");
+        assertThat(ConfigSummary.of(shared).get(0)).contains("security.protocol=PLAINTEXT, and all act as");
+        assertThat(List.of(own, shared, ConfigSummary.of(own)).toString()).doesNotContain(SECRET);
+    }
+
+    @Test
+    void a_shared_login_has_the_user_and_password_of_the_jaas_entry() throws Exception {
+        assertThat(cluster(CONFLUENT, "shared").upstream().login())
+                .contains(new LoginSettings.Password("PLAIN", "KEY", Secret.of(SECRET)));
+    }
+
+    @Test
+    void the_tuning_that_a_vendor_prescribes_causes_a_warning_that_says_where_it_belongs() throws Exception {
+        ProxyConfig config = load(CONFLUENT + "request.timeout.ms=60000\n", "own");
+
+        assertThat(config.warnings()).singleElement().asString().contains("client.request.timeout.ms in plugin.config");
+        assertThat(config.clusters()).isEqualTo(load(CONFLUENT, "own").clusters());
+    }
+
+    @Test
+    void clients_get_a_client_certificate_only_on_request() throws Exception {
+        assertThat(cluster(AIVEN, "own").access().hasCredentials()).isTrue();
+        assertThat(cluster(AIVEN, "own").upstream().tls().orElseThrow().tls().keys())
+                .isEmpty();
+        assertThat(load(AIVEN, "own").warnings()).singleElement().asString().contains("--client-login to shared");
+        assertThat(cluster(AIVEN, "shared").upstream().tls().orElseThrow().tls().keys())
+                .hasSize(1);
+    }
+
+    @Test
+    void a_file_from_windows_and_settings_in_yaml_have_the_same_meaning() throws Exception {
+        ProxyConfig expected = load(CONFLUENT, "own");
+        String windows = CONFLUENT.replace("\n", "\r\n");
+
+        assertThat(load("\uFEFF" + windows, "own")).isEqualTo(expected);
+        assertThat(load(CONFLUENT.replace("=SASL_SSL", "=\"SASL_SSL\""), "own")).isEqualTo(expected);
+        assertThat(load(windows.getBytes(UTF_16), "own")).isEqualTo(expected);
+        ProxyConfig inYaml = new ConfigLoader(Path.of("elsewhere"), Map.of()).fromText("test", """
+            clusters:
+              - bootstrap.servers: pkc-1.example.com:9092
+                upstream:
+                  security.protocol: SASL_SSL
+                  sasl.mechanism: PLAIN
+                  sasl.jaas.config: %s required username='KEY' password='s3cret';
+            """.formatted(PLAIN));
+        ClusterConfig fromFile = expected.clusters().get(0);
+        assertThat(inYaml.clusters().get(0).upstream()).isEqualTo(fromFile.upstream());
+        assertThat(inYaml.clusters().get(0).access())
+                .isEqualTo(fromFile.access()
+                        .withLogin(((ClientLogin.Renewable)
+                                        fromFile.access().login().orElseThrow())
+                                .atStart()));
+    }
+
+    @Test
+    void the_login_follows_its_file_unless_that_has_become_invalid() throws Exception {
+        ClientLogin login = cluster(CONFLUENT, "own").access().login().orElseThrow();
+        Map<String, Object> first = login.settings();
+
+        load(CONFLUENT.replace("s3cret", "rotated"), "own");
+        assertThat(login.settings()).isNotEqualTo(first);
+
+        assertThatThrownBy(() -> load("", "own")).isInstanceOf(InvalidConfigException.class);
+        assertThat(login.settings()).isEqualTo(first);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        security.protocol | #security.protocol | security.protocol: is missing
+        sasl.mechanism | #sasl.mechanism | sasl.mechanism: is missing
+        =PLAIN | =SCRAM-SHA-256 | :3:1: clusters[0].upstream.sasl.jaas.config: uses
+        password='s3cret'; | password s3cret; | is not a valid login entry
+        'KEY' | \u2018KEY\u2019 x | a curly quote
+            =pkc | =SSL://pkc | differs from SSL:// in bootstrap.servers
+        =pkc | =kafka://me:s3cret@pkc | contains '@' or '='
+        acks=all | sasl.login.callback.handler.class=com.example.Missing | put its jar into plugins.directory
+        acks=all | sasl.password=s3cret | cannot be combined with
+        """)
+    void an_ambiguous_file_gets_one_message_with_the_cause_and_no_secret(String right, String wrong, String expected) {
+        InvalidConfigException invalid =
+                catchThrowableOfType(InvalidConfigException.class, () -> load(CONFLUENT.replace(right, wrong), "own"));
+
+        assertThat(invalid.errors())
+                .singleElement()
+                .asString()
+                .contains(expected)
+                .doesNotContain(SECRET);
+    }
+
+    @Test
+    void topoxys_own_clients_log_in_with_a_class_from_the_directory_of_plugins(@TempDir Path home) throws Exception {
+        String handler = "dev.topoxy.testplugin.SignedUrlLogin";
+        TestPluginJar.built(
+                handler,
+                Files.createDirectory(home.resolve("plugins")).resolve("login.jar"),
+                System.getProperty("java.class.path"));
+        KafkaAccess access = new ConfigLoader(home, Map.of())
+                .fromText("test", """
+                    clusters:
+                      - bootstrap.servers: SASL_SSL://127.0.0.1:%d
+                        upstream:
+                          sasl.mechanism: OAUTHBEARER
+                          sasl.jaas.config: org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required user="me";
+                          sasl.login.callback.handler.class: %s
+                    """.formatted(FreePorts.consecutive(1), handler))
+                .clusters()
+                .get(0)
+                .access();
+
+        // Creating a client fetches the first token.
+        assertThatCode(() -> access.admin(Map.of()).close(Duration.ZERO)).doesNotThrowAnyException();
+    }
+
+    private static ProxyConfig withSaslSection(String... lines) throws InvalidConfigException {
+        return new ConfigLoader(directory, Map.of())
+                .fromText(
+                        "test",
+                        "clusters:\n  - bootstrap.servers: b:9092\n    upstream:\n      tls: {}\n      sasl:\n"
+                                + String.join("\n", lines).indent(8));
+    }
+
+    @Test
+    void the_section_sasl_takes_a_password_from_a_jaas_entry() throws Exception {
+        String entry = "sasl.jaas.config: " + PLAIN + " required username=\"KEY\" password=\"s3cret\";";
+
+        assertThat(withSaslSection("sasl.mechanism: PLAIN", entry))
+                .isEqualTo(withSaslSection("sasl.mechanism: PLAIN", "sasl.username: KEY", "sasl.password: s3cret"));
+        assertThatThrownBy(() -> withSaslSection("sasl.mechanism: SCRAM-SHA-512", entry))
+                .hasMessageContaining("upstream.sasl.sasl.jaas.config: uses " + PLAIN)
+                .hasMessageNotContaining(SECRET);
+        assertThatThrownBy(() -> withSaslSection("sasl.mechanism: PLAIN", entry, "sasl.password: other"))
+                .hasMessageContaining("cannot be combined");
+    }
+
+    @Test
+    void the_section_sasl_takes_client_credentials_from_a_jaas_entry() throws Exception {
+        ProxyConfig config = withSaslSection(
+                "sasl.mechanism: OAUTHBEARER",
+                "sasl.oauthbearer.token.endpoint.url: https://issuer.example.com/token",
+                "sasl.jaas.config: org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required"
+                        + " clientId='me' clientSecret='s3cret';");
+
+        assertThat(config.clusters().get(0).upstream().login()).containsInstanceOf(LoginSettings.CallbackHandler.class);
+    }
+
+    @Test
+    void a_grant_type_causes_a_warning_whose_fix_gets_a_token_for_an_assertion() throws Exception {
+        List<String> requests = new CopyOnWriteArrayList<>();
+        HttpServer issuer = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        String claims = Base64.getUrlEncoder()
+                .withoutPadding()
+                .encodeToString("{\"sub\":\"me\",\"exp\":4000000000}".getBytes(UTF_8));
+        String jwt = "e30." + claims + ".c2ln";
+        issuer.createContext("/token", exchange -> {
+            try (exchange) {
+                requests.add(
+                        URLDecoder.decode(new String(exchange.getRequestBody().readAllBytes(), UTF_8), UTF_8));
+                exchange.sendResponseHeaders(200, 0);
+                exchange.getResponseBody().write(("{\"access_token\":\"" + jwt + "\"}").getBytes(UTF_8));
+            }
+        });
+        issuer.start();
+        try {
+            String file = """
+                bootstrap.servers=SASL_SSL://127.0.0.1:%d
+                sasl.mechanism=OAUTHBEARER
+                sasl.oauthbearer.token.endpoint.url=http://127.0.0.1:%d/token
+                sasl.oauthbearer.grant.type=urn:ietf:params:oauth:grant-type:jwt-bearer
+                sasl.oauthbearer.assertion.file=%s
+                """.formatted(
+                            FreePorts.one(),
+                            issuer.getAddress().getPort(),
+                            Files.writeString(directory.resolve("assertion"), jwt));
+            String retriever = JwtBearerJwtRetriever.class.getName();
+            assertThat(load(file, "own").warnings())
+                    .singleElement()
+                    .asString()
+                    .contains("grant.type: is ignored")
+                    .endsWith(retriever);
+
+            ProxyConfig fixed = load(file + "sasl.oauthbearer.jwt.retriever.class=" + retriever, "own");
+            fixed.clusters().get(0).access().admin(Map.of()).close(Duration.ZERO);
+
+            assertThat(fixed.warnings()).isEmpty();
+            assertThat(requests).first().asString().contains("grant-type:jwt-bearer", "assertion=" + jwt);
+        } finally {
+            issuer.stop(0);
+        }
+    }
+
+    @Test
+    void a_mechanism_without_credentials_causes_a_warning() throws Exception {
+        assertThat(load(CONFLUENT.replace("sasl.jaas", "#"), "own").warnings())
+                .singleElement()
+                .asString()
+                .endsWith("add sasl.jaas.config");
+    }
+
+    @Test
+    void a_reload_without_the_credentials_counts_as_a_removal() throws Exception {
+        ProxyConfig running = load(CONFLUENT, "own");
+
+        assertThat(RemovedSettings.between(
+                        running, load(CONFLUENT.substring(0, CONFLUENT.indexOf("sasl.jaas")), "own")))
+                .containsExactly("Topoxy's own credentials of cluster 'main'");
+        assertThat(RemovedSettings.between(running, load(CONFLUENT.replace(SECRET, "new"), "own")))
+                .isEmpty();
+    }
+
+    @Test
+    void random_text_is_read_as_java_reads_it() throws Exception {
+        Random random = new Random(1);
+        List<String> parts = List.of("a", "b", "=", ":", " ", "\n", "\r\n", "x\\\n", "\\\\", "#", "!");
+        for (int i = 0; i < 2_000; i++) {
+            String text = random.ints(20, 0, parts.size()).mapToObj(parts::get).collect(Collectors.joining());
+            Properties expected = new Properties();
+            expected.load(new StringReader(text));
+            expected.replaceAll((name, value) -> value.toString().strip());
+            Map<Object, Object> read = new HashMap<>();
+            PropertiesFile.parse("test", text)
+                    .forEach(entry -> read.put(entry.getKey(), entry.getValue().text()));
+            assertThat(read).as(text).isEqualTo(expected);
+        }
+    }
+}
