@@ -2,7 +2,7 @@ package dev.topoxy.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.filters.description.store.kafka.ProxiedCluster;
+import dev.topoxy.filters.description.store.kafka.ClusterIdentity;
 import dev.topoxy.filters.support.KafkaAccess;
 import dev.topoxy.monitor.share.transport.FleetTopic;
 import dev.topoxy.monitor.share.transport.FleetTransport;
@@ -43,7 +43,7 @@ class FleetOutageIT {
     }
 
     private FleetTransport open(KafkaCluster cluster) {
-        var proxied = new ProxiedCluster(KafkaAccess.plain(cluster.bootstrap()));
+        var proxied = new ClusterIdentity(KafkaAccess.plain(cluster.bootstrap()));
         proxied.learnId("any");
         Map<String, String> config = Map.of("bootstrap.servers", cluster.bootstrap(), "replication.factor", "3");
         return FleetTopic.open(config, proxied, false, Duration.ofSeconds(1), new FleetTransport.Receiver() {

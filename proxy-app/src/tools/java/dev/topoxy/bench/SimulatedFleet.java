@@ -2,7 +2,7 @@ package dev.topoxy.bench;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.topoxy.filters.description.store.kafka.ProxiedCluster;
+import dev.topoxy.filters.description.store.kafka.ClusterIdentity;
 import dev.topoxy.filters.support.KafkaAccess;
 import dev.topoxy.monitor.observe.telemetry.TelemetrySettings;
 import dev.topoxy.monitor.share.transport.FleetTopic;
@@ -59,7 +59,7 @@ final class SimulatedFleet implements AutoCloseable {
         Collections.shuffle(sidecars, new Random(1));
         topic = FleetTopic.open(
                         store,
-                        new ProxiedCluster(KafkaAccess.plain(broker)),
+                        new ClusterIdentity(KafkaAccess.plain(broker)),
                         true,
                         TelemetrySettings.DEFAULT_INTERVAL,
                         new Imitator())

@@ -3,7 +3,7 @@ package dev.topoxy.monitor;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.ForwardingFeature;
 import dev.topoxy.core.filter.ObserverGuard;
-import dev.topoxy.filters.coordinator.Coordinator;
+import dev.topoxy.filters.coordinator.CoordinatorAssembly;
 import dev.topoxy.filters.coordinator.CoordinatorSettings;
 import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.monitor.observe.offset.BrokerQueries;
@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Combines the two parts of Topoxy that know a cluster's applications: the {@link Coordinator}, which handles topology
+ * Combines the two parts of Topoxy that know a cluster's applications: the {@link CoordinatorAssembly}, which handles topology
  * descriptions and deployments, and the optional {@link Monitor}. The relay gets the filters and observers of both from
  * here, and the page and the API get their view of the {@link Applications}.
  *
@@ -29,7 +29,7 @@ public final class ClusterModel implements ForwardingFeature, AutoCloseable {
      */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
-    private final Coordinator coordinator;
+    private final CoordinatorAssembly coordinator;
     private final MonitorSetup setup;
     private final BrokerQueries queries;
     private final TaskRunner runner;
@@ -41,7 +41,7 @@ public final class ClusterModel implements ForwardingFeature, AutoCloseable {
     private boolean isPlainRelay;
 
     /** Creates a model that observes nothing until it is configured. */
-    public ClusterModel(Coordinator coordinator, MonitorSetup setup, BrokerQueries queries, TaskRunner runner) {
+    public ClusterModel(CoordinatorAssembly coordinator, MonitorSetup setup, BrokerQueries queries, TaskRunner runner) {
         this.coordinator = coordinator;
         this.setup = setup;
         this.queries = queries;

@@ -5,7 +5,7 @@ import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.coordinator.Coordinator;
+import dev.topoxy.filters.coordinator.CoordinatorAssembly;
 import dev.topoxy.filters.coordinator.version.TopologyVersions;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.support.ModelClock;
@@ -44,7 +44,7 @@ import java.util.Set;
 /**
  * Assembles the monitor of one cluster, which finds out how the cluster's applications are doing. The monitor gets the
  * traffic of the clients, its clock and all its threads from the {@link Observations}, which the {@link MonitorFeature}
- * fills. It only reaches the outside world through {@link BrokerQueries}, the {@link Coordinator} and the objects in its
+ * fills. It only reaches the outside world through {@link BrokerQueries}, the {@link CoordinatorAssembly} and the objects in its
  * {@link MonitorSettings}.
  *
  * <p>When a setting changes, the monitor only replaces the parts that depend on that setting. One thread configures and
@@ -62,7 +62,7 @@ public final class Monitor implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(9);
 
     private final MonitorSetup setup;
-    private final Coordinator coordinator;
+    private final CoordinatorAssembly coordinator;
     private final Observations observations;
     private final MissedTraffic missedTraffic;
     private final TaskRunner runner;
@@ -96,7 +96,7 @@ public final class Monitor implements AutoCloseable {
      */
     Monitor(
             MonitorSetup setup,
-            Coordinator coordinator,
+            CoordinatorAssembly coordinator,
             BrokerQueries queries,
             Observations observations,
             InstantSource present) {

@@ -73,7 +73,7 @@ public final class HeapSize {
             return ofText(text);
         } else if (value instanceof ByteBuffer buffer) {
             return CONTAINER_BYTES + (long) buffer.capacity();
-        } else if (value instanceof Measured<?> measured) {
+        } else if (value instanceof SizedValue<?> measured) {
             return SMALL_OBJECT_BYTES + measured.bytes();
         } else if (value instanceof MeasuredMap<?, ?> map) {
             return 2L * CONTAINER_BYTES + map.bytes();

@@ -88,7 +88,7 @@ class HeapSizeTest {
     @Test
     void a_measured_part_counts_with_the_size_that_it_had() {
         List<byte[]> part = new ArrayList<>(List.of(new byte[10_000]));
-        Measured<List<byte[]>> measured = Measured.of(part);
+        SizedValue<List<byte[]>> measured = SizedValue.of(part);
         part.clear();
 
         assertThat(HeapSize.of(List.of(measured))).isBetween(10_000L, 11_000L);

@@ -7,7 +7,7 @@ import dev.topoxy.filters.description.store.DescriptionVersion;
 import java.util.function.BiConsumer;
 
 /**
- * The configuration of a {@link Coordinator}: a running description store or plugin, and the settings for topology
+ * The configuration of a {@link CoordinatorAssembly}: a running description store or plugin, and the settings for topology
  * descriptions and deployments. The coordinator does not close {@code service}; the code that created the service must
  * close it.
  *

@@ -23,7 +23,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /**
  * The registry of the groups with the streams protocol (KIP-1071) that use this proxy. For each group, the registry
  * knows the current topology and the members at this proxy. It also knows whether a member has sent (pushed) the
- * topology description that the proxy has requested. Topoxy's {@code Coordinator} class owns the registry, and
+ * topology description that the proxy has requested. Topoxy's {@code CoordinatorAssembly} class owns the registry, and
  * monitoring code only reads it. A group expires after an hour without heartbeats. Thread-safe; no method blocks.
  */
 public final class StreamsGroups implements Feature {

@@ -1,7 +1,7 @@
 package dev.topoxy.monitor.limit;
 
 import dev.topoxy.core.limit.HeapSize;
-import dev.topoxy.core.limit.Measured;
+import dev.topoxy.core.limit.SizedValue;
 import java.lang.ref.WeakReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,7 @@ public final class Packed<T extends Record> implements Supplier<T> {
 
     private static final PackedFormat ANY_RECORD = PackedFormat.of(Record.class);
 
-    private final Measured<byte[]> numbers;
+    private final SizedValue<byte[]> numbers;
     private final transient Object[] references;
 
     /** Lets readers share one unpacked record until the next garbage collection. */
@@ -29,7 +29,7 @@ public final class Packed<T extends Record> implements Supplier<T> {
 
     private Packed(PackedOutput content) {
         references = content.references();
-        numbers = new Measured<>(content.numbers(), content.unpackedBytes() + HeapSize.of(references));
+        numbers = new SizedValue<>(content.numbers(), content.unpackedBytes() + HeapSize.of(references));
     }
 
     public static <T extends Record> Packed<T> of(T value) {

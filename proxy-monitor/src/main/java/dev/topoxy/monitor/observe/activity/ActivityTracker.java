@@ -50,7 +50,7 @@ public final class ActivityTracker implements ObservingFeature {
      *
      * @param samples the response times of the application's brokers in each of the last samples, oldest first
      */
-    private record Measured(GroupWaits waits, List<List<BrokerTime>> samples) {}
+    private record SizedValue(GroupWaits waits, List<List<BrokerTime>> samples) {}
 
     private final ClientAttribution attribution;
     private final BrokerTracker brokers;
@@ -61,7 +61,7 @@ public final class ActivityTracker implements ObservingFeature {
     private final Map<ConnectionMeter, Owner> open = new LinkedHashMap<>();
 
     private final BoundedMap<ConnectionMeter, Lost> lost;
-    private final BoundedMap<String, Packed<Measured>> groups;
+    private final BoundedMap<String, Packed<SizedValue>> groups;
     private long sampledAt;
 
     /**
@@ -146,7 +146,7 @@ public final class ActivityTracker implements ObservingFeature {
                 .map(time ->
                         new BrokerTime(time.broker(), time.address(), time.responses(), time.usual(), Duration.ZERO))
                 .toList();
-        Measured measured = new Measured(
+        SizedValue measured = new SizedValue(
                 new GroupWaits(ThreadWaits.byThread(sample.threads), GroupWaits.byBroker(all)),
                 Stream.concat(earlier.stream(), Stream.of(answered))
                         .skip(earlier.size() == SAMPLES_PER_BROKER - 1 ? 1 : 0)

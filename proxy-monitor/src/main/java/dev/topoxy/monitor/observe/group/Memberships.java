@@ -2,7 +2,7 @@ package dev.topoxy.monitor.observe.group;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.core.limit.Measured;
+import dev.topoxy.core.limit.SizedValue;
 import dev.topoxy.filters.group.ClassicLayout;
 import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.MemberEvent;
@@ -63,7 +63,7 @@ final class Memberships {
         /** Whether the members are something other than consumers, such as the workers of Kafka Connect. */
         private volatile boolean isForeign;
 
-        private volatile Optional<Measured<ClassicLayout>> layout = Optional.empty();
+        private volatile Optional<SizedValue<ClassicLayout>> layout = Optional.empty();
 
         /**
          * The difference between the wall clock and the monotonic clock, in milliseconds, when the members' times were
@@ -97,7 +97,7 @@ final class Memberships {
         }
 
         Optional<ClassicLayout> layout() {
-            return layout.map(Measured::value);
+            return layout.map(SizedValue::value);
         }
 
         /** Returns whether its members are known to be consumers or stream threads. */
@@ -217,7 +217,7 @@ final class Memberships {
                 .map(Entry::layout)
                 .flatMap(
                         before -> Optional.of(change.apply(before)).filter(after -> !before.equals(Optional.of(after))))
-                .map(Measured::of)
+                .map(SizedValue::of)
                 .filter(layout -> layout.bytes() <= maxBytes)
                 .ifPresent(layout -> change(groupId, group -> group.layout = Optional.of(layout)));
     }

@@ -10,7 +10,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes where the responses of one Kafka API have their error codes, for {@link ResultObserver}. There are up to
+ * Describes where the responses of one Kafka API have their error codes, for {@link ErrorCodeObserver}. There are up to
  * three levels: the whole request or each group in it, then topics, then partitions. Fields that an API does not have
  * are null. An instance does not change once it is in {@link #ALL}.
  */

@@ -81,7 +81,7 @@ public final class TrafficTracker implements ObservingFeature {
         ConnectionTraffic client = new ConnectionTraffic(this, connection);
         List<Observer> observers = new ArrayList<>();
         TopicObserver.Fields.ALL.forEach(fields -> observers.add(new TopicObserver(fields, names, client.link())));
-        ResultFields.ALL.forEach(fields -> observers.add(new ResultObserver(fields, client)));
+        ResultFields.ALL.forEach(fields -> observers.add(new ErrorCodeObserver(fields, client)));
         observers.addAll(TransactionObservers.of(client));
         observers.add(MessageObserver.of(ApiKeys.STREAMS_GROUP_HEARTBEAT, client::heartbeatAnswered));
         observers.add((LoginObserver) client::loginFailed);

@@ -3,7 +3,7 @@ package dev.topoxy.monitor.report.timeline;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.HeapSize;
-import dev.topoxy.core.limit.Measured;
+import dev.topoxy.core.limit.SizedValue;
 import dev.topoxy.monitor.judge.diagnosis.ProblemEvent;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.report.timeline.TimelineEvent.Category;
@@ -48,7 +48,7 @@ final class Timelines {
      * @param unsaved whether the timeline has changes that should be saved
      */
     record Entry(
-            Measured<Timeline> measured,
+            SizedValue<Timeline> measured,
             DayOfLag lag,
             Optional<Instant> watchedSince,
             Instant readUntil,
@@ -56,7 +56,7 @@ final class Timelines {
             TimelineArchive.State archived) {
 
         static final Entry NEW = new Entry(
-                Measured.of(Timeline.EMPTY),
+                SizedValue.of(Timeline.EMPTY),
                 DayOfLag.UNKNOWN,
                 Optional.empty(),
                 Instant.EPOCH,
@@ -67,8 +67,8 @@ final class Timelines {
             return measured.value();
         }
 
-        private Measured<Timeline> measure(Timeline next) {
-            return next.equals(timeline()) ? measured : Measured.of(next);
+        private SizedValue<Timeline> measure(Timeline next) {
+            return next.equals(timeline()) ? measured : SizedValue.of(next);
         }
 
         private Entry shortened() {

@@ -12,7 +12,7 @@ import dev.topoxy.monitor.observe.group.GroupRegistry;
 import dev.topoxy.monitor.share.checkpoint.CheckpointSections.Checkpoint;
 import dev.topoxy.monitor.share.fleet.Fleet;
 import dev.topoxy.monitor.share.fleet.Mode;
-import dev.topoxy.monitor.share.fleet.SavedSummaries;
+import dev.topoxy.monitor.share.fleet.SavedFleetSummaries;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -84,7 +84,7 @@ public final class Checkpoints {
         writer = new CheckpointWriter(sections, share, runner);
         register(
                 "summaries",
-                SavedSummaries.class,
+                SavedFleetSummaries.class,
                 name -> summarized.get(name) == null ? Optional.empty() : Optional.of(fleet.save(name)),
                 (name, saved, savedAt) -> fleet.restore(name, saved));
     }

@@ -6,7 +6,7 @@ import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
 import dev.topoxy.monitor.observe.group.Membership;
 import dev.topoxy.monitor.observe.group.RetentionPeriods;
-import dev.topoxy.monitor.share.fleet.SavedSummaries.Saved;
+import dev.topoxy.monitor.share.fleet.SavedFleetSummaries.Saved;
 import dev.topoxy.monitor.share.fleet.Summaries.Source;
 import dev.topoxy.monitor.share.fleet.Summaries.Summary;
 import dev.topoxy.monitor.share.fleet.SummarySections.Section;
@@ -326,10 +326,10 @@ public final class Fleet {
     }
 
     /** Returns this proxy's summary of a group and the last summaries from other proxies, to be saved for a restart. */
-    public SavedSummaries save(String groupId) {
+    public SavedFleetSummaries save(String groupId) {
         Membership here = groups.membership(groupId).orElse(Membership.NONE);
         Summary own = new Summary(self, here, sections.snapshots(groupId), nanoTime.getAsLong(), false);
-        return new SavedSummaries(Stream.concat(Stream.of(own), summaries.of(groupId).stream())
+        return new SavedFleetSummaries(Stream.concat(Stream.of(own), summaries.of(groupId).stream())
                 .filter(summary -> !summary.isEmpty())
                 .map(summary -> Saved.of(summary, groups.now().minus(age(summary))))
                 .sorted(Comparator.comparing(Saved::time).reversed())
@@ -337,7 +337,7 @@ public final class Fleet {
     }
 
     /** Adds summaries that were saved before a restart. They count as old summaries. */
-    public void restore(String groupId, SavedSummaries saved) {
+    public void restore(String groupId, SavedFleetSummaries saved) {
         for (Saved each : saved.summaries()) {
             Duration age = Duration.between(each.time(), groups.now()).abs();
             if (age.compareTo(RetentionPeriods.GROUP) < 0) {

@@ -3,7 +3,7 @@ package dev.topoxy.monitor.share.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.description.store.kafka.ProxiedCluster;
+import dev.topoxy.filters.description.store.kafka.ClusterIdentity;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.support.KafkaAccess;
@@ -139,7 +139,7 @@ class FleetTest {
         assertThat(one.fleet.mayHaveMember(GROUP, "b")).isTrue();
 
         other.heartbeat("b", 0, 1);
-        ProxiedCluster cluster = new ProxiedCluster(KafkaAccess.plain("127.0.0.1:9"));
+        ClusterIdentity cluster = new ClusterIdentity(KafkaAccess.plain("127.0.0.1:9"));
         other.messages.join(
                 (forSidecars, interval, receiver) ->
                         FleetTopic.open(Map.of("fleet.topic", ""), cluster, forSidecars, interval, receiver),

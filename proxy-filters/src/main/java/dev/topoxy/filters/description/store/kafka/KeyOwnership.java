@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class KeyOwnership {
 
-    private final ProxiedCluster cluster;
+    private final ClusterIdentity cluster;
     private final boolean hasTopic;
 
     /** The plain keys whose record this cluster does not use, for example because another cluster wrote the record. */
@@ -38,7 +38,7 @@ final class KeyOwnership {
     private volatile boolean isShared;
 
     /** @param hasTopic whether the topic is in the proxied cluster */
-    KeyOwnership(ProxiedCluster cluster, boolean hasTopic) {
+    KeyOwnership(ClusterIdentity cluster, boolean hasTopic) {
         this.cluster = cluster;
         this.hasTopic = hasTopic;
     }

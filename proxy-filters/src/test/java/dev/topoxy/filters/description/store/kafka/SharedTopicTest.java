@@ -23,7 +23,7 @@ class SharedTopicTest {
             KafkaAccess access = KafkaAccess.plain("127.0.0.1:" + silentBroker.getLocalPort());
             TopicSettings settings = TopicSettings.of(
                     Map.of("admin.client.id", CLIENT_ID, "admin.default.api.timeout.ms", "600000"), access);
-            var topic = new SharedTopic(settings, new ProxiedCluster(access), record -> {});
+            var topic = new SharedTopic(settings, new ClusterIdentity(access), record -> {});
             try (topic) {
                 await().atMost(TIMEOUT).until(SharedTopicTest::hasAdminClient);
             }

@@ -18,11 +18,11 @@ import org.slf4j.LoggerFactory;
  * the id is known. The proxies of several clusters may share the description store's topics, so each record names its
  * cluster in a header. Earlier Topoxy releases neither write nor read that header. Thread-safe.
  */
-public final class ProxiedCluster {
+public final class ClusterIdentity {
 
     private static final int ASK_TIMEOUT_MS = 5_000;
 
-    private static final Logger log = LoggerFactory.getLogger(ProxiedCluster.class);
+    private static final Logger log = LoggerFactory.getLogger(ClusterIdentity.class);
 
     private final KafkaAccess access;
     private volatile CompletionStage<?> clientsMayStart = CompletableFuture.completedFuture(null);
@@ -31,7 +31,7 @@ public final class ProxiedCluster {
     private boolean isIdFixed;
 
     /** Creates a cluster whose id is not known yet. */
-    public ProxiedCluster(KafkaAccess access) {
+    public ClusterIdentity(KafkaAccess access) {
         this.access = access;
     }
 
@@ -66,6 +66,9 @@ public final class ProxiedCluster {
      */
     public synchronized void learnId(String reported) {
         if (!isIdFixed) {
+            if (!id.isEmpty() && !id.equals(reported)) {
+                access.clusterReplaced();
+            }
             id = reported;
         }
     }

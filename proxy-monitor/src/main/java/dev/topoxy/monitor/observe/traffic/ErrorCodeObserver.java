@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * of the client's application. A success ends earlier failures of the same operation, and shows that the client uses
  * the topic. The common case is cheap: a partition without a current or earlier error needs only one comparison.
  */
-final class ResultObserver implements FieldObserver {
+final class ErrorCodeObserver implements FieldObserver {
     /** Limits the work for one response, because the same thread also handles the traffic of other connections. */
     private static final byte MAX_ERRORS_PER_RESPONSE = 100;
 
@@ -33,7 +33,7 @@ final class ResultObserver implements FieldObserver {
     /** Whether the response lists all topics of the cluster. Such a list does not show which topics the client uses. */
     private boolean listing;
 
-    ResultObserver(ResultFields fields, ConnectionTraffic client) {
+    ErrorCodeObserver(ResultFields fields, ConnectionTraffic client) {
         this.fields = fields;
         this.client = client;
     }

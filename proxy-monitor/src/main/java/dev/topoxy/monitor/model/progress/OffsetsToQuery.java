@@ -22,7 +22,7 @@ import org.apache.kafka.common.TopicPartition;
  * Decides which offsets of a group this proxy must query from the brokers, because the traffic has not shown them
  * recently. While the group's members fetch and commit through proxies, no query is needed.
  */
-record MissingOffsets(GroupSituation group, CommitRhythm rhythm, OffsetSources sources) {
+record OffsetsToQuery(GroupSituation group, CommitRhythm rhythm, OffsetSources sources) {
     /**
      * The age from which an offset is queried again. It is a little less than the time between two rounds of queries,
      * so that each round renews the answers of the previous round.
@@ -44,8 +44,8 @@ record MissingOffsets(GroupSituation group, CommitRhythm rhythm, OffsetSources s
         boolean isCutOff = !group.isCurrent(
                 group.now().toMillis(group.application().observed().to()));
         List<PartitionFigures> own = all.stream()
-                .filter(each ->
-                        (isCutOff || sources.asksFor(each.partition().name())) && !(isStarting && !each.isKnown()))
+                .filter(each -> (isCutOff || sources.asksFor(each.partition().name()))
+                        && !(isStarting && !each.freshness().isKnown()))
                 .toList();
         Map<TopicPartition, Long> transactions = new HashMap<>();
         own.forEach(each -> unnamedTransaction(each)
@@ -53,8 +53,12 @@ record MissingOffsets(GroupSituation group, CommitRhythm rhythm, OffsetSources s
         return new OffsetQuestions(
                 all.isEmpty() && !isStarting && hasUnknownPartitions(),
                 names(own, this::needsCommit),
-                names(own, each -> isStale(each, each.endKnownAt())),
-                names(own, each -> !each.partition().isFetched(group) && (each.records() > 0 || !each.isKnown())),
+                names(own, each -> isStale(each, each.freshness().endKnownAt())),
+                names(
+                        own,
+                        each -> !each.partition().isFetched(group)
+                                && (each.lag().records() > 0
+                                        || !each.freshness().isKnown())),
                 transactions,
                 !own.isEmpty() && needsMembers(),
                 group.facts().readsCommitted(),
@@ -75,7 +79,7 @@ record MissingOffsets(GroupSituation group, CommitRhythm rhythm, OffsetSources s
     private boolean hasUnknownPartitions() {
         Membership membership = group.application().membership();
         return group.hasMembers()
-                ? membership.members().stream().anyMatch(MissingOffsets::mayRead)
+                ? membership.members().stream().anyMatch(OffsetsToQuery::mayRead)
                 : group.isStreams()
                         || group.application().memberHistory().runs().stream()
                                 .anyMatch(run -> run.start().equals(Instant.EPOCH));
@@ -95,8 +99,8 @@ record MissingOffsets(GroupSituation group, CommitRhythm rhythm, OffsetSources s
      */
     private boolean needsCommit(PartitionFigures figures) {
         return figures.partition().facts().commit().isEmpty()
-                || isStale(figures, figures.commitKnownAt())
-                || figures.stalled().compareTo(rhythm.interval().plus(Application.INTERVAL)) > 0;
+                || isStale(figures, figures.freshness().commitKnownAt())
+                || figures.lag().stalled().compareTo(rhythm.interval().plus(Application.INTERVAL)) > 0;
     }
 
     /**

@@ -31,7 +31,7 @@ import java.util.function.Function;
  * <p>Only one thread may configure a coordinator. The features and catalogs that it returns are thread-safe, and keep
  * the settings that they were created with.
  */
-public final class Coordinator {
+public final class CoordinatorAssembly {
 
     private final String cluster;
     private final HeapShare share;
@@ -46,7 +46,7 @@ public final class Coordinator {
     private Optional<TopologyDescriptionFilters> descriptions = Optional.empty();
 
     /** Creates a coordinator without a description store. */
-    public Coordinator(
+    public CoordinatorAssembly(
             String cluster, HeapShare share, TopologySummaryCache summaries, PushListener listener, ModelClock clock) {
         this.cluster = cluster;
         this.share = share;
@@ -87,8 +87,7 @@ public final class Coordinator {
      */
     public Feature admission(Function<String, Set<String>> inputsOfGroup) {
         return descriptions
-                .map(each -> Feature.inOrder(
-                        List.of(groups, each.restarts(), new DeploymentFilters(deployments, each, inputsOfGroup))))
+                .map(each -> Feature.inOrder(List.of(groups, new DeploymentFilters(deployments, each, inputsOfGroup))))
                 .orElse(groups);
     }
 
@@ -105,7 +104,14 @@ public final class Coordinator {
     /** Returns a catalog of the stored descriptions, and of the groups that the given version tracker knows. */
     public GroupCatalog newCatalog(TopologyVersions versions) {
         return new GroupCatalog(
-                cluster, history(), versions, deployments::find, deployments::allowed, summaries, clock);
+                cluster,
+                history(),
+                versions,
+                deployments::find,
+                deployments::all,
+                deployments::allowed,
+                summaries,
+                clock);
     }
 
     /**

@@ -18,7 +18,7 @@ import org.apache.kafka.common.Uuid;
  * still running, its next summary replaces the saved summary, so nothing counts twice. The component names are the
  * stored format, so do not rename them.
  */
-public record SavedSummaries(List<Saved> summaries) {
+public record SavedFleetSummaries(List<Saved> summaries) {
 
     private static final int MAX_SUMMARIES = 20;
 
@@ -59,7 +59,7 @@ public record SavedSummaries(List<Saved> summaries) {
         }
     }
 
-    public SavedSummaries {
+    public SavedFleetSummaries {
         summaries = summaries.stream().limit(MAX_SUMMARIES).toList();
         while (summaries.stream().mapToInt(each -> each.lines.size()).sum() > MAX_LINES) {
             summaries = summaries.subList(0, summaries.size() - 1);
