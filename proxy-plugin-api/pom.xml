@@ -12,7 +12,7 @@
     <name>Topoxy :: plugin API</name>
     <description>The interfaces and the base class for plugins that store topology descriptions</description>
 
-    <!-- Only libraries that the proxy shares with a plugin at run time belong here. -->
+    <!-- Only libraries that the proxy shares with a plugin at run time may be passed on to its build. -->
     <dependencies>
         <dependency>
             <groupId>org.apache.kafka</groupId>
@@ -25,6 +25,12 @@
         <dependency>
             <groupId>org.slf4j</groupId>
             <artifactId>slf4j-api</artifactId>
+        </dependency>
+        <dependency>
+            <!-- Plugins never see it: the proxy has it in its own class loader, and their builds get a relocated copy. -->
+            <groupId>com.fasterxml.jackson.core</groupId>
+            <artifactId>jackson-databind</artifactId>
+            <optional>true</optional>
         </dependency>
         <dependency>
             <!-- The flattened POM leaves out the dependencies of the parent. -->
@@ -69,6 +75,53 @@
                             <includes>
                                 <include>dev/topoxy/plugin/testkit/**</include>
                             </includes>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <!-- The jar that plugins are built and tested with. Its Jackson cannot clash with theirs. -->
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-shade-plugin</artifactId>
+                <version>3.6.2</version>
+                <executions>
+                    <execution>
+                        <id>standalone</id>
+                        <goals>
+                            <goal>shade</goal>
+                        </goals>
+                        <configuration>
+                            <outputFile>${project.build.directory}/standalone/${project.build.finalName}.jar</outputFile>
+                            <createDependencyReducedPom>false</createDependencyReducedPom>
+                            <artifactSet>
+                                <includes>
+                                    <include>com.fasterxml.jackson.core:*</include>
+                                </includes>
+                            </artifactSet>
+                            <relocations>
+                                <relocation>
+                                    <pattern>com.fasterxml.jackson</pattern>
+                                    <shadedPattern>dev.topoxy.plugin.internal.jackson</shadedPattern>
+                                </relocation>
+                            </relocations>
+                            <filters>
+                                <filter>
+                                    <artifact>com.fasterxml.jackson.core:*</artifact>
+                                    <includes>
+                                        <include>com/**</include>
+                                        <include>META-INF/*LICENSE</include>
+                                        <include>META-INF/NOTICE</include>
+                                    </includes>
+                                </filter>
+                            </filters>
+                            <transformers>
+                                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                                    <resource>META-INF/LICENSE</resource>
+                                </transformer>
+                                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                                    <resource>META-INF/NOTICE</resource>
+                                </transformer>
+                            </transformers>
                         </configuration>
                     </execution>
                 </executions>
@@ -151,6 +204,16 @@
                             </execution>
                             <execution>
                                 <id>testkit</id>
+                                <phase>none</phase>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-shade-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>standalone</id>
                                 <phase>none</phase>
                             </execution>
                         </executions>

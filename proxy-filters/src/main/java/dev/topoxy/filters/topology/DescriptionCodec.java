@@ -2,12 +2,12 @@ package dev.topoxy.filters.topology;
 
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import dev.topoxy.core.wire.Varints;
+import dev.topoxy.plugin.internal.DescriptionNodes;
 import java.io.DataOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -23,18 +23,10 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.GlobalStore;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Node;
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Processor;
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Sink;
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Source;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
-import org.jspecify.annotations.Nullable;
 
 /** Converts topology descriptions between the protocol messages of KIP-1331 and the records that plugins use. */
 public final class DescriptionCodec {
-
-    static final byte SOURCE = 1;
-    static final byte PROCESSOR = 2;
-    static final byte SINK = 3;
 
     /** The only version of the describe response that contains descriptions. */
     static final short DESCRIBE_VERSION = 1;
@@ -62,37 +54,14 @@ public final class DescriptionCodec {
         }
         List<GlobalStore> globalStores = new ArrayList<>(pushed.globalStores().size());
         for (TopologyDescriptionGlobalStore store : pushed.globalStores()) {
-            globalStores.add(globalStore(decode(store.source()), decode(store.processor())));
+            globalStores.add(DescriptionNodes.globalStore(decode(store.source()), decode(store.processor())));
         }
         return new StreamsGroupTopologyDescription(subtopologies, globalStores);
     }
 
-    static GlobalStore globalStore(Node source, Node processor) {
-        if (source instanceof Source globalSource && processor instanceof Processor globalProcessor) {
-            return new GlobalStore(globalSource, globalProcessor);
-        }
-        throw new InvalidRequestException("Global store must be composed of a source and a processor node.");
-    }
-
     private static Node decode(TopologyDescriptionNode node) {
-        return node(
+        return DescriptionNodes.node(
                 node.nodeType(), node.name(), node.sourceTopics(), node.sinkTopic(), node.stores(), node.successors());
-    }
-
-    /** Creates a node from the fields that the protocol and the stored format have. */
-    static Node node(
-            int type,
-            String name,
-            List<String> topics,
-            @Nullable String sinkTopic,
-            List<String> stores,
-            List<String> successors) {
-        return switch (type) {
-            case SOURCE -> new Source(name, NameSet.of(topics), NameSet.of(successors));
-            case PROCESSOR -> new Processor(name, NameSet.of(stores), NameSet.of(successors));
-            case SINK -> new Sink(name, Optional.ofNullable(sinkTopic), NameSet.of(successors));
-            default -> throw new InvalidRequestException("Unknown topology node type: " + type);
-        };
     }
 
     /**
@@ -177,7 +146,7 @@ public final class DescriptionCodec {
 
     private static void writeNode(Writable out, Node node) {
         writeString(out, node.name());
-        out.writeByte(nodeType(node));
+        out.writeByte(DescriptionNodes.nodeType(node));
         writeArray(out, TopologyNames.sourceTopicsOf(node), DescriptionCodec::writeString);
         TopologyNames.sinkTopicOf(node)
                 .ifPresentOrElse(topic -> writeString(out, topic), () -> out.writeUnsignedVarint(NULL_STRING));
@@ -204,13 +173,5 @@ public final class DescriptionCodec {
             throw new IllegalArgumentException("A name of " + stringBytes + " bytes is too long to be serialized.");
         }
         return stringBytes;
-    }
-
-    /** Returns the value of the {@code NodeType} field for a node. */
-    static byte nodeType(Node node) {
-        if (node instanceof Source) {
-            return SOURCE;
-        }
-        return node instanceof Processor ? PROCESSOR : SINK;
     }
 }

@@ -1,5 +1,6 @@
 package dev.topoxy.filters.topology;
 
+import dev.topoxy.plugin.internal.DescriptionNodes;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
@@ -53,7 +54,7 @@ public final class DescriptionDigest {
     }
 
     private static void add(Digest digest, Node node) {
-        digest.add(node.name()).addDistinct(node.successors()).add(DescriptionCodec.nodeType(node));
+        digest.add(node.name()).addDistinct(node.successors()).add(DescriptionNodes.nodeType(node));
         digest.addDistinct(node instanceof Processor ? TopologyNames.storesOf(node) : TopologyNames.topicsOf(node));
     }
 }

@@ -1,4 +1,4 @@
-package dev.topoxy.filters.topology;
+package dev.topoxy.plugin.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.topoxy.filters.topology;
+package dev.topoxy.plugin.internal;
 
 import java.util.AbstractSet;
 import java.util.Arrays;
@@ -15,7 +15,7 @@ import java.util.Spliterators;
  * for the topics, stores and successors of its nodes, and a {@link LinkedHashSet} would take more heap than the names
  * in it.
  */
-final class NameSet extends AbstractSet<String> {
+public final class NameSet extends AbstractSet<String> {
 
     /** Larger sets use a hash table, because lookups in this class are linear. */
     private static final int MAX_SIZE = 16;
@@ -27,7 +27,7 @@ final class NameSet extends AbstractSet<String> {
     }
 
     /** Returns the distinct names in the order of their first occurrence. */
-    static Set<String> of(List<String> names) {
+    public static Set<String> of(List<String> names) {
         if (names.isEmpty()) {
             return Collections.emptySet();
         }

@@ -1,4 +1,4 @@
-package dev.topoxy.filters.topology;
+package dev.topoxy.plugin.internal;
 
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
@@ -15,6 +15,9 @@ import java.util.List;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Node;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Processor;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Sink;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Source;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Writes and reads topology descriptions as JSON, with the field names of the protocol. The component names of the
  * records in this class are the stored format, so do not rename them.
  */
-public final class DescriptionJson {
+public final class DescriptionJsonFormat {
 
     /**
      * Accepts only JSON strings as names. Callers can therefore limit the size of a description by counting its JSON
@@ -67,19 +70,19 @@ public final class DescriptionJson {
         static NodeJson of(Node node) {
             return new NodeJson(
                     node.name(),
-                    DescriptionCodec.nodeType(node),
-                    List.copyOf(TopologyNames.sourceTopicsOf(node)),
-                    TopologyNames.sinkTopicOf(node).orElse(null),
-                    List.copyOf(TopologyNames.storesOf(node)),
+                    DescriptionNodes.nodeType(node),
+                    node instanceof Source source ? List.copyOf(source.topics()) : List.of(),
+                    node instanceof Sink sink ? sink.topic().orElse(null) : null,
+                    node instanceof Processor processor ? List.copyOf(processor.stores()) : List.of(),
                     List.copyOf(node.successors()));
         }
 
         Node toNode() {
-            return DescriptionCodec.node(nodeType, name, sourceTopics, sinkTopic, stores, successors);
+            return DescriptionNodes.node(nodeType, name, sourceTopics, sinkTopic, stores, successors);
         }
     }
 
-    private DescriptionJson() {}
+    private DescriptionJsonFormat() {}
 
     public static void write(StreamsGroupTopologyDescription description, JsonGenerator out) throws IOException {
         List<GlobalStoreJson> globalStores = description.globalStores().stream()
@@ -110,7 +113,7 @@ public final class DescriptionJson {
                             .map(SubtopologyJson::toSubtopology)
                             .toList(),
                     json.globalStores.stream()
-                            .map(store -> DescriptionCodec.globalStore(store.source.toNode(), store.processor.toNode()))
+                            .map(store -> DescriptionNodes.globalStore(store.source.toNode(), store.processor.toNode()))
                             .toList());
         } catch (InvalidRequestException e) {
             throw new IOException(e);
