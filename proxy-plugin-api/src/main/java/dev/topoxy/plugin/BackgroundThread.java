@@ -15,7 +15,7 @@ final class BackgroundThread implements Executor, AutoCloseable {
 
     /**
      * The context class loader for the thread. The plugin's constructor creates this object, so this is the plugin's
-     * class loader. The thread starts later, and would otherwise inherit the context class loader of an event loop.
+     * class loader. The thread starts later, and would otherwise inherit the context class loader of another thread.
      */
     private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
 

@@ -13,7 +13,8 @@ package dev.topoxy.plugin;
 public interface GroupHeartbeatListener {
 
     /**
-     * Called when the broker has accepted a heartbeat of a member. Runs on event loops and must not block.
+     * Called when the broker has accepted a heartbeat of a member. Must return at once, because it shares a
+     * thread with {@code requiresTopologyPush}.
      *
      * @param groupId ID of the member's group
      */

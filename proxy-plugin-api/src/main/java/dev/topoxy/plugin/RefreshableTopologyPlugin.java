@@ -17,8 +17,8 @@ import org.apache.kafka.common.Uuid;
 public interface RefreshableTopologyPlugin {
 
     /**
-     * Returns the ID of the newest description of a topology. Runs on event loops for every heartbeat and must not
-     * block.
+     * Returns the ID of the newest description of a topology. Called for every heartbeat, and must
+     * return at once.
      *
      * @param groupId ID of the group
      * @param baseId ID of the topology, see {@link PushContext#baseId}

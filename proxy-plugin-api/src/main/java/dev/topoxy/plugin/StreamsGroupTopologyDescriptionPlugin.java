@@ -47,9 +47,10 @@ public interface StreamsGroupTopologyDescriptionPlugin extends Configurable, Aut
      * too old to push, the proxy asks the next member that can push. A description that exceeded the size limit of the
      * proxy is not requested again until a new instance joins.
      *
-     * <p>This method runs on an event loop that serves many clients. The method must not block, and must return within
-     * a few microseconds. If you need a lookup to decide, start it in the background and return false until it
-     * completes. An exception has the same effect as false.
+     * <p>This method must return at once, because one thread makes these calls for all groups. If you need a lookup to
+     * decide, start it in the background and return false until it completes. If a call takes longer than half a
+     * second, heartbeats stop waiting for the plugin, and a late true applies to the group's next heartbeat. An
+     * exception or a timeout has the same effect as false.
      *
      * @param requestContext context of the heartbeat, which identifies the client
      * @param groupId ID of the member's group

@@ -1,7 +1,6 @@
 package dev.topoxy.plugin;
 
 import dev.topoxy.plugin.internal.DescriptionSize;
-import dev.topoxy.plugin.internal.PushState;
 import dev.topoxy.plugin.internal.PushState.Phase;
 import dev.topoxy.plugin.internal.StoreSettings;
 import java.time.Duration;
@@ -17,7 +16,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -43,6 +41,10 @@ import org.slf4j.LoggerFactory;
  * <p>Keep one description for each group, in a place that all proxies share, and do not cache it. If an application
  * changes but keeps its topics, {@link #store} gets the new description under the same ID. All proxies then return the
  * new description.
+ *
+ * <p>A proxy only knows the groups whose heartbeats it has seen, and a sidecar ends with its application. To let the
+ * descriptions of retired applications expire, store a deadline with each description. Set it in {@link #store}, extend
+ * it in {@link #keepAlive}, and implement {@link #findExpired}.
  *
  * <p>{@link #store}, {@link #load} and {@link #remove} may block. They run on threads of the proxy or of this class,
  * and may be called for several groups at the same time.
@@ -90,15 +92,14 @@ public abstract class TopologyDescriptionStore
 
     private final LongSupplier clock;
     private final Executor background;
-    private final ConcurrentHashMap<String, Long> warnedAtMs = new ConcurrentHashMap<>();
+    private final StoreWarnings warnings;
     private final AtomicInteger waitingLookUps = new AtomicInteger();
     private final ConcurrentHashMap<String, PendingPush> pendingPushes = new ConcurrentHashMap<>();
 
     private final TrackedGroups groups;
+    private final GroupExpiry groupExpiry;
 
     private volatile StoreSettings settings = StoreSettings.DEFAULTS;
-    private volatile Function<Set<String>, CompletableFuture<Set<String>>> idleCheck =
-            CompletableFuture::completedFuture;
     private volatile boolean closed;
 
     protected TopologyDescriptionStore() {
@@ -113,10 +114,13 @@ public abstract class TopologyDescriptionStore
      *     If the subclass's methods never block, the executor may run tasks on the calling thread. The subclass must
      *     close the executor
      */
+    @SuppressWarnings("this-escape") // GroupExpiry only uses the store after configure.
     protected TopologyDescriptionStore(LongSupplier clock, Executor background) {
         this.clock = clock;
         this.background = background;
         this.groups = new TrackedGroups(clock);
+        this.warnings = new StoreWarnings(getClass(), clock);
+        this.groupExpiry = new GroupExpiry(this, groups, background, warnings);
     }
 
     /** Returns the settings that {@link #configure} supports, as a new copy to which a subclass can add settings. */
@@ -149,9 +153,10 @@ public abstract class TopologyDescriptionStore
 
     /**
      * Checks whether a description is stored for a group under the given ID. Called when a group is first seen, when
-     * its ID changes, and about once an hour. The default implementation calls {@link #load}. Override it if your store
-     * has a cheaper check. Also override it if your plugin only forwards descriptions and cannot load them, or members
-     * are asked for the description again every hour.
+     * its ID changes, and about once an hour unless the description has been loaded meanwhile. The default
+     * implementation calls {@link #load}. Override it if your store has a cheaper check. Also override it if your
+     * plugin only forwards descriptions and cannot load them, or members are asked for the description again every
+     * hour.
      */
     protected CompletableFuture<Boolean> has(String groupId, Uuid topologyDescriptionId) {
         return load(groupId, topologyDescriptionId).thenApply(Objects::nonNull);
@@ -177,12 +182,26 @@ public abstract class TopologyDescriptionStore
     }
 
     /**
-     * Called periodically for each group that has not expired, on the thread that runs lookups and expiry. The default
-     * implementation does nothing.
+     * Called for each group that is in use: when this process first sees it, and then at least once an hour. Runs on
+     * the thread for lookups and expiry, and may block. The default implementation does nothing.
+     *
+     * <p>If you implement {@link #findExpired}, move the group's deadline to {@link #expiry} minus {@code unseenFor}
+     * from now, unless it is later already. The group may have no description.
      *
      * @param unseenFor time since the group's last heartbeat
      */
     protected void keepAlive(String groupId, Duration unseenFor) {}
+
+    /**
+     * Returns the groups whose deadline has passed, whichever proxy has stored them. Called at least once an hour, on
+     * the thread for lookups and expiry, and may block. This class calls {@link #expire} for those that the brokers
+     * confirm to be idle. The default implementation returns no groups.
+     *
+     * <p>Only the proxies of a group set its deadline, so no other team's {@link #EXPIRY_MS} can shorten it.
+     */
+    protected CompletableFuture<Set<String>> findExpired() {
+        return CompletableFuture.completedFuture(Set.of());
+    }
 
     /**
      * Registers a description that is already in the store. The description then expires even if the group never sends
@@ -229,13 +248,13 @@ public abstract class TopologyDescriptionStore
      *     The function must not block
      */
     public final void setIdleCheck(Function<Set<String>, CompletableFuture<Set<String>>> check) {
-        idleCheck = check;
+        groupExpiry.setIdleCheck(check);
     }
 
     @Override
     public void configure(Map<String, ?> configs) {
         settings = StoreSettings.of(configs);
-        sweepLater();
+        groupExpiry.runLater();
     }
 
     @Override
@@ -260,8 +279,8 @@ public abstract class TopologyDescriptionStore
     }
 
     /**
-     * Called when a member sends a heartbeat for a group of which this class has no record in memory. Runs on event
-     * loops and must not block. The default implementation does nothing.
+     * Called when a member sends a heartbeat for a group of which this class has no record in memory. Must not
+     * block. The default implementation does nothing.
      */
     protected void seenUntracked(String groupId) {}
 
@@ -285,11 +304,21 @@ public abstract class TopologyDescriptionStore
     private void lookUp(String groupId, Uuid id) {
         StoreCalls.of(() -> has(groupId, id), (stored, failure) -> {
             if (failure != null) {
-                warn("cannot check whether a description is stored and will retry later", failure);
+                warnings.warn("cannot check whether a description is stored and will retry later", failure);
             } else {
                 groups.update(groupId, id, push -> push.lookedUp(stored));
             }
         });
+        // A job may end before the first periodic call.
+        tryKeepAlive(groupId, Duration.ZERO);
+    }
+
+    final void tryKeepAlive(String groupId, Duration unseenFor) {
+        try {
+            keepAlive(groupId, unseenFor);
+        } catch (RuntimeException e) {
+            warnings.warn("cannot record that a group is in use and will retry later", e);
+        }
     }
 
     @Override
@@ -359,7 +388,7 @@ public abstract class TopologyDescriptionStore
     private void removeAfterDelete(String groupId) {
         StoreCalls.of(() -> remove(groupId), (removed, failure) -> {
             if (failure != null) {
-                warn("cannot remove the description of a deleted group", failure);
+                warnings.warn("cannot remove the description of a deleted group", failure);
             }
         });
     }
@@ -371,7 +400,7 @@ public abstract class TopologyDescriptionStore
         return StoreCalls.of(() -> remove(groupId));
     }
 
-    private void abandonPush(String groupId) {
+    final void abandonPush(String groupId) {
         PendingPush abandoned = pendingPushes.remove(groupId);
         if (abandoned != null) {
             abandoned.groupDeleted().set(true);
@@ -381,17 +410,14 @@ public abstract class TopologyDescriptionStore
     @Override
     public final CompletableFuture<@Nullable StreamsGroupTopologyDescription> getTopology(
             AuthorizableRequestContext requestContext, String groupId, Uuid topologyDescriptionId) {
-        return StoreCalls.of(() -> load(groupId, topologyDescriptionId));
-    }
-
-    private void sweepLater() {
-        CompletableFuture.delayedExecutor(settings.sweepIntervalMs(), TimeUnit.MILLISECONDS)
-                .execute(() -> {
-                    if (!closed) {
-                        sweepLater();
-                        background.execute(this::expireUnseenGroups);
-                    }
-                });
+        CompletableFuture<@Nullable StreamsGroupTopologyDescription> loading =
+                StoreCalls.of(() -> load(groupId, topologyDescriptionId));
+        loading.thenAccept(found -> {
+            if (found != null) {
+                groups.loaded(groupId, topologyDescriptionId);
+            }
+        });
+        return loading;
     }
 
     /**
@@ -400,53 +426,7 @@ public abstract class TopologyDescriptionStore
      * heartbeats it does not see.
      */
     protected final void expireUnseenGroups() {
-        Set<String> silent = groups.unseenMs().entrySet().stream()
-                .filter(group -> group.getValue() >= settings.sweepIntervalMs())
-                .map(Map.Entry::getKey)
-                .collect(Collectors.toSet());
-        CompletableFuture<Set<String>> check =
-                StoreCalls.of(() -> idleCheck.apply(silent)).exceptionally(failure -> Set.of());
-        CompletableFuture<Void> unused =
-                check.thenAcceptAsync(idle -> sweep(silent, idle), check.isDone() ? Runnable::run : background);
-    }
-
-    private void sweep(Set<String> silent, Set<String> idle) {
-        for (String groupId : silent) {
-            if (!idle.contains(groupId)) {
-                groups.seen(groupId);
-            } else if (!closed && groups.expire(groupId, settings.expiryMs())) {
-                abandonPush(groupId);
-                StoreCalls.of(() -> expire(groupId), (removed, failure) -> {
-                    if (failure != null) {
-                        warn("cannot remove the description of an expired group", failure);
-                    }
-                });
-            }
-        }
-        groups.unseenMs().forEach((groupId, unseenMs) -> {
-            groups.update(groupId, TopologyDescriptionStore::doubtIfStored);
-            keepAlive(groupId, Duration.ofMillis(unseenMs));
-        });
-        swept();
-    }
-
-    /**
-     * Makes the next heartbeat check that the description is still stored. Other processes can change shared storage,
-     * so this class only trusts its own record until the next periodic search for expired groups.
-     */
-    private static void doubtIfStored(PushState push) {
-        if (push.phase() == Phase.STORED) {
-            push.enter(Phase.UNKNOWN);
-        }
-    }
-
-    private void warn(String problem, Throwable failure) {
-        long now = clock.getAsLong();
-        Long last = warnedAtMs.get(problem);
-        if (last == null || now - last >= TimeUnit.MINUTES.toMillis(1)) {
-            warnedAtMs.put(problem, now);
-            log.warn("{} {}", getClass().getName(), problem, failure);
-        }
+        groupExpiry.run();
     }
 
     /** Called after each periodic removal of expired groups, on the same thread. The default does nothing. */
@@ -458,6 +438,14 @@ public abstract class TopologyDescriptionStore
      */
     protected final boolean isTracked(String groupId) {
         return groups.contains(groupId);
+    }
+
+    final StoreSettings settings() {
+        return settings;
+    }
+
+    final boolean isClosed() {
+        return closed;
     }
 
     /** Returns the number of tracked groups. */

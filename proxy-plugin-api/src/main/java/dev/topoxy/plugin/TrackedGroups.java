@@ -23,6 +23,7 @@ final class TrackedGroups {
     private static final class Group {
         private PushState push;
         private long seenAtMs = Long.MIN_VALUE;
+        private boolean wasLoaded;
 
         private Group(Uuid id) {
             push = new PushState(id);
@@ -73,6 +74,29 @@ final class TrackedGroups {
                 change.accept(push);
             }
         });
+    }
+
+    /** Records that the description of a group has been loaded. */
+    synchronized void loaded(String groupId, Uuid id) {
+        Group group = groups.get(groupId);
+        if (group != null && group.push.id().equals(id)) {
+            group.wasLoaded = true;
+        }
+    }
+
+    /**
+     * Makes the next heartbeat check that the description is still stored, unless it has been loaded since the last
+     * call. Other processes can change shared storage, so a record of this process only holds for a while.
+     */
+    synchronized void doubtUnlessLoaded(String groupId) {
+        Group group = groups.get(groupId);
+        if (group == null) {
+            return;
+        }
+        if (group.push.phase() == PushState.Phase.STORED && !group.wasLoaded) {
+            group.push.enter(PushState.Phase.UNKNOWN);
+        }
+        group.wasLoaded = false;
     }
 
     /** Records that a group is in use. Returns false if it is not tracked. */

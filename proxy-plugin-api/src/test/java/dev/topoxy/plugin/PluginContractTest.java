@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
@@ -29,7 +30,8 @@ public class PluginContractTest {
         NEVER_REPLACES,
         DROPS_GLOBAL_STORES,
         IGNORES_CASE,
-        DELETES_BY_PREFIX
+        DELETES_BY_PREFIX,
+        STARTS_ONCE
     }
 
     private record Row(Uuid id, StreamsGroupTopologyDescription description) {}
@@ -39,13 +41,25 @@ public class PluginContractTest {
 
         private static final Map<String, Row> SHARED = new ConcurrentHashMap<>();
 
+        /** Stands for a pool in a static field that {@code close} shuts down. */
+        private static final AtomicBoolean POOL_CLOSED = new AtomicBoolean();
+
         private final Map<String, Row> own = new ConcurrentHashMap<>();
         private Mistake mistake = Mistake.NONE;
 
         @Override
         public void configure(Map<String, ?> configs) {
             mistake = Mistake.valueOf(String.valueOf(configs.get("mistake")));
+            if (mistake == Mistake.STARTS_ONCE && POOL_CLOSED.getAndSet(false)) {
+                throw new IllegalStateException("The pool is closed");
+            }
             super.configure(configs);
+        }
+
+        @Override
+        public void close() {
+            POOL_CLOSED.set(mistake == Mistake.STARTS_ONCE);
+            super.close();
         }
 
         private Map<String, Row> rows() {
@@ -145,7 +159,8 @@ public class PluginContractTest {
         "NEVER_REPLACES, follow_a_deployment",
         "DROPS_GLOBAL_STORES, as_it_was_pushed",
         "IGNORES_CASE, can_be_any_text",
-        "DELETES_BY_PREFIX, no_other_group"
+        "DELETES_BY_PREFIX, no_other_group",
+        "STARTS_ONCE, starts_again"
     })
     void a_mistake_fails_its_test(Mistake mistake, String test) throws Exception {
         assertThat(notPassed(Table.class, mistake))

@@ -1,5 +1,6 @@
 package dev.topoxy.plugin.testkit;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -154,6 +155,25 @@ public abstract class PluginContract {
         }
 
         assertReturns("first", startPlugin(), group, id);
+    }
+
+    /**
+     * A proxy closes a plugin after a failed start or a change of its settings, and creates another instance of the same
+     * loaded class. So {@code close} must not shut down what a static field holds, and must free its ports and locks.
+     */
+    @Test
+    public void a_plugin_starts_again_after_it_was_closed() throws Exception {
+        startAndClose("first");
+
+        assertDoesNotThrow(() -> startAndClose("second"), "the second start in the same JVM");
+    }
+
+    private void startAndClose(String processor) throws Exception {
+        try (var plugin = startPlugin()) {
+            started.remove(plugin);
+            push(plugin, group + processor, id, description(processor));
+            assertReturns(processor, plugin, group + processor, id);
+        }
     }
 
     @Test
