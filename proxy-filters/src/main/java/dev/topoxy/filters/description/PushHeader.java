@@ -63,6 +63,16 @@ record PushHeader(String groupId, String memberId, int epoch, IntSupplier descri
         return body.readString(length);
     }
 
+    /** Throws the error of a broker if an id is blank. */
+    void requireIds() {
+        if (memberId.trim().isEmpty()) {
+            throw new InvalidRequestException("MemberId can't be empty.");
+        }
+        if (groupId.trim().isEmpty()) {
+            throw new InvalidRequestException("GroupId can't be empty.");
+        }
+    }
+
     @Override
     public String toString() {
         return "for topology epoch " + epoch + " of group " + LogText.quoted(groupId) + " by member "

@@ -1,6 +1,6 @@
 package dev.topoxy.filters.description;
 
-import dev.topoxy.filters.description.plugin.PushFailedException;
+import dev.topoxy.filters.description.plugin.PushOutcome;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -33,5 +33,5 @@ public interface PushListener {
      * Called in addition to {@link #pushRejected} if the description itself, the description store or the plugin caused
      * the rejection.
      */
-    default void pushFailed(PushFailedException.Reason reason) {}
+    default void pushFailed(PushOutcome.Reason reason) {}
 }

@@ -1,8 +1,10 @@
 package dev.topoxy.filters.description;
 
 import dev.topoxy.core.filter.Call;
+import dev.topoxy.filters.description.push.PushRequests;
 import dev.topoxy.filters.group.AcceptedMembers;
 import dev.topoxy.filters.group.GroupQueries;
+import dev.topoxy.filters.group.StreamsGroups;
 import dev.topoxy.filters.topology.TopologyDescriptionIds;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.util.Optional;
@@ -20,17 +22,31 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class PushMemberCheck {
 
-    private final TopologyDescriptionFilters descriptions;
+    private final StreamsGroups groups;
+    private final PushRequests requests;
 
-    PushMemberCheck(TopologyDescriptionFilters descriptions) {
-        this.descriptions = descriptions;
+    PushMemberCheck(StreamsGroups groups, PushRequests requests) {
+        this.groups = groups;
+        this.requests = requests;
+    }
+
+    /** Returns whether the broker has accepted the heartbeats of the push's member on the same connection. */
+    boolean isAccepted(PushHeader push, Call call) {
+        return accepted(push, call).isPresent();
+    }
+
+    private Optional<AcceptedMembers.MemberOnConnection> accepted(PushHeader push, Call call) {
+        return groups.accepted().find(call.connection().id(), push.groupId(), push.memberId());
     }
 
     /** Returns the topology that the push describes, or fails with the error for the client. */
     CompletableFuture<TopologyVersion> check(PushHeader push, Call call) {
         return GroupQueries.describe(call, push.groupId())
-                .thenCombine(
-                        call.connection().clusterId(), (group, clusterId) -> topologyOf(push, group, clusterId, call));
+                .thenCombine(call.connection().clusterId(), (group, clusterId) -> {
+                    TopologyVersion topology = topologyOf(push, group, clusterId, call);
+                    requests.described(topology, push.memberId(), group);
+                    return topology;
+                });
     }
 
     private TopologyVersion topologyOf(PushHeader push, DescribedGroup group, String clusterId, Call call) {
@@ -50,9 +66,8 @@ final class PushMemberCheck {
             requireEpoch(push, group.topology().epoch());
         }
         Optional<TopologyVersion> topology = TopologyDescriptionIds.of(clusterId, group);
-        topology.ifPresent(descriptions.groups()::learn);
-        return topology.or(() -> descriptions.groups().current(push.groupId()))
-                .orElseThrow(PushMemberCheck::unknownTopology);
+        topology.ifPresent(groups::learn);
+        return topology.or(() -> groups.current(push.groupId())).orElseThrow(PushMemberCheck::unknownTopology);
     }
 
     /**
@@ -60,11 +75,8 @@ final class PushMemberCheck {
      * the broker does not let it describe the group.
      */
     private TopologyVersion fromHeartbeats(PushHeader push, Call call) {
-        AcceptedMembers.MemberOnConnection member =
-                descriptions.member(push, call).orElseThrow(() -> unknownMember(push));
-        TopologyVersion topology = descriptions
-                .groups()
-                .current(push.groupId())
+        AcceptedMembers.MemberOnConnection member = accepted(push, call).orElseThrow(() -> unknownMember(push));
+        TopologyVersion topology = groups.current(push.groupId())
                 .or(() -> member.joinedWith(push.groupId()))
                 .orElseThrow(PushMemberCheck::unknownTopology);
         requireEpoch(push, topology.epoch());

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
  * StreamsGroupHeartbeat response. {@link PushRequests} decides which member is asked. If the broker serves descriptions
  * itself, the broker's response is not changed.
  *
- * <p>The filter learns the group's topology from the heartbeats that the broker accepts, so in the steady state it
- * sends no requests of its own. A failure in this filter never fails the heartbeat.
+ * <p>The filter learns the group's topology from the heartbeats that the broker accepts, so a stable group with one
+ * version causes no requests of its own. A failure in this filter never fails the heartbeat.
  */
 final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData> {
     private static final Logger log = LoggerFactory.getLogger(PushRequestFilter.class);
@@ -70,6 +70,9 @@ final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData
         Optional<MemberOnConnection> accepted =
                 descriptions.groups().accepted().find(call.connection().id(), groupId, request.memberId());
         if (accepted.isEmpty()) {
+            if (request.memberEpoch() < 0 && response.errorCode() == Errors.NONE.code()) {
+                descriptions.pushRequests().left(groupId, request.memberId());
+            }
             return CompletableFuture.completedFuture(null);
         }
         descriptions.service().groupSeen(groupId);
@@ -80,8 +83,10 @@ final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData
             return concernsService(groupId, call)
                     .thenCompose(concerns -> concerns
                             ? topologyOf(member, groupId, call)
-                                    .thenAccept(topology -> response.setTopologyDescriptionRequired(topology.isPresent()
-                                            && requestPush(topology.get(), request.memberId(), call)))
+                                    .thenCompose(topology -> topology.map(
+                                                    known -> requestPush(known, request, response, call))
+                                            .orElseGet(() -> CompletableFuture.completedFuture(false)))
+                                    .thenAccept(response::setTopologyDescriptionRequired)
                             : CompletableFuture.completedFuture(null));
         });
     }
@@ -99,7 +104,7 @@ final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData
                 ? nativeSupport.server(call, groupId).thenApply(server -> server == NativeSupport.Server.PROXY)
                 : call.connection()
                         .brokerApis()
-                        .thenApply(apis -> descriptions.service().decidesPushes()
+                        .thenApply(apis -> descriptions.service().kind().decidesPushes()
                                 && nativeSupport.knownServer(apis) != NativeSupport.Server.BROKER);
     }
 
@@ -129,17 +134,30 @@ final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData
         return call.version() >= 1;
     }
 
-    private boolean requestPush(TopologyVersion topology, String memberId, Call call) {
-        if (!descriptions.pushRequests().mustAsk(call.context(), topology, memberId, canPush(call))) {
-            return false;
-        }
-        descriptions.listener().pushRequested();
-        log.debug(
-                "Connection {}: requested the topology description of group {} from client {}",
-                call.connection().id(),
-                LogText.quoted(topology.groupId()),
-                LogText.quoted(call.context().clientId()));
-        return true;
+    private CompletableFuture<Boolean> requestPush(
+            TopologyVersion topology,
+            StreamsGroupHeartbeatRequestData request,
+            StreamsGroupHeartbeatResponseData response,
+            Call call) {
+        var heartbeat = new PushRequests.Heartbeat(
+                call.context(),
+                topology,
+                request,
+                canPush(call),
+                request.memberEpoch() != response.memberEpoch(),
+                () -> GroupQueries.describe(call, topology.groupId()),
+                call::onEventLoop);
+        return descriptions.pushRequests().mustAsk(heartbeat).thenApply(ask -> {
+            if (ask) {
+                descriptions.listener().pushRequested();
+                log.debug(
+                        "Connection {}: requested the topology description of group {} from client {}",
+                        call.connection().id(),
+                        LogText.quoted(topology.groupId()),
+                        LogText.quoted(call.context().clientId()));
+            }
+            return ask;
+        });
     }
 
     /**

@@ -9,9 +9,7 @@ import dev.topoxy.filters.description.plugin.PluginHistory;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.push.PushRequests;
 import dev.topoxy.filters.description.store.TopologyHistory;
-import dev.topoxy.filters.group.AcceptedMembers;
 import dev.topoxy.filters.group.StreamsGroups;
-import dev.topoxy.filters.topology.TopologyVersion;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +33,8 @@ public final class TopologyDescriptionFilters implements Feature {
     private final LongSupplier nanoTime;
     private final PushRequests pushRequests;
     private final Optional<PluginHistory> ofPlugin;
+    private final PushDispatcher dispatcher;
+    private final RestartDetector restarts;
 
     /**
      * Creates the filters for a description store or plugin that is already running. The caller remains responsible for
@@ -61,22 +61,17 @@ public final class TopologyDescriptionFilters implements Feature {
         this.ofPlugin = service.history().isPresent()
                 ? Optional.empty()
                 : Optional.of(new PluginHistory(service, groups, share, nanoTime));
-    }
-
-    /**
-     * Returns the feature that notices when a group was deleted or changed without this proxy seeing it. The feature's
-     * filter must come before any filter that holds back joins.
-     */
-    public Feature restarts() {
-        return connection -> List.of(new RestartDetector(this));
+        this.dispatcher = new PushDispatcher(service, settings, groups, pushRequests, listener, ofPlugin);
+        this.restarts = new RestartDetector(this, share);
     }
 
     @Override
     public List<Filter<?, ?>> filters(ClientConnection connection) {
         NativeSupport nativeSupport = nativeSupport();
-        DescriptionUpdateFilter updates = new DescriptionUpdateFilter(this, connection, nativeSupport);
+        DescriptionUpdateFilter updates = new DescriptionUpdateFilter(dispatcher, connection, nativeSupport);
         return List.of(
                 new PushRequestFilter(this, nativeSupport),
+                restarts,
                 new HeartbeatFilter(),
                 updates,
                 new DescribeFilter(this, nativeSupport, updates),
@@ -100,14 +95,7 @@ public final class TopologyDescriptionFilters implements Feature {
             StreamsGroupTopologyDescriptionUpdateRequestData request,
             Call call,
             Function<CompletableFuture<StreamsGroupTopologyDescription>, CompletableFuture<Void>> inspector) {
-        PushHeader push = PushHeader.of(request);
-        return inspector
-                .apply(new PushChecks(this)
-                        .checkRequest(push, call)
-                        .thenApply(allowed -> DescriptionUpdateFilter.detachDescription(request)))
-                .handle((inspected, failure) -> failure == null
-                        ? new StreamsGroupTopologyDescriptionUpdateResponseData()
-                        : PushErrorMapping.respond(push, failure, call, listener));
+        return dispatcher.inspect(request, call, inspector);
     }
 
     /**
@@ -132,45 +120,23 @@ public final class TopologyDescriptionFilters implements Feature {
     }
 
     /**
-     * Forgets a group that the broker no longer has. A built-in description store keeps the group's earlier
-     * descriptions, because brokers also remove empty groups by themselves.
+     * Forgets the members and the topology of a group that the broker no longer has. The store or plugin is not called.
      */
-    void disappeared(String groupId, Call call) {
-        forget(groupId, id -> service.retireTopology(call.context(), id));
+    void disappeared(String groupId) {
+        groups.forget(groupId);
+        ofPlugin.ifPresent(history -> history.forget(groupId));
     }
 
     private void forget(String groupId, Consumer<String> inService) {
-        groups.forget(groupId);
+        disappeared(groupId);
         pushRequests.forget(groupId);
-        ofPlugin.ifPresent(history -> history.forget(groupId));
         CompletableFuture<Void> unused =
                 CompletableFuture.completedFuture(groupId).thenAccept(inService);
     }
 
-    /**
-     * Returns the member whose id is in the push, if the broker has accepted that member's heartbeats on the same
-     * connection.
-     */
-    Optional<AcceptedMembers.MemberOnConnection> member(PushHeader push, Call call) {
-        return groups.accepted().find(call.connection().id(), push.groupId(), push.memberId());
-    }
-
-    /** Stores a pushed description that has passed all checks, in the description store or plugin. */
-    CompletableFuture<Void> store(
-            PushHeader push, TopologyVersion topology, StreamsGroupTopologyDescription description, Call call) {
-        var context = new MemberContext(call.context(), push.memberId(), topology);
-        return pushRequests
-                .store(context, topology, push.memberId(), description)
-                .thenRun(() -> ofPlugin.ifPresent(history -> history.stored(topology, description)));
-    }
-
-    /**
-     * Returns whether the review of a deployment may assume that the stored description is that of the running version.
-     * This is false for a plugin that only implements the interface of KIP-1331, because such a plugin keeps the first
-     * description of a topology. The setting {@code refresh: on-restart} makes it true for these plugins too.
-     */
-    public boolean allowsReviewOfDescriptions() {
-        return !service.decidesPushes() || service.refreshes(RefreshMode.AUTO) || service.refreshes(settings.refresh());
+    /** Returns whether the stored description changes with a new version that keeps the topics. */
+    public boolean followsVersions() {
+        return service.kind().followsVersions(settings.refresh());
     }
 
     /**

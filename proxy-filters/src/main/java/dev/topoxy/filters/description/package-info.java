@@ -1,22 +1,13 @@
 /**
- * Provides topology descriptions (KIP-1331) for brokers that do not support them. {@code TopologyDescriptionFilters}
- * attaches the filters to each connection. {@code PushRequests} decides whether a member is asked to send ("push") its
- * description. The subpackages store the descriptions.
+ * Provides topology descriptions (KIP-1331) for brokers that do not support them. Start at {@code PushDispatcher},
+ * which runs the group coordinator's flow for a pushed description: the ACL check, the size check, the plugin's call
+ * and the error mapping.
  *
- * <p>A pushed description takes these steps:
+ * <p>{@code TopologyDescriptionFilters} attaches the filters to each connection. {@code PushRequestFilter} asks a
+ * member to send ("push") its description, and {@code DescriptionUpdateFilter} receives the push. The response to a
+ * push keeps its place in the order of requests, but later requests do not wait for the description to be stored.
  *
- * <ol>
- *   <li>The proxy collects the whole request, and reserves a place for the response in the connection's response queue.
- *       The proxy decodes the request when there is enough heap.
- *   <li>{@code DescriptionUpdateFilter} runs {@code PushChecks}, the same checks as a broker's group coordinator:
- *       {@code PushAclCheck}, {@code PushSizeCheck} and {@code PushMemberCheck}.
- *   <li>{@code PushRequests} passes the description to the description store or plugin.
- *   <li>{@code PushErrorMapping} turns a failure into Kafka's error, and {@code PushOutcomes} records the result for
- *       the group's status and for metrics.
- *   <li>The response is sent in request order. Later requests have not waited for the description to be stored.
- * </ol>
- *
- * <p>{@code NativeSupport} finds out whether a broker has a plugin of its own.
+ * <p>{@code NativeSupport} finds out whether a broker has a plugin of its own. The subpackages store the descriptions.
  */
 @NullMarked
 package dev.topoxy.filters.description;

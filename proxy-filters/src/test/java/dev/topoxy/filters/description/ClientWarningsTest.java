@@ -29,7 +29,7 @@ class ClientWarningsTest {
             StubBroker broker = StubBroker.kafka43();
             StreamsGroup group = new StreamsGroup("g\n1").on(broker);
             ScriptedConnection connection = new ScriptedConnection(
-                    broker, new TestFilters(new ScriptedService(), TopologyDescriptionSettings.memory()));
+                    broker, new TestFilters(new ScriptedService().serve(), TopologyDescriptionSettings.memory()));
             connection.clientId("evil\rclient");
             // Other tests in this JVM may have reached the limit of log messages per interval.
             Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> {

@@ -26,7 +26,7 @@ class DeleteGroupsFilterTest {
     private final StubBroker broker = StubBroker.kafka43();
     private final StreamsGroup group = new StreamsGroup("gone").on(broker);
     private final ScriptedService service = new ScriptedService();
-    private final TestFilters filters = new TestFilters(service, TopologyDescriptionSettings.memory());
+    private final TestFilters filters = new TestFilters(service.serve(), TopologyDescriptionSettings.memory());
     private final ScriptedConnection connection = new ScriptedConnection(broker, filters);
 
     @BeforeEach

@@ -3,7 +3,7 @@ package dev.topoxy.filters.description;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.description.plugin.ScriptedBackend;
+import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.MemoryTopologyStore;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.ScriptedConnection;
@@ -12,6 +12,7 @@ import dev.topoxy.filters.testkit.StreamsGroup;
 import dev.topoxy.filters.testkit.StubBroker;
 import dev.topoxy.filters.testkit.TestClient;
 import dev.topoxy.filters.testkit.TestFilters;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -44,11 +45,14 @@ class DeletedGroupsTest {
     private final ScriptedService service = new ScriptedService();
     private final AtomicLong now = new AtomicLong();
     private final HeapShare heap = HeapShare.ofBytes(1_000);
-    private final TestFilters filters = new TestFilters(
-            ScriptedBackend.of(service, Optional.empty(), heap, now::get),
-            TopologyDescriptionSettings.memory(),
-            now::get);
+    private final TestFilters filters = new TestFilters(serve(), TopologyDescriptionSettings.memory(), now::get);
     private final ScriptedConnection connection = new ScriptedConnection(broker, filters);
+
+    private TopologyDescriptionService serve() {
+        var served = new TopologyDescriptionService(heap, now::get);
+        served.use(service, Optional.empty());
+        return served;
+    }
 
     @BeforeEach
     void storeDescription() {
@@ -59,10 +63,10 @@ class DeletedGroupsTest {
     }
 
     @Test
-    void a_recreated_group_does_not_get_the_old_description_if_the_plugin_cannot_delete_it() {
+    void a_failed_deletion_is_retried_and_meanwhile_all_proxies_return_what_the_plugin_has() {
         service.delete = id -> CompletableFuture.failedFuture(new IllegalStateException("disk full"));
         recreateGroup();
-        assertThat(status()).isEqualTo(NOT_STORED);
+        assertThat(status()).isEqualTo(AVAILABLE);
         heartbeat(group.heartbeat("m2"));
         assertThat(service.deleted).hasSize(1);
 
@@ -180,6 +184,40 @@ class DeletedGroupsTest {
         assertThat(status()).as("what another proxy may have stored").isEqualTo(AVAILABLE);
         heartbeat(group.heartbeat("m2"));
         assertThat(service.deleted).hasSize(1);
+    }
+
+    @Test
+    void a_client_that_the_broker_refuses_deletes_nothing() {
+        group.delete();
+        broker.respond(
+                ApiKeys.STREAMS_GROUP_HEARTBEAT,
+                request ->
+                        new StreamsGroupHeartbeatResponseData().setErrorCode(Errors.GROUP_AUTHORIZATION_FAILED.code()));
+
+        assertThat(connection.send(group.join("intruder"), 1)).isCompleted();
+
+        assertThat(service.deleted).isEmpty();
+    }
+
+    @Test
+    void the_description_is_deleted_although_the_response_to_the_first_join_was_lost() {
+        group.delete();
+        broker.respondLater(ApiKeys.STREAMS_GROUP_HEARTBEAT, CompletableFuture.failedFuture(new IOException("reset")));
+        assertThat(connection.send(group.join("m2"), 1)).isCompletedExceptionally();
+        group.on(broker).describeError = Errors.NONE;
+
+        heartbeat(group.join("m2"));
+
+        assertThat(service.deleted).containsExactly("orders");
+    }
+
+    @Test
+    void a_plugin_that_keeps_first_descriptions_deletes_them_when_a_classic_group_is_converted() {
+        group.useClassicProtocol("Empty");
+
+        heartbeat(group.join("m2"));
+
+        assertThat(service.deleted).containsExactly("orders");
     }
 
     private void recreateGroup() {

@@ -43,7 +43,7 @@ class DescribeFilterTest {
     private final StreamsGroup group = new StreamsGroup("g1").on(broker);
     private final ScriptedService service = new ScriptedService();
     private final ScriptedConnection connection =
-            new ScriptedConnection(broker, new TestFilters(service, TopologyDescriptionSettings.memory()));
+            new ScriptedConnection(broker, new TestFilters(service.serve(), TopologyDescriptionSettings.memory()));
     private final StreamsGroupTopologyDescription description =
             DescriptionCodec.decode(group.push("m1").topologyDescription());
 
@@ -153,7 +153,7 @@ class DescribeFilterTest {
             return CompletableFuture.completedFuture(Optional.of(description));
         };
         var slow = new ScriptedConnection(
-                broker, new TestFilters(service, TopologyDescriptionSettings.memory(), now::get));
+                broker, new TestFilters(service.serve(), TopologyDescriptionSettings.memory(), now::get));
 
         List<DescribedGroup> groups = slow.<StreamsGroupDescribeResponseData>send(
                         request(List.of("a", "b", "c", "d")), 1)

@@ -69,7 +69,7 @@ class DescribeTopicsTest {
     }
 
     private byte status(DescribeTopics setting) {
-        TestFilters filters = new TestFilters(service, TestFilters.settings(setting));
+        TestFilters filters = new TestFilters(service.serve(), TestFilters.settings(setting));
         return new ScriptedConnection(broker, filters)
                 .<StreamsGroupDescribeResponseData>send(
                         new StreamsGroupDescribeRequestData()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.filter.BrokerApis;
 import dev.topoxy.core.wire.ApiVersionRange;
+import dev.topoxy.filters.description.store.DescriptionStoreException;
 import dev.topoxy.filters.testkit.ScriptedConnection;
 import dev.topoxy.filters.testkit.ScriptedService;
 import dev.topoxy.filters.testkit.StreamsGroup;
@@ -309,8 +310,7 @@ class DescriptionUpdateFilterTest {
     void errors_of_the_plugin_are_returned_to_the_client() {
         service.set = topology -> CompletableFuture.failedFuture(new InvalidRequestException("no cycles, please"));
         assertResponse(group.push("m1"), Errors.INVALID_REQUEST, "no cycles, please");
-        service.set = topology -> CompletableFuture.failedFuture(
-                Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.exception("disk full"));
+        service.set = topology -> CompletableFuture.failedFuture(new DescriptionStoreException("disk full"));
         assertResponse(group.push("m1"), Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED, "disk full");
         service.set = topology -> {
             throw new IllegalStateException("secret");
@@ -318,7 +318,7 @@ class DescriptionUpdateFilterTest {
         assertResponse(
                 group.push("m1"),
                 Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED,
-                "Internal error. See the proxy log.");
+                "The topology description plugin failed. See the proxy log.");
     }
 
     @Test
@@ -375,7 +375,7 @@ class DescriptionUpdateFilterTest {
     }
 
     private ScriptedConnection connection(int maxBytes) {
-        return new ScriptedConnection(broker, new TestFilters(service, TestFilters.settings(maxBytes)));
+        return new ScriptedConnection(broker, new TestFilters(service.serve(), TestFilters.settings(maxBytes)));
     }
 
     private void assertResponse(

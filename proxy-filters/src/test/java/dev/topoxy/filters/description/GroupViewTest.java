@@ -57,7 +57,7 @@ class GroupViewTest {
     private final ScriptedService service = new ScriptedService();
 
     private final TestFilters filters = new TestFilters(
-            service,
+            service.serve(),
             TestFilters.settings(MAX_BYTES),
             TopologyChangeSettings.OFF,
             listener,

@@ -37,7 +37,7 @@ class HeartbeatFilterTest {
     private final StubBroker broker = StubBroker.kafka43();
     private final StreamsGroup group = new StreamsGroup("orders").on(broker);
     private final ScriptedService service = new ScriptedService();
-    private final TestFilters filters = new TestFilters(service, TopologyDescriptionSettings.memory());
+    private final TestFilters filters = new TestFilters(service.serve(), TopologyDescriptionSettings.memory());
     private long now;
     private final ScriptedConnection connection = new ScriptedConnection(broker, filters);
 
@@ -238,7 +238,7 @@ class HeartbeatFilterTest {
         StubBroker withoutDescribe = new StubBroker();
         group.on(withoutDescribe);
         withoutDescribe.supports(ApiKeys.STREAMS_GROUP_HEARTBEAT, 0, 0);
-        TestFilters filters = new TestFilters(service, TopologyDescriptionSettings.memory(), () -> now);
+        TestFilters filters = new TestFilters(service.serve(), TopologyDescriptionSettings.memory(), () -> now);
         StreamsGroupHeartbeatResponseData response = new ScriptedConnection(withoutDescribe, filters)
                 .<StreamsGroupHeartbeatResponseData>send(group.heartbeat("m1"), 1)
                 .join();

@@ -248,7 +248,7 @@ class NativeSupportTest {
     }
 
     private ScriptedConnection connection(NativeMode mode, StubBroker broker) {
-        return new ScriptedConnection(broker, new TestFilters(service, TestFilters.settings(mode), now::get));
+        return new ScriptedConnection(broker, new TestFilters(service.serve(), TestFilters.settings(mode), now::get));
     }
 
     private static StreamsGroupHeartbeatResponseData heartbeat(

@@ -65,6 +65,13 @@ public final class PluginJar {
             """.formatted(className.substring(0, dot), className.substring(dot + 1), members));
     }
 
+    /** Declares a provider for {@link java.util.ServiceLoader}. */
+    public PluginJar withService(String service, String provider) throws IOException {
+        Path services = Files.createDirectories(work.resolve("classes/META-INF/services"));
+        Files.writeString(services.resolve(service), provider);
+        return this;
+    }
+
     public PluginJar withDependency(Path jar) {
         classPath.add(jar.toString());
         return this;

@@ -1,6 +1,7 @@
 package dev.topoxy.filters.testkit;
 
-import dev.topoxy.filters.description.RefreshMode;
+import dev.topoxy.filters.description.plugin.PluginAdapter;
+import dev.topoxy.filters.description.plugin.PluginKind;
 import dev.topoxy.filters.description.plugin.PushNeed;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.TopologyHistory;
@@ -16,7 +17,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /** A plugin that requests a push for every topology that it has not stored. Tests can override its behaviour. */
-public final class ScriptedService implements TopologyDescriptionService {
+public final class ScriptedService implements PluginAdapter {
 
     public final Map<TopologyVersion, StreamsGroupTopologyDescription> stored = new HashMap<>();
     public final List<TopologyVersion> pushChecks = new ArrayList<>();
@@ -29,7 +30,13 @@ public final class ScriptedService implements TopologyDescriptionService {
             topology -> CompletableFuture.completedFuture(Optional.ofNullable(stored.get(topology)));
     public Function<String, CompletableFuture<Void>> delete = group -> CompletableFuture.completedFuture(null);
     public Optional<TopologyHistory> history = Optional.empty();
+    public PluginKind kind = PluginKind.KIP_1331;
     public boolean closed;
+
+    /** Returns a new service that calls this plugin on the thread of the caller. */
+    public TopologyDescriptionService serve() {
+        return TestServices.of(this, System::nanoTime);
+    }
 
     @Override
     public void groupSeen(String groupId) {
@@ -37,36 +44,25 @@ public final class ScriptedService implements TopologyDescriptionService {
     }
 
     @Override
-    public PushNeed pushNeed(AuthorizableRequestContext context, TopologyVersion topology) {
+    public CompletableFuture<PushNeed> pushNeed(AuthorizableRequestContext context, TopologyVersion topology) {
         pushChecks.add(topology);
-        return requiresPush.apply(topology) ? PushNeed.NEEDED : PushNeed.NOT_NEEDED;
+        return CompletableFuture.completedFuture(requiresPush.apply(topology) ? PushNeed.NEEDED : PushNeed.NOT_NEEDED);
     }
 
     @Override
-    public boolean decidesPushes() {
-        return true;
+    public PluginKind kind() {
+        return kind;
     }
 
     @Override
-    public CompletableFuture<Void> setTopology(
-            AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description) {
-        return set.apply(topology).thenAccept(done -> stored.put(topology, description));
-    }
-
-    @Override
-    public boolean refreshes(RefreshMode mode) {
-        return false;
-    }
-
-    @Override
-    public CompletableFuture<Void> refreshTopology(
-            AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description) {
-        return setTopology(context, topology, description);
-    }
-
-    @Override
-    public boolean isLoaded() {
-        return history.map(TopologyHistory::isLoaded).orElse(true);
+    public CompletableFuture<Void> set(
+            AuthorizableRequestContext context,
+            TopologyVersion topology,
+            StreamsGroupTopologyDescription description,
+            boolean isRefresh) {
+        return CompletableFuture.completedFuture(topology)
+                .thenCompose(set)
+                .thenAccept(done -> stored.put(topology, description));
     }
 
     @Override
@@ -75,13 +71,13 @@ public final class ScriptedService implements TopologyDescriptionService {
     }
 
     @Override
-    public CompletableFuture<Optional<StreamsGroupTopologyDescription>> getTopology(
+    public CompletableFuture<Optional<StreamsGroupTopologyDescription>> get(
             AuthorizableRequestContext context, TopologyVersion topology) {
         return get.apply(topology);
     }
 
     @Override
-    public CompletableFuture<Void> deleteTopology(AuthorizableRequestContext context, String groupId) {
+    public CompletableFuture<Void> delete(AuthorizableRequestContext context, String groupId) {
         deleted.add(groupId);
         return delete.apply(groupId)
                 .thenRun(() ->

@@ -59,11 +59,8 @@ public final class TestFilters implements Feature, AutoCloseable {
         StreamsGroups groups = new StreamsGroups(share, nanoTime);
         descriptions = new TopologyDescriptionFilters(service, settings, groups, listener, share, nanoTime);
         deployments = new RollingDeployments(changes, share, nanoTime, clock);
-        all = Feature.inOrder(List.of(
-                groups,
-                descriptions.restarts(),
-                new DeploymentFilters(deployments, descriptions, groupId -> Set.of()),
-                descriptions));
+        all = Feature.inOrder(
+                List.of(groups, new DeploymentFilters(deployments, descriptions, groupId -> Set.of()), descriptions));
     }
 
     /** Starts the store or plugin that the settings name, and creates the filters for it. */

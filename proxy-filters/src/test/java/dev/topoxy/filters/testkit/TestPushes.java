@@ -3,12 +3,18 @@ package dev.topoxy.filters.testkit;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.MemberContext;
 import dev.topoxy.filters.description.RefreshMode;
+import dev.topoxy.filters.description.plugin.PushOutcome;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.push.PushRequests;
 import dev.topoxy.filters.group.StreamsGroups;
 import dev.topoxy.filters.topology.TopologyVersion;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
@@ -17,12 +23,15 @@ public final class TestPushes {
 
     public final PushRequests requests;
     public final StreamsGroups groups;
+    private final TopologyDescriptionService service;
+    private final Set<String> members = ConcurrentHashMap.newKeySet();
 
     public TestPushes(TopologyDescriptionService service, LongSupplier nanoTime) {
         this(service, RefreshMode.AUTO, nanoTime);
     }
 
     public TestPushes(TopologyDescriptionService service, RefreshMode refresh, LongSupplier nanoTime) {
+        this.service = service;
         groups = new StreamsGroups(HeapShare.unlimited(), nanoTime);
         requests = new PushRequests(service, groups, refresh, HeapShare.unlimited(), nanoTime);
     }
@@ -43,15 +52,41 @@ public final class TestPushes {
     }
 
     public boolean asks(TopologyVersion topology, String member) {
-        return requests.mustAsk(TestClient.ALICE, topology, member, true);
+        return asks(topology, member, true);
     }
 
-    public CompletableFuture<Void> push(TopologyVersion topology, StreamsGroupTopologyDescription description) {
+    public boolean asks(TopologyVersion topology, String member, boolean canPush) {
+        members.add(member);
+        var request = new StreamsGroupHeartbeatRequestData()
+                .setGroupId(topology.groupId())
+                .setMemberId(member)
+                .setMemberEpoch(1);
+        return requests.mustAsk(new PushRequests.Heartbeat(
+                        TestClient.ALICE, topology, request, canPush, false, this::describe, UnaryOperator.identity()))
+                .join();
+    }
+
+    private CompletableFuture<DescribedGroup> describe() {
+        return CompletableFuture.completedFuture(new DescribedGroup()
+                .setMembers(members.stream()
+                        .map(member -> new StreamsGroupDescribeResponseData.Member()
+                                .setMemberId(member)
+                                .setProcessId(member))
+                        .toList()));
+    }
+
+    public CompletableFuture<PushOutcome> push(TopologyVersion topology, StreamsGroupTopologyDescription description) {
         return push(topology, "member", description);
     }
 
-    public CompletableFuture<Void> push(
+    public CompletableFuture<PushOutcome> push(
             TopologyVersion topology, String member, StreamsGroupTopologyDescription description) {
-        return requests.store(new MemberContext(TestClient.ALICE, member, topology), topology, member, description);
+        PushRequests.Arrived arrived = requests.arrived(topology, member, description);
+        return service.setTopology(
+                        new MemberContext(TestClient.ALICE, member, topology),
+                        topology,
+                        description,
+                        arrived.isRefresh())
+                .whenComplete((outcome, failure) -> arrived.ended(outcome));
     }
 }

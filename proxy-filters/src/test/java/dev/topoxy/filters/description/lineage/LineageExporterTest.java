@@ -6,13 +6,15 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.description.plugin.ScriptedBackend;
+import dev.topoxy.filters.description.plugin.PushOutcome;
+import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.support.Backoff;
 import dev.topoxy.filters.support.HttpEndpoint;
 import dev.topoxy.filters.support.HttpWorker;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.LogLines;
+import dev.topoxy.filters.testkit.Outcomes;
 import dev.topoxy.filters.testkit.ScriptedService;
 import dev.topoxy.filters.testkit.TestClient;
 import dev.topoxy.filters.topology.PartialTopology;
@@ -140,13 +142,14 @@ class LineageExporterTest {
             store.set = topology -> topology.groupId().equals("rejected")
                     ? CompletableFuture.failedFuture(new InvalidRequestException("no"))
                     : CompletableFuture.completedFuture(null);
-            var backend = ScriptedBackend.of(store, Optional.of(exporter(catalog.url(), 10)), share, System::nanoTime);
+            var backend = new TopologyDescriptionService(share, System::nanoTime);
+            backend.use(store, Optional.of(exporter(catalog.url(), 10)));
 
-            CompletableFuture<Void> response =
-                    backend.setTopology(TestClient.ALICE, version("rejected"), Descriptions.withProcessor("p"));
-            assertThat(response).isCompletedExceptionally();
-            backend.refreshTopology(TestClient.ALICE, version("accepted"), Descriptions.withProcessor("p"))
-                    .join();
+            CompletableFuture<PushOutcome> response =
+                    backend.setTopology(TestClient.ALICE, version("rejected"), Descriptions.withProcessor("p"), false);
+            Outcomes.notStored(response);
+            Outcomes.stored(
+                    backend.setTopology(TestClient.ALICE, version("accepted"), Descriptions.withProcessor("p"), true));
 
             awaitRequests(catalog, 1);
             assertThat(catalog.received())
