@@ -42,6 +42,9 @@ public final class RecordingPlugin implements StreamsGroupTopologyDescriptionPlu
     @Override
     public boolean requiresTopologyPush(AuthorizableRequestContext context, String group, Uuid id) {
         write("requires", context, group, id);
+        if (group.startsWith("hanging-")) {
+            block();
+        }
         if (group.startsWith("huge-")) {
             write("allocated " + new byte[1 << 30].length);
         }

@@ -1,5 +1,12 @@
 package dev.topoxy.testplugin;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,6 +38,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsTopologyDescription
  * get-slow-        the future of getTopology completes after three seconds
  * delete-fail-     the future of deleteTopology fails
  * delete-throw-    deleteTopology throws
+ * recorded-        writes and deletions are appended to a file in test.plugin.directory, which all instances read
  * </pre>
  */
 public final class SteerablePlugin implements StreamsGroupTopologyDescriptionPlugin {
@@ -40,12 +48,18 @@ public final class SteerablePlugin implements StreamsGroupTopologyDescriptionPlu
     private record Stored(int epoch, StreamsGroupTopologyDescription description) {}
 
     private final Map<String, Stored> stored = new ConcurrentHashMap<>();
+    private String directory;
 
     @Override
-    public void configure(Map<String, ?> configs) {}
+    public void configure(Map<String, ?> configs) {
+        directory = String.valueOf(configs.get("test.plugin.directory"));
+    }
 
     @Override
     public CompletableFuture<Void> setTopology(String group, int epoch, StreamsGroupTopologyDescription description) {
+        if (group.startsWith("recorded-")) {
+            return record(group, "set " + description.subtopologies().iterator().next().nodes().iterator().next().name());
+        }
         if (group.startsWith("fail-permanent-")) {
             return failed(new StreamsTopologyDescriptionPermanentFailureException("permanent failure"));
         }
@@ -73,6 +87,9 @@ public final class SteerablePlugin implements StreamsGroupTopologyDescriptionPlu
 
     @Override
     public CompletableFuture<Void> deleteTopology(String group) {
+        if (group.startsWith("recorded-")) {
+            return record(group, "delete");
+        }
         if (group.startsWith("delete-fail-")) {
             return failed(new IllegalStateException("failed by deleteTopology"));
         }
@@ -85,6 +102,9 @@ public final class SteerablePlugin implements StreamsGroupTopologyDescriptionPlu
 
     @Override
     public CompletableFuture<StreamsGroupTopologyDescription> getTopology(String group, int epoch) {
+        if (group.startsWith("recorded-")) {
+            return recorded(group);
+        }
         if (group.startsWith("get-fail-")) {
             return failed(new IllegalStateException("failed by getTopology"));
         }
@@ -106,6 +126,27 @@ public final class SteerablePlugin implements StreamsGroupTopologyDescriptionPlu
     @Override
     public void close() {
         stored.clear();
+    }
+
+    private CompletableFuture<Void> record(String group, String call) {
+        try {
+            Files.writeString(Path.of(directory, group), call + "\n", CREATE, APPEND);
+            return CompletableFuture.completedFuture(null);
+        } catch (IOException e) {
+            return failed(e);
+        }
+    }
+
+    /** Returns a description without nodes if the last recorded call is a write. */
+    private CompletableFuture<StreamsGroupTopologyDescription> recorded(String group) {
+        try {
+            Path file = Path.of(directory, group);
+            boolean isStored = Files.exists(file) && !Files.readString(file).endsWith("delete\n");
+            return CompletableFuture.completedFuture(
+                    isStored ? new StreamsGroupTopologyDescription(List.of(), List.of()) : null);
+        } catch (IOException e) {
+            return failed(e);
+        }
     }
 
     private static <T> CompletableFuture<T> failed(Throwable cause) {

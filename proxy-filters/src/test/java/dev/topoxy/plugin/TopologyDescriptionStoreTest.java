@@ -39,6 +39,8 @@ class TopologyDescriptionStoreTest {
         private final ConcurrentHashMap<String, Uuid> stored = new ConcurrentHashMap<>();
         private final List<CompletableFuture<Void>> stores = new ArrayList<>();
         private final List<String> removed = new ArrayList<>();
+        private final List<String> keptAlive = new ArrayList<>();
+        private Set<String> expired = Set.of();
         private boolean unreadable;
 
         private MapStore(ManualClock clock, Executor background) {
@@ -66,6 +68,21 @@ class TopologyDescriptionStoreTest {
             stored.remove(group);
             removed.add(group);
             return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        protected void keepAlive(String group, Duration unseenFor) {
+            keptAlive.add(group);
+            if (unreadable) {
+                throw new IllegalStateException("unreadable");
+            }
+        }
+
+        @Override
+        protected CompletableFuture<Set<String>> findExpired() {
+            return unreadable
+                    ? CompletableFuture.failedFuture(new IllegalStateException("unreadable"))
+                    : CompletableFuture.completedFuture(expired);
         }
     }
 
@@ -329,6 +346,40 @@ class TopologyDescriptionStoreTest {
         store.setIdleCheck(groups -> CompletableFuture.failedFuture(new IllegalStateException("no brokers")));
         store.expireUnseenGroups();
         assertThat(store.stored).containsOnlyKeys("elsewhere");
+    }
+
+    @Test
+    void a_group_of_proxies_that_have_ended_expires_unless_it_runs_here_or_elsewhere() {
+        var store = store();
+        store.expired = Set.of("retired", "elsewhere", "g");
+        pushRequested(store, FIRST);
+        store.setIdleCheck(groups -> CompletableFuture.completedFuture(Set.of("retired", "g")));
+
+        store.expireUnseenGroups();
+
+        assertThat(store.removed).containsExactly("retired");
+    }
+
+    @Test
+    void a_job_that_ends_before_the_first_sweep_is_kept_alive() {
+        var store = store();
+        store.stored.put("g", FIRST);
+
+        assertThat(pushRequested(store, FIRST)).isFalse();
+
+        assertThat(store.keptAlive).containsExactly("g");
+    }
+
+    @Test
+    void a_sweep_goes_on_after_failures_of_the_subclass() {
+        var store = store();
+        store.adopt("one", FIRST);
+        store.adopt("two", FIRST);
+        store.unreadable = true;
+
+        store.expireUnseenGroups();
+
+        assertThat(store.keptAlive).containsExactlyInAnyOrder("one", "two");
     }
 
     @Test

@@ -12,11 +12,18 @@ import org.slf4j.LoggerFactory;
  * @param name the configured name: the name of a built-in description store, or a class name
  * @param instance the plugin
  * @param loader the context class loader for calls to the plugin
- * @param resources the plugin's jars, which are closed after the plugin
+ * @param resources gives up the class loader after the plugin has closed
+ * @param secrets what must be hidden in the plugin's error messages
  */
-record LoadedPlugin(String name, AutoCloseable instance, ClassLoader loader, Closeable resources) {
+record LoadedPlugin(
+        String name, AutoCloseable instance, ClassLoader loader, Closeable resources, PluginSecrets secrets) {
 
     private static final Logger log = LoggerFactory.getLogger(LoadedPlugin.class);
+
+    /** Creates a plugin without settings. */
+    LoadedPlugin(String name, AutoCloseable instance, ClassLoader loader, Closeable resources) {
+        this(name, instance, loader, resources, PluginSecrets.NONE);
+    }
 
     /** Closes the plugin on a separate thread, and stops waiting for it after the timeout. */
     void close(Duration timeout) {

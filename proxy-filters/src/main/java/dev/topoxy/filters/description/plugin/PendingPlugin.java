@@ -3,6 +3,7 @@ package dev.topoxy.filters.description.plugin;
 import dev.topoxy.filters.support.Backoff;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -13,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * Starts a topology description plugin on a background thread, so that the proxy can relay traffic meanwhile. The
  * thread retries until the plugin has started or this object is closed. Thread-safe.
  *
- * <p>Every failure is retried, with a new class loader. Even a missing jar may still arrive. For example, if the proxy
+ * <p>Every failure is retried. Even a missing jar may still arrive. For example, if the proxy
  * is a sidecar in Kubernetes, the application's init containers run after the proxy has started. An operator can also
  * correct a ConfigMap.
  */
@@ -33,7 +34,7 @@ final class PendingPlugin implements AutoCloseable {
     private final CompletableFuture<LoadedPlugin> started = new CompletableFuture<>();
     private final Thread thread = new Thread(this::run, "plugin-start");
 
-    private volatile String reason = "it is still starting";
+    private volatile String reason = "it is still starting.";
 
     private PendingPlugin(ServiceSetup setup) {
         this.setup = setup;
@@ -56,6 +57,30 @@ final class PendingPlugin implements AutoCloseable {
         return pending;
     }
 
+    /**
+     * Makes a single attempt to start a plugin, and waits for it no longer than for any other call of the plugin. A
+     * plugin that starts later is closed.
+     */
+    static LoadedPlugin startOnce(ServiceSetup setup) throws PluginLoadException {
+        var pending = new PendingPlugin(setup);
+        var thread = new Thread(pending::runOnce, "plugin-start");
+        thread.setDaemon(true);
+        thread.start();
+        long timeoutMs = setup.settings().pluginTimeout().toMillis();
+        try {
+            return pending.started.orTimeout(timeoutMs, TimeUnit.MILLISECONDS).join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof PluginLoadException failure) {
+                throw failure;
+            }
+            thread.interrupt();
+            throw new PluginLoadException(
+                    PluginLoadException.Reason.TIMED_OUT,
+                    "plugin: class " + setup.settings().plugin() + " did not start within " + timeoutMs
+                            + " ms: check plugin.config, or raise plugin.timeout.ms");
+        }
+    }
+
     /** Passes the plugin to its new owner as soon as it has started, or immediately if it has already started. */
     void whenStarted(Consumer<LoadedPlugin> owner) {
         CompletableFuture<Void> unused = started.thenAccept(owner);
@@ -63,7 +88,7 @@ final class PendingPlugin implements AutoCloseable {
 
     /** Returns why the plugin has not started, as sentences without secrets. */
     String outage() {
-        return "Plugin " + setup.settings().plugin() + " has not started: " + reason + ". The log has the details.";
+        return "Plugin " + setup.settings().plugin() + " has not started: " + reason + " The log has the details.";
     }
 
     private void run() {
@@ -76,17 +101,31 @@ final class PendingPlugin implements AutoCloseable {
         }
     }
 
+    private void runOnce() {
+        try {
+            load();
+        } catch (PluginLoadException e) {
+            started.completeExceptionally(e);
+        }
+    }
+
+    private void load() throws PluginLoadException {
+        LoadedPlugin plugin = new PluginLoader(setup.settings()).load(setup.cluster());
+        if (started.complete(plugin)) {
+            log.info("Plugin {} has started", plugin.name());
+        } else {
+            plugin.close(setup.settings().pluginTimeout());
+        }
+    }
+
     private boolean tryToStart() {
         try {
-            LoadedPlugin plugin = new PluginLoader(setup.settings()).load(setup.cluster());
-            if (started.complete(plugin)) {
-                log.info("Plugin {} has started", plugin.name());
-            } else {
-                plugin.close(setup.settings().pluginTimeout());
-            }
+            load();
             return true;
         } catch (PluginLoadException e) {
-            reason = e.reason().text;
+            var secrets = new PluginSecrets(setup.settings().pluginConfig());
+            reason = e.reason().text
+                    + (e.getCause() == null ? "." : ": " + PluginFailures.summarize(e.getCause(), secrets));
             if (!started.isDone()) {
                 log.warn("Relaying traffic without topology descriptions, and retrying: {}", e.getMessage());
             }

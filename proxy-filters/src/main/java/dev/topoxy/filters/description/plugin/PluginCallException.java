@@ -29,4 +29,21 @@ final class PluginCallException extends RuntimeException {
     Reason reason() {
         return reason;
     }
+
+    /** Returns whether the plugin's method threw an exception, other than an {@link Error}, or returned null. */
+    boolean returnedNoFuture() {
+        return reason == Reason.RETURNED_NULL || (reason == Reason.THREW && getCause() instanceof Exception);
+    }
+
+    /** Returns false if the proxy has refused or aborted the call, which says nothing about the plugin. */
+    boolean hasReachedPlugin() {
+        return reason != Reason.REFUSED && reason != Reason.CLOSED;
+    }
+
+    /**
+     * Returns whether the plugin has not finished this call in time, or so many earlier ones that the queue is full.
+     */
+    boolean isTooSlow() {
+        return reason == Reason.TIMED_OUT || reason == Reason.REFUSED;
+    }
 }

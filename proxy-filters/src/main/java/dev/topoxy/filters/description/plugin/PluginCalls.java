@@ -3,6 +3,7 @@ package dev.topoxy.filters.description.plugin;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.description.plugin.PluginCallException.Reason;
+import dev.topoxy.plugin.GroupHeartbeatListener;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -16,67 +17,58 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls a description store or plugin, and protects the proxy from failures and delays in these calls. Methods that
- * must not block, such as {@code requiresTopologyPush}, run on the calling thread. Reads, writes and deletions run on a
- * small thread pool with a bounded queue. Each call on the pool completes or fails within the timeout, regardless of
- * the plugin's behavior. If a call times out, its thread is interrupted. Thread-safe.
+ * Calls a description store or plugin, and protects the proxy from failures and delays in these calls. No code of a
+ * plugin runs on the caller's thread. Reads, writes and deletions run on a small thread pool. The calls for heartbeats
+ * have a thread of their own, so that they do not queue behind a database that hangs. All queues are bounded.
+ *
+ * <p>Each call completes or fails within the timeout, regardless of the plugin's behavior. If a call times out, its
+ * thread is interrupted. Thread-safe.
  */
 final class PluginCalls implements AutoCloseable {
 
     private static final int IDLE_SECONDS = 30;
 
     /**
-     * How many reads and deletions may be queued for each write that may be queued. One request can describe or delete
+     * How many other calls may be queued for each write that may be queued. One request can describe or delete
      * hundreds of groups, and only a queued write holds a description in the heap.
      */
     private static final int OTHERS_PER_PUSH = 16;
 
-    /**
-     * A call of {@code requiresTopologyPush} that takes longer than this counts as blocking. Such a call delays every
-     * client on the same event loop.
-     */
-    private static final long BLOCKING_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-
-    /**
-     * The number of consecutive blocking calls that causes a warning. A single slow call may be caused by garbage
-     * collection or a busy machine.
-     */
-    private static final int SLOW_IN_A_ROW = 3;
-
     private static final int WARNINGS_PER_MINUTE = 10;
 
     private static final Logger log = LoggerFactory.getLogger(PluginCalls.class);
+
+    /** The threads for a kind of call, and a permit for each call that may run or wait there. */
+    private record Lane(ThreadPoolExecutor pool, Semaphore permits) {
+
+        Lane(ThreadPoolExecutor pool, int queue) {
+            this(pool, new Semaphore(pool.getCorePoolSize() + queue));
+        }
+    }
 
     private final LoadedPlugin plugin;
     private final Duration timeout;
     private final int queue;
     private final PluginListener listener;
     private final LongSupplier nanoTime;
-    private final ThreadPoolExecutor pool;
-    private final Semaphore pushes;
-    private final Semaphore others;
+    private final Lane pushes;
+    private final Lane heartbeats;
+    private final Lane others;
+    private final PluginOutage outage;
     private final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofMinutes(1), WARNINGS_PER_MINUTE);
-    private final AtomicInteger slowInARow = new AtomicInteger();
-    private final AtomicBoolean slowReported = new AtomicBoolean();
 
     /** One task for each pending call. The task fails its call when the plugin is closed. */
     private final Set<Runnable> aborts = ConcurrentHashMap.newKeySet();
-
-    /**
-     * Whether a call of {@code requiresTopologyPush} has finished. Calls that start before then never count as
-     * blocking, because they load the plugin's classes, possibly on several event loops at once.
-     */
-    private volatile boolean warm;
 
     private volatile boolean closed;
 
@@ -88,103 +80,86 @@ final class PluginCalls implements AutoCloseable {
             int queue,
             PluginListener listener,
             LongSupplier nanoTime) {
+        this(
+                newPool(clusterName, threads),
+                newPool(clusterName + "-heartbeats", 1),
+                plugin,
+                timeout,
+                queue,
+                listener,
+                nanoTime);
+    }
+
+    PluginCalls(
+            ThreadPoolExecutor pool,
+            ThreadPoolExecutor heartbeatPool,
+            LoadedPlugin plugin,
+            Duration timeout,
+            int queue,
+            PluginListener listener,
+            LongSupplier nanoTime) {
         this.plugin = plugin;
         this.timeout = timeout;
         this.queue = queue;
         this.listener = listener;
         this.nanoTime = nanoTime;
+        pushes = new Lane(pool, queue);
+        heartbeats = new Lane(heartbeatPool, OTHERS_PER_PUSH * queue);
+        others = new Lane(pool, OTHERS_PER_PUSH * queue);
+        outage = new PluginOutage(plugin.name(), plugin.secrets(), nanoTime);
+    }
+
+    private static ThreadPoolExecutor newPool(String name, int threads) {
         var number = new AtomicInteger();
-        pool = new ThreadPoolExecutor(
+        var pool = new ThreadPoolExecutor(
                 threads, threads, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                    var thread = new Thread(task, "plugin-" + clusterName + "-" + number.incrementAndGet());
+                    var thread = new Thread(task, "plugin-" + name + "-" + number.incrementAndGet());
                     thread.setDaemon(true);
                     return thread;
                 });
-        pushes = new Semaphore(threads + queue);
-        others = new Semaphore(threads + OTHERS_PER_PUSH * queue);
         pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
-    /**
-     * Asks the plugin whether a member must push its description. The call runs on this thread, which may be an event
-     * loop. Returns UNKNOWN if the plugin fails. Logs failures, and warns if the plugin repeatedly blocks.
-     */
-    PushNeed decide(AuthorizableRequestContext context, String groupId, Supplier<PushNeed> decision) {
+    /** Asks a built-in store on this thread whether it needs a description. It answers from memory. */
+    PushNeed decideHere(Supplier<PushNeed> decision) {
         if (closed) {
             return PushNeed.NOT_NEEDED;
         }
-        boolean wasWarm = warm;
         long start = nanoTime.getAsLong();
-        Optional<PushNeed> need =
-                callHere(decision, failure -> logFailure(PluginOperation.REQUIRES_PUSH, context, groupId, failure));
-        long nanos = nanoTime.getAsLong() - start;
-        listener.called(PluginOperation.REQUIRES_PUSH, nanos, need.isEmpty());
-        if (wasWarm) {
-            reportIfBlocking(nanos);
-        } else {
-            warm = true;
-        }
-        return need.orElse(PushNeed.UNKNOWN);
+        PushNeed need = decision.get();
+        listener.called(PluginOperation.REQUIRES_PUSH, nanoTime.getAsLong() - start, false);
+        return need;
     }
 
-    /**
-     * Calls any other non-blocking method of the plugin on this thread. If the method fails, logs the failure and
-     * returns empty.
-     */
-    <T> Optional<T> callHere(String method, Supplier<T> call) {
-        return closed
-                ? Optional.empty()
-                : callHere(
-                        call,
-                        failure -> warnings.warn(
-                                method,
-                                "Plugin {} failed in {}: {}",
-                                plugin.name(),
-                                method,
-                                PluginFailures.describe(failure)));
+    /** Tells the plugin about a heartbeat, without waiting. Logs a failure. */
+    void onHeartbeat(GroupHeartbeatListener listening, String groupId) {
+        CompletableFuture<Void> unused =
+                call(PluginOperation.HEARTBEAT, () -> "group " + LogText.quoted(groupId), failure -> false, () -> {
+                    listening.onHeartbeat(groupId);
+                    return CompletableFuture.completedFuture(null);
+                });
     }
 
-    private <T> Optional<T> callHere(Supplier<T> call, Consumer<Throwable> onFailure) {
-        Thread thread = Thread.currentThread();
-        ClassLoader before = thread.getContextClassLoader();
-        thread.setContextClassLoader(plugin.loader());
-        try {
-            return Optional.of(call.get());
-        } catch (Throwable failure) {
-            onFailure.accept(failure);
-            return Optional.empty();
-        } finally {
-            thread.setContextClassLoader(before);
-        }
-    }
-
-    private void reportIfBlocking(long nanos) {
-        if (nanos <= BLOCKING_NANOS) {
-            if (slowInARow.get() != 0) {
-                slowInARow.set(0);
-            }
-        } else if (slowInARow.incrementAndGet() >= SLOW_IN_A_ROW && slowReported.compareAndSet(false, true)) {
-            log.warn(
-                    "Plugin {} repeatedly blocks in requiresTopologyPush, most recently for {} ms. This delays all"
-                            + " clients on the same event loop. The method must return immediately and do lookups"
-                            + " in the background. (Logged once.)",
-                    plugin.name(),
-                    TimeUnit.NANOSECONDS.toMillis(nanos));
-        }
+    /** Returns why the plugin's calls fail, if they do. */
+    Optional<String> outage() {
+        return outage.text();
     }
 
     /**
      * Like {@link #call}, for a call that stores a description. A plugin that rejects the description works as it
      * should, so a rejection is neither logged nor counted as a failure. The caller reports it.
-     *
-     * @param isRejection whether an exception is the plugin's way to reject a description
      */
     CompletableFuture<Void> set(
+            PluginKind kind,
             AuthorizableRequestContext context,
             String groupId,
-            Predicate<Throwable> isRejection,
             Supplier<@Nullable CompletableFuture<Void>> call) {
-        return call(PluginOperation.SET, context, groupId, isRejection, call);
+        return call(
+                PluginOperation.SET,
+                () -> subject(context, groupId),
+                failure -> PushErrorMapping.isRejection(kind, failure),
+                call);
     }
 
     /**
@@ -199,13 +174,12 @@ final class PluginCalls implements AutoCloseable {
             AuthorizableRequestContext context,
             String groupId,
             Supplier<@Nullable CompletableFuture<T>> call) {
-        return call(operation, context, groupId, failure -> false, call);
+        return call(operation, () -> subject(context, groupId), failure -> false, call);
     }
 
     private <T extends @Nullable Object> CompletableFuture<T> call(
             PluginOperation operation,
-            AuthorizableRequestContext context,
-            String groupId,
+            Supplier<String> subject,
             Predicate<Throwable> isRejection,
             Supplier<@Nullable CompletableFuture<T>> call) {
         var promise = new CompletableFuture<T>();
@@ -219,18 +193,26 @@ final class PluginCalls implements AutoCloseable {
             boolean failed = failure != null && !isRejection.test(failure);
             listener.called(operation, nanoTime.getAsLong() - start, failed);
             if (failed) {
-                logFailure(operation, context, groupId, PluginFailures.cause(failure));
+                Throwable cause = PluginFailures.cause(failure);
+                logFailure(operation, subject.get(), cause);
+                outage.failed(operation, cause);
+            } else {
+                outage.succeeded(operation);
             }
         });
-        Semaphore permits = operation == PluginOperation.SET ? pushes : others;
-        if (!permits.tryAcquire()) {
+        Lane lane = switch (operation) {
+            case SET -> pushes;
+            case REQUIRES_PUSH, HEARTBEAT -> heartbeats;
+            case GET, DELETE -> others;
+        };
+        if (!lane.permits.tryAcquire()) {
             promise.completeExceptionally(busy());
             return result;
         }
-        var task = new PooledTask(() -> run(call, promise), permits);
-        CompletableFuture<Void> unused = timer.thenRun(() -> timeOut(task, promise));
+        var task = new PooledTask(() -> run(call, promise), lane.permits);
+        CompletableFuture<Void> unused = timer.thenRun(() -> timeOut(lane, task, promise));
         try {
-            pool.execute(task);
+            lane.pool.execute(task);
             timer.completeOnTimeout(true, timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             task.cancel(false);
@@ -264,8 +246,8 @@ final class PluginCalls implements AutoCloseable {
         }
     }
 
-    private void timeOut(PooledTask task, CompletableFuture<?> promise) {
-        pool.remove(task);
+    private void timeOut(Lane lane, PooledTask task, CompletableFuture<?> promise) {
+        lane.pool.remove(task);
         task.releasePermit();
         promise.completeExceptionally(new PluginCallException(
                 Reason.TIMED_OUT,
@@ -285,20 +267,23 @@ final class PluginCalls implements AutoCloseable {
         return new PluginCallException(Reason.CLOSED, "The topology description plugin is closing.", null);
     }
 
-    private void logFailure(
-            PluginOperation operation, AuthorizableRequestContext context, String groupId, Throwable failure) {
-        log.debug("Plugin {} failed to {}", plugin.name(), operation.text(), failure);
-        String text = "Plugin " + plugin.name() + " failed to " + operation.text() + " of group "
-                + LogText.quoted(groupId) + " for client " + LogText.quoted(context.clientId()) + ", principal "
+    private static String subject(AuthorizableRequestContext context, String groupId) {
+        return "group " + LogText.quoted(groupId) + " for client " + LogText.quoted(context.clientId()) + ", principal "
                 + LogText.quoted(String.valueOf(context.principal())) + ", address "
-                + context.clientAddress().getHostAddress() + ": " + PluginFailures.describe(failure);
+                + context.clientAddress().getHostAddress();
+    }
+
+    private void logFailure(PluginOperation operation, String subject, Throwable failure) {
+        log.debug("Plugin {} failed to {}", plugin.name(), operation.text(), failure);
+        String text = "Plugin " + plugin.name() + " failed to " + operation.text() + " of " + subject + ": "
+                + PluginFailures.describe(failure);
         warnings.warn(text, "{}", text);
     }
 
     /** Fails all pending calls and interrupts the threads. */
     void stop() {
         closed = true;
-        pool.shutdownNow();
+        Stream.of(pushes, heartbeats, others).forEach(lane -> lane.pool.shutdownNow());
         aborts.forEach(Runnable::run);
     }
 

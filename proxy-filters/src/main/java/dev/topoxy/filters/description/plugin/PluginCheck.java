@@ -49,8 +49,8 @@ public final class PluginCheck {
      * Checks that all classes and methods that the plugin uses can be loaded. The proxy does not check this at startup,
      * because a plugin works as long as no call needs the missing code.
      *
-     * @return warnings about possible problems: classes that are missing from the plugin's libraries but may be
-     *     optional, and settings that cannot be checked
+     * @return warnings about possible problems: methods, fields and modules of Java that the plugin's libraries
+     *     miss, and settings that cannot be checked
      * @throws PluginLoadException if the plugin's own code uses something that is missing
      */
     public static List<String> checkLinks(TopologyDescriptionSettings settings) throws PluginLoadException {
@@ -64,7 +64,9 @@ public final class PluginCheck {
             List<String> warnings = new ArrayList<>();
             if (!missing.inLibraries().isEmpty()) {
                 warnings.add("the libraries of plugin " + type.getName() + " are incomplete ("
-                        + list(missing.inLibraries()) + "): add what is missing, unless it is optional");
+                        + list(missing.inLibraries())
+                        + "): unless the plugin does not use that feature, choose versions that fit together, and a Java"
+                        + " runtime with the modules that they need");
             }
             if (settingsCheck(type)
                     .filter(check -> !check.getDeclaringClass().getPackageName().equals("dev.topoxy.plugin"))

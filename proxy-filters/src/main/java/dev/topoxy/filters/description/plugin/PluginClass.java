@@ -4,6 +4,7 @@ import static dev.topoxy.filters.description.plugin.PluginLoadException.Reason.N
 import static dev.topoxy.filters.description.plugin.PluginLoadException.Reason.NOT_LINKED;
 import static dev.topoxy.filters.description.plugin.PluginLoadException.Reason.THREW;
 
+import dev.topoxy.core.broker.LinkageErrors;
 import dev.topoxy.filters.description.plugin.PluginLoadException.Reason;
 import dev.topoxy.plugin.StreamsGroupTopologyDescriptionPlugin;
 import java.io.Closeable;
@@ -11,11 +12,11 @@ import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigException;
 
@@ -42,7 +43,10 @@ final class PluginClass implements Closeable {
 
     private final String name;
     private final Optional<Path> directory;
-    private final Optional<URLClassLoader> jars;
+    private final Optional<PluginClassLoader> jars;
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    private volatile boolean failedToInitialize;
 
     /**
      * Looks for the jars that contain the class and its libraries. If no jar contains the class, the class is loaded
@@ -51,7 +55,7 @@ final class PluginClass implements Closeable {
     PluginClass(String name, Optional<Path> pluginsDirectory) throws PluginLoadException {
         this.name = name;
         this.directory = pluginsDirectory;
-        this.jars = directory.isPresent() ? new PluginsDirectory(directory.get()).findLoader(name) : Optional.empty();
+        this.jars = directory.isPresent() ? PluginClassLoader.acquire(directory.get(), name) : Optional.empty();
     }
 
     ClassLoader loader() {
@@ -123,8 +127,10 @@ final class PluginClass implements Closeable {
         ClassLoader before = thread.getContextClassLoader();
         thread.setContextClassLoader(loader());
         try {
+            jars.ifPresent(PluginClassLoader::registerJdbcDrivers);
             return code.run();
         } catch (Throwable e) {
+            failedToInitialize = LinkageErrors.isFailedInitialization(e);
             throw thrown(where, e);
         } finally {
             thread.setContextClassLoader(before);
@@ -173,11 +179,11 @@ final class PluginClass implements Closeable {
         return new PluginLoadException(reason, "plugin: class " + name + " " + problem, cause);
     }
 
-    /** Closes the jars. No further classes can be loaded from them afterwards. */
+    /** Gives up the class loader. The plugin must have been closed. */
     @Override
-    public void close() throws IOException {
-        if (jars.isPresent()) {
-            jars.get().close();
+    public void close() {
+        if (!closed.getAndSet(true)) {
+            jars.ifPresent(failedToInitialize ? PluginClassLoader::discard : PluginClassLoader::release);
         }
     }
 }

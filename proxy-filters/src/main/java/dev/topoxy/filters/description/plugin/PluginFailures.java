@@ -3,22 +3,22 @@ package dev.topoxy.filters.description.plugin;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.filters.description.plugin.PluginCallException.Reason;
 import dev.topoxy.filters.description.store.DescriptionStoreException;
-import dev.topoxy.filters.description.store.StoreFullException;
-import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
-import java.util.concurrent.CompletableFuture;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.errors.InvalidRequestException;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
-/** Classifies the failures of plugins, and converts them to log messages and to errors for clients. */
+/** Unwraps the failures of plugins, and describes them for the log and the admin port. */
 final class PluginFailures {
 
     /**
      * The message for unexpected failures. The plugin's own message is not returned, because it may contain secrets.
      */
     static final String UNEXPECTED = "The topology description plugin failed. See the proxy log.";
+
+    /** Causes can form a cycle. */
+    private static final int MAX_CAUSES = 20;
 
     private PluginFailures() {}
 
@@ -38,53 +38,8 @@ final class PluginFailures {
     }
 
     /**
-     * Returns whether the call failed before it reached the plugin, or was aborted because the plugin is closing. Such
-     * a failure says nothing about the plugin's data.
-     */
-    static boolean wasNotCalled(@Nullable Throwable failure) {
-        return failure != null
-                && cause(failure) instanceof PluginCallException call
-                && (call.reason() == Reason.REFUSED || call.reason() == Reason.CLOSED);
-    }
-
-    /** Returns whether a built-in store, or a plugin with the interface of KIP-1331, has rejected a description. */
-    static boolean isRejection(Throwable failure) {
-        Throwable cause = cause(failure);
-        return cause instanceof InvalidRequestException || cause instanceof TopologyDescriptionTooLargeException;
-    }
-
-    /**
-     * Returns a future that has failed with the error for the client. An {@code InvalidRequestException} of the plugin
-     * is kept. Any other failure becomes STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED, with the plugin's exception as the
-     * cause.
-     */
-    static CompletableFuture<Void> toClientError(Throwable failure) {
-        Throwable cause = cause(failure);
-        if (cause instanceof InvalidRequestException invalid) {
-            return CompletableFuture.failedFuture(invalid);
-        }
-        boolean safeForClients = cause instanceof TopologyDescriptionTooLargeException
-                || cause instanceof StoreFullException
-                || cause instanceof DescriptionStoreException
-                || cause instanceof PluginCallException;
-        String message = safeForClients ? cause.getMessage() : UNEXPECTED;
-        ApiException failed = new PushFailedException(reason(cause), message);
-        failed.initCause(cause);
-        return CompletableFuture.failedFuture(failed);
-    }
-
-    static PushFailedException.Reason reason(Throwable cause) {
-        if (cause instanceof TopologyDescriptionTooLargeException) {
-            return PushFailedException.Reason.TOO_LARGE;
-        }
-        boolean isSlow = cause instanceof PluginCallException call
-                && (call.reason() == Reason.TIMED_OUT || call.reason() == Reason.REFUSED);
-        return isSlow ? PushFailedException.Reason.TOO_SLOW : PushFailedException.Reason.BROKEN;
-    }
-
-    /**
-     * Returns the class, message and origin of an exception for a log line. The stack trace is left out, because it
-     * would write text from clients to the log unescaped and over many lines.
+     * Returns the class, message, origin and root cause of an exception for a log line. The stack trace is left out,
+     * because it would write text from clients to the log unescaped and over many lines.
      */
     static String describe(Throwable failure) {
         if (failure instanceof PluginCallException || failure instanceof DescriptionStoreException) {
@@ -93,6 +48,23 @@ final class PluginFailures {
         StackTraceElement[] trace = failure.getStackTrace();
         return failure.getClass().getName()
                 + (failure.getMessage() == null ? "" : ": " + LogText.quoted(failure.getMessage()))
-                + (trace.length == 0 ? "" : " at " + trace[0]);
+                + (trace.length == 0 ? "" : " at " + trace[0])
+                + rootCause(failure)
+                        .map(root -> ", caused by " + LogText.quoted(root.toString()))
+                        .orElse("");
+    }
+
+    /** Returns the root cause of an exception for the admin port, as the end of a sentence and without secrets. */
+    static String summarize(Throwable failure, PluginSecrets secrets) {
+        if (failure instanceof PluginCallException) {
+            return String.valueOf(failure.getMessage());
+        }
+        return LogText.quoted(secrets.hide(rootCause(failure).orElse(failure).toString())) + ".";
+    }
+
+    private static Optional<Throwable> rootCause(Throwable failure) {
+        return Stream.iterate(failure.getCause(), Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .reduce((outer, inner) -> inner);
     }
 }

@@ -73,7 +73,7 @@ public final class PluginHistory implements TopologyHistory {
         this.service = service;
         this.groups = groups;
         this.nanoTime = nanoTime;
-        this.summaries = new BoundedMap<>(share, AbstractDescriptionService.FORGET_AFTER, nanoTime);
+        this.summaries = new BoundedMap<>(share, TopologyDescriptionService.FORGET_AFTER, nanoTime);
         this.recentlyRead = new BoundedMap<>(share, RETRY, nanoTime);
         this.unresponsiveUntil = nanoTime.getAsLong();
     }

@@ -22,9 +22,10 @@ import java.util.Set;
  *
  * <p>The search starts at the plugin's class, and follows the references of each class through the plugin's jars. The
  * result distinguishes the plugin's own code from its libraries, because a library may refer to a missing class on
- * purpose. For example, a connection pool uses a metrics library only if that library is present. A class counts as the
- * plugin's own code if it is in the same jar as the plugin class, and both package names start with the same two parts,
- * such as {@code com.example}.
+ * purpose. For example, a connection pool uses a metrics library only if that library is present. So for libraries, the
+ * result only has missing methods and fields, which indicate a wrong version, and missing classes of Java itself. A
+ * class counts as the plugin's own code if it is in the same jar as the plugin class, and both package names start with
+ * the same two parts, such as {@code com.example}.
  */
 final class PluginLinkageCheck {
 
@@ -98,9 +99,14 @@ final class PluginLinkageCheck {
         try {
             return Optional.of(Class.forName(name, false, user.getClassLoader()));
         } catch (ClassNotFoundException e) {
-            report(user, packageName, "the missing class " + name);
+            if (isOwn(user) || name.startsWith("java.")) {
+                report(user, packageName, "the missing class " + name);
+            }
         } catch (LinkageError | SecurityException e) {
-            report(user, packageName, "the class " + name + ", which cannot be loaded (" + e + ")");
+            // A library's class may extend a class of an optional dependency.
+            if (isOwn(user) || !(e instanceof NoClassDefFoundError)) {
+                report(user, packageName, "the class " + name + ", which cannot be loaded (" + e + ")");
+            }
         }
         return Optional.empty();
     }

@@ -11,7 +11,8 @@ public final class PluginLoadException extends Exception {
         NOT_FOUND("its class cannot be found"),
         NOT_LINKED("its class cannot be linked"),
         INVALID_SETTINGS("it rejects plugin.config"),
-        THREW("it threw an exception");
+        THREW("it threw an exception"),
+        TIMED_OUT("it took too long");
 
         final String text;
 

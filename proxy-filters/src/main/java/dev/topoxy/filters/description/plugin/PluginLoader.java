@@ -32,7 +32,10 @@ public final class PluginLoader {
      */
     public static Class<?> loadClass(String name, Optional<Path> pluginsDirectory) throws PluginLoadException {
         try {
-            return Class.forName(name, false, new PluginClass(name, pluginsDirectory).loader());
+            Optional<? extends ClassLoader> jars = pluginsDirectory.isPresent()
+                    ? new PluginsDirectory(pluginsDirectory.get()).findLoader(name)
+                    : Optional.empty();
+            return Class.forName(name, false, jars.isPresent() ? jars.get() : PluginLoader.class.getClassLoader());
         } catch (ClassNotFoundException | LinkageError | SecurityException e) {
             throw new PluginLoadException(
                     PluginLoadException.Reason.NOT_FOUND,
@@ -63,7 +66,7 @@ public final class PluginLoader {
     }
 
     private LoadedPlugin configured(AutoCloseable plugin, PluginClass type) throws PluginLoadException {
-        var loaded = new LoadedPlugin(name, plugin, type.loader(), type);
+        var loaded = new LoadedPlugin(name, plugin, type.loader(), type, new PluginSecrets(settings.pluginConfig()));
         try {
             return type.run("to apply the settings " + settings.pluginConfig().keySet(), () -> {
                 ((Configurable) plugin).configure(settings.pluginConfig());

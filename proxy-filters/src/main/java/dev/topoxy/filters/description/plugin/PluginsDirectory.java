@@ -10,6 +10,8 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Enumeration;
@@ -30,21 +32,49 @@ import org.jspecify.annotations.Nullable;
  */
 final class PluginsDirectory {
 
+    /** A jar with the attributes that change when the jar is overwritten or replaced. */
+    record JarVersion(
+            Path jar,
+            long size,
+            FileTime modified,
+            @Nullable Object fileKey) {}
+
     private final Path directory;
 
     PluginsDirectory(Path directory) {
         this.directory = directory;
     }
 
+    /** Returns the current versions of all jars. Leaves out those that cannot be read. */
+    List<JarVersion> contents() throws PluginLoadException {
+        List<JarVersion> versions = new ArrayList<>();
+        for (Path entry : list(directory)) {
+            try {
+                for (Path jar : jarsOf(entry)) {
+                    BasicFileAttributes file = Files.readAttributes(jar, BasicFileAttributes.class);
+                    versions.add(new JarVersion(jar, file.size(), file.lastModifiedTime(), file.fileKey()));
+                }
+            } catch (PluginLoadException | IOException ignored) {
+                // findJars reports an unreadable entry if it matters.
+            }
+        }
+        return versions;
+    }
+
+    /** Returns a new class loader for the result of {@link #findJars}. The caller must close the loader. */
+    Optional<URLClassLoader> findLoader(String className) throws PluginLoadException {
+        return findJars(className).map(jars -> new URLClassLoader("plugin", urls(jars), sharedClasses()));
+    }
+
     /**
-     * Returns a class loader for the jar or sub-directory that contains the class. The caller must close the loader. A
-     * directory that does not exist contains no class.
+     * Returns the jar that contains the class, or all jars of its sub-directory. A directory that does not exist
+     * contains no class.
      *
      * @throws PluginLoadException if several jars or sub-directories contain the class. Also thrown if the class is not
      *     found and a jar or sub-directory cannot be read. An unreadable entry, such as the {@code lost+found} of a
      *     volume, is ignored if the class is found elsewhere.
      */
-    Optional<URLClassLoader> findLoader(String className) throws PluginLoadException {
+    Optional<List<Path>> findJars(String className) throws PluginLoadException {
         Map<String, List<Path>> matches = new TreeMap<>();
         List<PluginLoadException> unreadable = new ArrayList<>();
         for (Path entry : list(directory)) {
@@ -66,10 +96,16 @@ final class PluginsDirectory {
         if (matches.isEmpty() && !unreadable.isEmpty()) {
             throw unreadable.get(0);
         }
-        return matches.values().stream()
-                .findFirst()
-                .map(jars -> new URLClassLoader(
-                        "plugin", jars.stream().map(PluginsDirectory::url).toArray(URL[]::new), new SharedClasses()));
+        return matches.values().stream().findFirst();
+    }
+
+    static URL[] urls(List<Path> jars) {
+        return jars.stream().map(PluginsDirectory::url).toArray(URL[]::new);
+    }
+
+    /** Returns the parent for a plugin's class loader. */
+    static ClassLoader sharedClasses() {
+        return new SharedClasses();
     }
 
     private static List<Path> jarsOf(Path entry) throws PluginLoadException {

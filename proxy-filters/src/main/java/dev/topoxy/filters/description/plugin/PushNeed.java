@@ -10,7 +10,7 @@ public enum PushNeed {
     NOT_NEEDED,
     /**
      * The proxy must read the stored description to find out. For a plugin that decides about pushes itself, this value
-     * means that the call to the plugin has failed.
+     * means that the call to the plugin has failed or is late.
      */
     UNKNOWN
 }

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * The settings that a cluster's description store or plugin is started with. After a reload of the configuration,
- * {@link ReloadableService} compares the old and the new settings to decide what must be restarted.
+ * {@link PluginReloader} compares the old and the new settings to decide what must be restarted.
  *
  * @param cluster how to reach the cluster, for a description store that keeps its data in the cluster
  * @param openLineage the data catalog that gets each stored description; empty if there is none

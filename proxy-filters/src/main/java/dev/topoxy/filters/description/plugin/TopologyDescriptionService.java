@@ -1,154 +1,228 @@
 package dev.topoxy.filters.description.plugin;
 
-import dev.topoxy.filters.description.RefreshMode;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.description.lineage.LineageExporter;
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.filters.topology.TopologyVersion;
 import dev.topoxy.plugin.internal.StoreSettings;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The interface through which filters store, read and delete topology descriptions, whichever description store or
- * plugin is configured. No method throws or blocks, regardless of the plugin's behavior. Every future completes within
- * the plugin timeout. Methods are called on event loops, and futures may complete on any thread.
+ * Stores, reads and deletes the topology descriptions of one cluster, whichever description store or plugin is
+ * configured. It also tells the data catalog and the {@link DescriptionCopy}, if there are any. Filters keep using the
+ * same service when {@link PluginReloader} replaces the plugin.
  *
- * <p>A push is the request in which a member of a streams group sends its description (KIP-1331).
+ * <p>No method blocks, regardless of the plugin's behavior. Methods are called on event loops, and futures may complete
+ * on any thread.
  */
-public interface TopologyDescriptionService extends AutoCloseable {
+public final class TopologyDescriptionService implements AutoCloseable {
+
+    /** How long the state of a group is kept after the group's last heartbeat. */
+    static final Duration FORGET_AFTER = Duration.ofDays(7);
+
+    private record InUse(PluginAdapter plugin, Optional<LineageExporter> lineage) {}
+
+    private final Deletions deletions;
+    private volatile @Nullable InUse inUse;
+    private volatile Optional<DescriptionCopy> copy = Optional.empty();
+
+    /**
+     * Creates a service that must not be called before {@link #use}.
+     *
+     * @param share the heap budget for the state of groups
+     * @param nanoTime a clock like {@link System#nanoTime}
+     */
+    public TopologyDescriptionService(HeapShare share, LongSupplier nanoTime) {
+        this.deletions = new Deletions(this::plugin, share, nanoTime);
+    }
+
+    /** Directs all further calls to a store or plugin. The caller must close the previous one. */
+    public void use(PluginAdapter plugin, Optional<LineageExporter> lineage) {
+        inUse = new InUse(plugin, lineage);
+    }
+
+    /** Starts or stops copying descriptions. The caller must close the previous copy. */
+    void copyTo(Optional<DescriptionCopy> next) {
+        copy = next;
+    }
+
+    private InUse inUse() {
+        return Objects.requireNonNull(inUse, "The service has not been started");
+    }
+
+    private PluginAdapter plugin() {
+        return inUse().plugin;
+    }
+
+    public PluginKind kind() {
+        return plugin().kind();
+    }
+
+    /**
+     * Passes a pushed description to the store or plugin. The future never fails, and does not wait for the data
+     * catalog or the copy.
+     *
+     * @param isRefresh see {@link PluginAdapter#set}
+     */
+    public CompletableFuture<PushOutcome> setTopology(
+            AuthorizableRequestContext context,
+            TopologyVersion topology,
+            StreamsGroupTopologyDescription description,
+            boolean isRefresh) {
+        InUse now = inUse();
+        String groupId = topology.groupId();
+        // What could not be deleted must be overwritten.
+        return deletions
+                .thenStore(
+                        groupId,
+                        () -> now.plugin.set(
+                                context, topology, description, isRefresh && !deletions.isUnfinished(groupId)))
+                .handle((stored, failure) -> {
+                    if (failure != null) {
+                        return PushErrorMapping.ofPlugin(now.plugin.kind(), failure);
+                    }
+                    now.lineage.ifPresent(exporter -> exporter.stored(topology, description));
+                    copy.ifPresent(each -> each.stored(context, topology));
+                    return PushOutcome.STORED;
+                });
+    }
+
+    /** Returns the stored description. The future fails if the plugin fails or returns null instead of a future. */
+    public CompletableFuture<Optional<StreamsGroupTopologyDescription>> getTopology(
+            AuthorizableRequestContext context, TopologyVersion topology) {
+        return deletions.isPending(topology.groupId())
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : plugin().get(context, topology);
+    }
+
+    /**
+     * Returns the {@link DescriptionDigest} of the stored description, or empty if this proxy has not been able to
+     * delete it. The built-in stores know the digest without reading the description. The future fails like that of
+     * {@link #getTopology}.
+     */
+    public CompletableFuture<Optional<String>> storedDigest(
+            AuthorizableRequestContext context, TopologyVersion topology) {
+        if (deletions.isUnfinished(topology.groupId())) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return plugin().history()
+                .filter(index -> index.isLoaded() && !index.isOmitted(topology.groupId()))
+                .map(index -> CompletableFuture.completedFuture(index.summary(topology.groupId())
+                        .filter(newest -> newest.baseId().equals(topology.id()))
+                        .map(GroupSummary::digest)))
+                .orElseGet(() -> getTopology(context, topology).thenApply(stored -> stored.map(DescriptionDigest::of)));
+    }
+
+    /** Deletes the descriptions of a deleted group. */
+    public CompletableFuture<Void> deleteTopology(AuthorizableRequestContext context, String groupId) {
+        copy.ifPresent(each -> each.store().deleteHistory(context, groupId));
+        return deletions.delete(context, groupId);
+    }
+
+    /**
+     * Deletes the history of a group for which DeleteGroups returned GROUP_ID_NOT_FOUND. Plugins are not called,
+     * because KIP-1331 has no call for this case.
+     */
+    public void deleteHistory(AuthorizableRequestContext context, String groupId) {
+        copy.ifPresent(each -> each.store().deleteHistory(context, groupId));
+        if (kind() == PluginKind.BUILT_IN) {
+            CompletableFuture<Void> unused = deletions.delete(context, groupId);
+        }
+    }
+
+    /**
+     * Stops serving the description of a group whose topology starts anew without a DeleteGroups request through this
+     * proxy. Plugins delete the description. The built-in stores keep it in the group's history.
+     */
+    public CompletableFuture<Void> retireTopology(AuthorizableRequestContext context, String groupId) {
+        copy.ifPresent(each -> each.store().retireTopology(context, groupId));
+        return deletions.retire(context, groupId);
+    }
 
     /** Records that the broker accepted a heartbeat of a member, so the group is alive. */
-    void groupSeen(String groupId);
+    public void groupSeen(String groupId) {
+        plugin().groupSeen(groupId);
+        copy.ifPresent(each -> each.store().groupSeen(groupId));
+    }
 
-    /**
-     * Returns whether the description of this topology is needed. Called for the heartbeats of members that run the
-     * topology.
-     */
-    PushNeed pushNeed(AuthorizableRequestContext context, TopologyVersion topology);
-
-    /**
-     * Returns whether the plugin implements the interface of KIP-1331, and so decides about pushes with its own
-     * backoff. If true, {@link #pushNeed} must be called for every heartbeat, and each NEEDED result requests one push.
-     */
-    default boolean decidesPushes() {
-        return false;
+    /** Returns whether the description is needed. Call this for each heartbeat of a member that runs the topology. */
+    public CompletableFuture<PushNeed> pushNeed(AuthorizableRequestContext context, TopologyVersion topology) {
+        deletions.retryIfDue(context, topology.groupId());
+        return plugin().pushNeed(context, topology).thenApply(need -> {
+            copy.ifPresent(each -> each.heartbeat(context, topology, need));
+            return need;
+        });
     }
 
     /** Returns the timeout and backoff that apply when the proxy, not the plugin, decides to ask for a description. */
-    default StoreSettings pushSettings() {
-        return StoreSettings.DEFAULTS;
+    public StoreSettings pushSettings() {
+        return plugin().pushSettings();
     }
 
-    /**
-     * Passes a pushed description to the plugin.
-     *
-     * @return a future that fails with an {@link org.apache.kafka.common.errors.ApiException}, whose error code and
-     *     message are returned to the client: INVALID_REQUEST or STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED
-     */
-    CompletableFuture<Void> setTopology(
-            AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description);
-
-    /**
-     * Returns whether each new application instance is asked for its description, so that the stored description
-     * follows all changes of the application.
-     */
-    default boolean refreshes(RefreshMode mode) {
-        return mode != RefreshMode.NEVER;
+    Uuid descriptionId(TopologyVersion topology) {
+        return plugin().descriptionId(topology);
     }
 
-    /**
-     * Stores a description that the proxy, not the plugin, has requested from a new application instance. Does nothing
-     * if the same description is already stored.
-     *
-     * @return a future that fails like that of {@link #setTopology}
-     */
-    CompletableFuture<Void> refreshTopology(
-            AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description);
-
-    /** Returns the id under which a plugin has the newest description of a topology. */
-    default Uuid descriptionId(TopologyVersion topology) {
-        return topology.id();
+    /** Returns whether anything may be stored about the group, such as its description or a rejected push. */
+    public boolean remembers(String groupId) {
+        return plugin().remembers(groupId);
     }
 
     /**
      * Returns whether the plugin has started, or the description store has read its existing data. Until then, the
      * proxy does not know which descriptions are stored.
      */
-    default boolean isLoaded() {
-        return true;
+    public boolean isLoaded() {
+        PluginAdapter plugin = plugin();
+        return plugin.kind() != PluginKind.PENDING
+                && plugin.history().map(TopologyHistory::isLoaded).orElse(true);
     }
 
     /**
-     * Returns a sentence for the operator that says why the description store or plugin is unavailable. Returns empty
-     * if no outage is known.
+     * Returns a sentence for the operator that says why the store, the plugin or the copy is unavailable, if one is.
      */
-    default Optional<String> outage() {
-        return Optional.empty();
+    public Optional<String> outage() {
+        return plugin().outage().or(() -> copy.flatMap(each -> each.store().outage()));
+    }
+
+    /** Returns whether the calls of a plugin fail. Only further calls show when it works again. */
+    public boolean isFailing() {
+        PluginAdapter plugin = plugin();
+        return plugin.kind() != PluginKind.BUILT_IN && plugin.outage().isPresent();
     }
 
     /**
-     * Returns the history of each group's descriptions, for display to users. The history may lag behind a plugin, so
-     * use {@link #getTopology} or {@link #storedDigest} to find out what is stored.
+     * Returns the history of each group's descriptions, for display to users. The history of a copy may lag behind the
+     * plugin, so use {@link #getTopology} or {@link #storedDigest} to find out what is stored.
      */
-    default Optional<TopologyHistory> history() {
-        return Optional.empty();
+    public Optional<TopologyHistory> history() {
+        return copy.flatMap(each -> each.store().history()).or(plugin()::history);
     }
 
     /**
-     * Returns the description that the plugin has stored for that version. The future fails if the plugin fails or
-     * returns null instead of a future.
+     * Tells the data catalog, if one is configured, about a topology version whose description no client has pushed.
+     * May block while it decompresses the description.
      */
-    CompletableFuture<Optional<StreamsGroupTopologyDescription>> getTopology(
-            AuthorizableRequestContext context, TopologyVersion topology);
-
-    /**
-     * Returns the {@link DescriptionDigest} of the description that is stored for that version. The built-in
-     * description stores know the digest without reading the description. The future fails like that of
-     * {@link #getTopology}.
-     */
-    default CompletableFuture<Optional<String>> storedDigest(
-            AuthorizableRequestContext context, TopologyVersion topology) {
-        return getTopology(context, topology).thenApply(stored -> stored.map(DescriptionDigest::of));
+    public void exportLineage(String groupId, DescriptionVersion version) {
+        Optional.ofNullable(inUse).flatMap(InUse::lineage).ifPresent(exporter -> exporter.observed(groupId, version));
     }
 
-    /**
-     * Like {@link #storedDigest}, but used to decide whether to ask a member for its description. If the future fails,
-     * the caller repeats the lookup later.
-     */
-    default CompletableFuture<Optional<String>> lookUp(AuthorizableRequestContext context, TopologyVersion topology) {
-        return storedDigest(context, topology);
-    }
-
-    /**
-     * Returns whether the plugin may hold state about the group, such as its description or a rejected push. Returns
-     * true if only a call to the plugin could determine that.
-     */
-    default boolean remembers(String groupId) {
-        return true;
-    }
-
-    /** Deletes the description of a deleted group. The plugin may not know the group. */
-    CompletableFuture<Void> deleteTopology(AuthorizableRequestContext context, String groupId);
-
-    /**
-     * Deletes the history of a group for which DeleteGroups returned GROUP_ID_NOT_FOUND. Only the built-in description
-     * stores do this. Plugins are not called.
-     */
-    default void deleteHistory(AuthorizableRequestContext context, String groupId) {}
-
-    /**
-     * Stops serving the description of a group that has disappeared from the broker without a DeleteGroups request
-     * through this proxy. Plugins delete the description. The built-in description stores keep it in the group's
-     * history.
-     */
-    default CompletableFuture<Void> retireTopology(AuthorizableRequestContext context, String groupId) {
-        return deleteTopology(context, groupId);
-    }
-
-    /** Closes the plugin and fails all pending calls. */
+    /** Closes the store or plugin that is in use, and its data catalog. Fails all pending calls. */
     @Override
-    void close();
+    public void close() {
+        InUse now = inUse();
+        now.plugin.close();
+        now.lineage.ifPresent(LineageExporter::close);
+    }
 }

@@ -1,7 +1,7 @@
 /**
  * Connects the filters for topology descriptions to a built-in description store or a plugin, and protects the proxy
- * from failures and delays of the store or plugin. The filters only see {@code TopologyDescriptionService}. Start at
- * {@code ReloadableService}, which chooses the implementation.
+ * from failures and delays of the store or plugin. Start at {@code TopologyDescriptionService}, which the filters call.
+ * It calls the {@code PluginAdapter} for the {@code PluginKind}. {@code PluginReloader} starts and replaces plugins.
  */
 @NullMarked
 package dev.topoxy.filters.description.plugin;

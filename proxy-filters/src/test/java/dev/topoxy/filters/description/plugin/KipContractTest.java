@@ -1,13 +1,15 @@
 package dev.topoxy.filters.description.plugin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.RefreshMode;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.LogLines;
-import dev.topoxy.filters.testkit.TestClient;
+import dev.topoxy.filters.testkit.Outcomes;
 import dev.topoxy.filters.testkit.TestPushes;
+import dev.topoxy.filters.testkit.TestServices;
 import dev.topoxy.filters.topology.TopologyVersion;
 import dev.topoxy.plugin.GroupHeartbeatListener;
 import dev.topoxy.plugin.RefreshableTopologyPlugin;
@@ -16,7 +18,6 @@ import dev.topoxy.plugin.internal.StoreSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -39,21 +40,10 @@ class KipContractTest {
 
     private final ClassLoader loader = new ClassLoader(getClass().getClassLoader()) {};
     private final Plugin plugin = new Plugin();
-    private final PluginService service = new PluginService(
-            plugin,
-            StoreSettings.DEFAULTS,
-            new AbstractDescriptionService.Parts(
-                    new PluginCalls(
-                            "c",
-                            new LoadedPlugin("kip", plugin, loader, () -> {}),
-                            LONG,
-                            4,
-                            4,
-                            PluginListener.NONE,
-                            () -> 0),
-                    Optional.empty(),
-                    HeapShare.unlimited(),
-                    () -> 0));
+    private final PluginCalls calls = new PluginCalls(
+            "c", new LoadedPlugin("kip", plugin, loader, () -> {}), LONG, 4, 4, PluginListener.NONE, () -> 0);
+    private final TopologyDescriptionService service = TestServices.of(
+            new KipPluginAdapter(plugin, StoreSettings.DEFAULTS, calls, HeapShare.unlimited(), () -> 0), () -> 0);
     private final TestPushes members = new TestPushes(service, () -> 0);
 
     @AfterEach
@@ -76,12 +66,12 @@ class KipContractTest {
         plugin.storing = new CompletableFuture<>();
         assertThat(members.join(TOPOLOGY, "member")).isTrue();
         assertThat(members.asks(TOPOLOGY)).isTrue();
-        CompletableFuture<Void> push = members.push(TOPOLOGY, FIRST);
+        CompletableFuture<PushOutcome> push = members.push(TOPOLOGY, FIRST);
         assertThat(members.asks(TOPOLOGY)).isTrue();
 
         plugin.storing.completeExceptionally(new InvalidRequestException("odd"));
 
-        assertThat(push).failsWithin(LONG);
+        Outcomes.notStored(push);
         assertThat(members.asks(TOPOLOGY)).isTrue();
     }
 
@@ -101,8 +91,7 @@ class KipContractTest {
     void a_request_at_the_heartbeat_of_an_old_client_goes_to_the_next_member_that_can_push() {
         plugin.asks = () -> plugin.decisions == 1;
 
-        assertThat(members.requests.mustAsk(TestClient.ALICE, TOPOLOGY, "old", false))
-                .isFalse();
+        assertThat(members.asks(TOPOLOGY, "old", false)).isFalse();
 
         assertThat(members.asks(TOPOLOGY)).isTrue();
         assertThat(members.asks(TOPOLOGY)).isFalse();
@@ -126,7 +115,7 @@ class KipContractTest {
         plugin.asks = plugin.pushed::isEmpty;
         assertThat(members.asks(TOPOLOGY)).isTrue();
 
-        assertThat(members.push(TOPOLOGY, SECOND)).succeedsWithin(LONG);
+        Outcomes.stored(members.push(TOPOLOGY, SECOND));
 
         assertThat(members.asks(TOPOLOGY)).isFalse();
         assertThat(plugin.pushed).containsExactly(FIRST);
@@ -138,7 +127,7 @@ class KipContractTest {
         plugin.stored.put(TOPOLOGY.id(), FIRST);
 
         assertThat(refreshing.join(TOPOLOGY, "v2")).isTrue();
-        refreshing.push(TOPOLOGY, "v2", SECOND).join();
+        Outcomes.stored(refreshing.push(TOPOLOGY, "v2", SECOND));
 
         assertThat(plugin.stored).hasSize(2).containsEntry(TOPOLOGY.id(), FIRST);
     }
@@ -164,9 +153,11 @@ class KipContractTest {
         };
         try (var log = new LogLines(PluginCalls.class)) {
             service.groupSeen("g");
-            assertThat(service.descriptionId(TOPOLOGY)).isEqualTo(TOPOLOGY.id());
+            assertThat(members.asks(TOPOLOGY)).isFalse();
 
-            assertThat(log.warnings()).hasSize(2).allMatch(line -> line.contains("own loader: true"));
+            await().atMost(LONG)
+                    .untilAsserted(() ->
+                            assertThat(log.warnings()).hasSize(2).allMatch(line -> line.contains("own loader: true")));
         }
     }
 

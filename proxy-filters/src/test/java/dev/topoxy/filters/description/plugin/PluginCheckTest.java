@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.testkit.PluginJar;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -127,22 +126,24 @@ class PluginCheckTest {
     }
 
     @Test
-    void what_a_library_lacks_is_a_warning_because_it_may_be_optional() throws Exception {
+    void a_library_may_lack_an_optional_dependency_but_another_version_of_it_is_a_warning() throws Exception {
         Path metrics = PluginJar.in(temporary)
-                .with("org.metrics.Meter", "package org.metrics; public class Meter {}")
+                .with("org.metrics.Meter", "package org.metrics; public class Meter { public void mark() {} }")
                 .writeTo(temporary.resolve("metrics.jar"));
         Path jar = library(
-                "public void use(org.metrics.Meter meter) { meter.notify(); new org.metrics.Meter(); }",
+                "static class Own extends org.metrics.Meter {} void use() { new org.metrics.Meter().mark(); new Own(); }",
                 plugins().resolve("shelf/library.jar"),
                 metrics);
         plugin("Object client = new org.library.Client();")
                 .withDependency(jar)
                 .writeTo(plugins().resolve("shelf/shelf.jar"));
 
-        assertThat(check(Map.of()))
-                .anyMatch(warning -> warning.contains(LIBRARY + " uses the missing class org.metrics.Meter"));
+        assertThat(check(Map.of())).singleElement().asString().contains("only checked when it starts");
 
-        Files.copy(metrics, plugins().resolve("shelf/metrics.jar"));
-        assertThat(check(Map.of())).noneMatch(warning -> warning.contains("missing"));
+        PluginJar.in(temporary)
+                .with("org.metrics.Meter", "package org.metrics; public class Meter {}")
+                .writeTo(plugins().resolve("shelf/metrics.jar"));
+        assertThat(check(Map.of()))
+                .anyMatch(warning -> warning.contains(LIBRARY + " uses the missing method org.metrics.Meter.mark"));
     }
 }

@@ -11,6 +11,7 @@ import dev.topoxy.filters.description.RefreshMode;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.support.KafkaAccess;
 import dev.topoxy.filters.testkit.Descriptions;
+import dev.topoxy.filters.testkit.Outcomes;
 import dev.topoxy.filters.testkit.PluginJar;
 import dev.topoxy.filters.testkit.TestClient;
 import dev.topoxy.filters.testkit.TestPushes;
@@ -125,13 +126,13 @@ class PluginLoaderTest {
                 Optional.empty());
     }
 
-    private ReloadableService create(String plugin) throws PluginLoadException {
+    private TopologyDescriptionService create(String plugin) throws PluginLoadException {
         return TestServices.open(settings(plugin, Optional.of(plugins)));
     }
 
     private String loadError(String plugin) {
         try (var service = create(plugin)) {
-            throw new AssertionError("Loaded " + service.current());
+            throw new AssertionError("Loaded " + service.kind());
         } catch (PluginLoadException e) {
             return String.valueOf(e.getMessage());
         }
@@ -153,7 +154,7 @@ class PluginLoaderTest {
                 pluginSource("private Map<String, ?> seen;", "seen = configs;", "\"configured \" + seen"),
                 "own.jar");
         try (var service = create("acme.OwnPlugin")) {
-            assertThat(service.current()).isInstanceOf(PluginService.class);
+            assertThat(service.kind().decidesPushes()).isTrue();
             assertThat(asks(service)).isTrue();
             assertThat(response(service)).isEqualTo("configured {url=x}");
         }
@@ -177,9 +178,9 @@ class PluginLoaderTest {
     void a_plugin_with_the_interface_of_kafka_is_loaded_with_an_adapter() throws Exception {
         jar("acme.ReleasedPlugin", RELEASED, "released.jar");
         try (var service = create("acme.ReleasedPlugin")) {
-            assertThat(service.current()).isInstanceOf(KafkaPluginService.class);
+            assertThat(service.kind()).isEqualTo(PluginKind.KAFKA_4_4);
             var description = Descriptions.withProcessor("p");
-            service.setTopology(TestClient.ALICE, VERSION, description).join();
+            Outcomes.stored(service.setTopology(TestClient.ALICE, VERSION, description, false));
             assertThat(service.getTopology(TestClient.ALICE, VERSION).join()).contains(description);
         }
     }
@@ -190,7 +191,7 @@ class PluginLoaderTest {
         try (var service = create("acme.Shelf")) {
             await().atMost(Duration.ofSeconds(10)).until(() -> asks(service));
             var description = Descriptions.withProcessor("p");
-            service.setTopology(TestClient.ALICE, VERSION, description).join();
+            Outcomes.stored(service.setTopology(TestClient.ALICE, VERSION, description, false));
             assertThat(asks(service)).isFalse();
             assertThat(service.getTopology(TestClient.ALICE, VERSION).join()).contains(description);
         }
@@ -235,7 +236,7 @@ class PluginLoaderTest {
     void a_plugin_on_the_class_path_is_found() throws Exception {
         String name = ScriptedPlugin.class.getName();
         try (var service = TestServices.open(settings(name, Optional.empty()))) {
-            assertThat(service.current()).isInstanceOf(PluginService.class);
+            assertThat(service.kind().decidesPushes()).isTrue();
             assertThat(service.getTopology(TestClient.ALICE, VERSION).join()).isEmpty();
         }
     }
@@ -310,9 +311,10 @@ class PluginLoaderTest {
         Path jar = PluginJar.in(temporary).with("acme.ReleasedPlugin", RELEASED).writeTo(temporary.resolve("a.jar"));
         Path late = temporary.resolve("late");
         var settings = settings("acme.ReleasedPlugin", Optional.of(late));
-        try (var service =
-                new ReloadableService("main", PluginListener.NONE, HeapShare.unlimited(), HeapShare.unlimited())) {
-            service.start(
+        try (var reloader =
+                new PluginReloader("main", PluginListener.NONE, HeapShare.unlimited(), HeapShare.unlimited())) {
+            TopologyDescriptionService service = reloader.service();
+            reloader.start(
                     new ServiceSetup(KafkaAccess.plain(""), settings, Optional.empty()),
                     StartPolicy.RETRY,
                     CompletableFuture.completedFuture(null));

@@ -1,7 +1,7 @@
 package dev.topoxy.filters.description.plugin;
 
 import dev.topoxy.core.limit.BoundedMap;
-import dev.topoxy.filters.description.RefreshMode;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.filters.topology.TopologyVersion;
 import dev.topoxy.plugin.GroupHeartbeatListener;
@@ -16,15 +16,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ExecutionException;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a topology description plugin that implements the interface of KIP-1331. If an application changes its code but
- * keeps its topics, it sends ("pushes") a different description with the same topology id. The kind of plugin decides
- * what happens to that description:
+ * Adapts a topology description plugin that implements the interface of KIP-1331. If an application changes its code
+ * but keeps its topics, it sends ("pushes") a different description with the same topology id. The kind of plugin
+ * decides what happens to that description:
  *
  * <ul>
  *   <li>A {@link TopologyDescriptionStore} can replace descriptions, so it gets the new description under the same id.
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *       {@link RefreshableTopologyPlugin} and so remembers the newest id itself.
  * </ul>
  */
-final class PluginService extends AbstractDescriptionService {
+final class KipPluginAdapter implements PluginAdapter {
 
     /**
      * How long a derived id is remembered without use. This is longer than description stores, by default, keep the
@@ -49,48 +50,53 @@ final class PluginService extends AbstractDescriptionService {
     private record Pending(String digest, CompletableFuture<Void> ended) {}
 
     private final StreamsGroupTopologyDescriptionPlugin plugin;
+    private final PluginCalls calls;
+    private final PushDecisions decisions;
     private final boolean replacesInPlace;
     private final StoreSettings pushSettings;
     private final ConcurrentMap<String, Pending> pending = new ConcurrentHashMap<>();
 
     /**
-     * The newest id of each group whose description was stored under a derived id since the proxy started. Not
-     * consulted if the plugin remembers the newest ids itself.
+     * The newest id of each group whose description was stored under a derived id since the proxy started. If the
+     * plugin remembers the newest ids itself, these are its last answers.
      */
     private final BoundedMap<String, Replaced> replaced;
 
-    PluginService(StreamsGroupTopologyDescriptionPlugin plugin, StoreSettings pushSettings, Parts parts) {
-        super(parts);
+    KipPluginAdapter(
+            StreamsGroupTopologyDescriptionPlugin plugin,
+            StoreSettings pushSettings,
+            PluginCalls calls,
+            HeapShare share,
+            LongSupplier nanoTime) {
+        this.calls = calls;
         this.plugin = plugin;
+        this.decisions = new PushDecisions(calls, share, nanoTime);
         this.replacesInPlace = plugin instanceof TopologyDescriptionStore;
         this.pushSettings = pushSettings;
-        this.replaced = new BoundedMap<>(parts.groups(), REPLACED_EXPIRY, parts.nanoTime());
+        this.replaced = new BoundedMap<>(share, REPLACED_EXPIRY, nanoTime);
+    }
+
+    @Override
+    public PluginKind kind() {
+        return replacesInPlace ? PluginKind.BASE_CLASS : PluginKind.KIP_1331;
     }
 
     @Override
     public void groupSeen(String groupId) {
         if (plugin instanceof GroupHeartbeatListener listening) {
-            Optional<Boolean> unused = calls.callHere("onHeartbeat", () -> {
-                listening.onHeartbeat(groupId);
-                return true;
-            });
+            calls.onHeartbeat(listening, groupId);
         }
     }
 
     @Override
-    PushNeed need(AuthorizableRequestContext context, TopologyVersion topology) {
-        String groupId = topology.groupId();
-        return calls.decide(
-                context,
-                groupId,
-                () -> plugin.requiresTopologyPush(context, groupId, newestId(topology))
-                        ? PushNeed.NEEDED
-                        : PushNeed.NOT_NEEDED);
+    public CompletableFuture<PushNeed> pushNeed(AuthorizableRequestContext context, TopologyVersion topology) {
+        return decisions.decide(
+                context, topology, () -> plugin.requiresTopologyPush(context, topology.groupId(), newestId(topology)));
     }
 
     @Override
-    public boolean decidesPushes() {
-        return true;
+    public Optional<String> outage() {
+        return calls.outage();
     }
 
     @Override
@@ -99,68 +105,64 @@ final class PluginService extends AbstractDescriptionService {
     }
 
     @Override
-    public boolean refreshes(RefreshMode mode) {
-        return mode == RefreshMode.ON_RESTART || (mode == RefreshMode.AUTO && replacesInPlace);
-    }
-
-    @Override
     public Uuid descriptionId(TopologyVersion topology) {
-        return calls.callHere("newestId", () -> newestId(topology)).orElse(topology.id());
-    }
-
-    private Uuid newestId(TopologyVersion topology) {
-        if (!replacesInPlace && plugin instanceof RefreshableTopologyPlugin refreshable) {
-            return refreshable.newestId(topology.groupId(), topology.id());
-        }
         Replaced known = replaced.use(topology.groupId());
         return known != null && known.baseId.equals(topology.id()) ? known.newestId : topology.id();
     }
 
+    /** Like {@link #descriptionId}, but asks a plugin that remembers the newest ids. Runs on a plugin thread. */
+    private Uuid newestId(TopologyVersion topology) {
+        if (replacesInPlace || !(plugin instanceof RefreshableTopologyPlugin refreshable)) {
+            return descriptionId(topology);
+        }
+        Uuid newest = refreshable.newestId(topology.groupId(), topology.id());
+        if (!newest.equals(descriptionId(topology))) {
+            replaced.put(topology.groupId(), new Replaced(topology.id(), newest));
+        }
+        return newest;
+    }
+
     @Override
-    CompletableFuture<Void> store(
+    public CompletableFuture<Void> set(
             AuthorizableRequestContext context,
             TopologyVersion topology,
             StreamsGroupTopologyDescription description,
-            boolean refresh) {
+            boolean isRefresh) {
         String groupId = topology.groupId();
         var push = new Pending(DescriptionDigest.of(description), new CompletableFuture<>());
         Pending earlier = pending.putIfAbsent(groupId, push);
         if (earlier != null && !earlier.digest.equals(push.digest)) {
             // Pushes of the same description run concurrently, as in a broker. A push of a different description waits,
             // because it must see the result of the earlier push.
-            return earlier.ended.thenCompose(ended -> store(context, topology, description, refresh));
+            return earlier.ended.thenCompose(ended -> set(context, topology, description, isRefresh));
         }
-        return calls.set(
-                        context,
-                        groupId,
-                        PluginFailures::isRejection,
-                        () -> set(context, topology, description, push.digest, refresh))
+        return calls.set(kind(), context, groupId, () -> write(context, topology, description, push.digest, isRefresh))
                 .whenComplete((stored, failure) -> {
+                    decisions.pushed(topology);
                     pending.remove(groupId, push);
                     push.ended.complete(null);
-                })
-                .exceptionallyCompose(PluginFailures::toClientError);
+                });
     }
 
     /**
      * Passes a description to the plugin, under the topology's id or a derived id. Runs on a plugin thread, and may
      * block until the call times out.
      */
-    private @Nullable CompletableFuture<Void> set(
+    private @Nullable CompletableFuture<Void> write(
             AuthorizableRequestContext context,
             TopologyVersion topology,
             StreamsGroupTopologyDescription description,
             String digest,
-            boolean refresh) {
+            boolean isRefresh) {
         String groupId = topology.groupId();
         Uuid newest = newestId(topology);
         Optional<StreamsGroupTopologyDescription> stored =
-                replacesInPlace && !refresh ? Optional.empty() : read(context, groupId, newest);
+                replacesInPlace && !isRefresh ? Optional.empty() : read(context, groupId, newest);
         boolean isEqual = stored.map(DescriptionDigest::of).equals(Optional.of(digest));
-        if (refresh && isEqual) {
+        if (isRefresh && isEqual) {
             return CompletableFuture.completedFuture(null);
         }
-        if (!refresh && stored.isPresent() && !isEqual) {
+        if (!isRefresh && stored.isPresent() && !isEqual) {
             // The data of an id must not change. But the plugin has asked for a push, and would ask again without one.
             return plugin.setTopology(context, groupId, newest, stored.get());
         }
@@ -191,18 +193,24 @@ final class PluginService extends AbstractDescriptionService {
     }
 
     @Override
-    CompletableFuture<@Nullable StreamsGroupTopologyDescription> load(
+    public CompletableFuture<Optional<StreamsGroupTopologyDescription>> get(
             AuthorizableRequestContext context, TopologyVersion topology) {
         return calls.call(
-                PluginOperation.GET,
-                context,
-                topology.groupId(),
-                () -> plugin.getTopology(context, topology.groupId(), newestId(topology)));
+                        PluginOperation.GET,
+                        context,
+                        topology.groupId(),
+                        () -> plugin.getTopology(context, topology.groupId(), newestId(topology)))
+                .thenApply(Optional::ofNullable);
     }
 
     @Override
-    CompletableFuture<Void> remove(AuthorizableRequestContext context, String groupId) {
+    public CompletableFuture<Void> delete(AuthorizableRequestContext context, String groupId) {
         replaced.remove(groupId);
         return calls.call(PluginOperation.DELETE, context, groupId, () -> plugin.deleteTopology(context, groupId));
+    }
+
+    @Override
+    public void close() {
+        calls.close();
     }
 }

@@ -1,22 +1,21 @@
 package dev.topoxy.filters.description.plugin;
 
 import dev.topoxy.core.limit.BoundedMap;
-import dev.topoxy.filters.description.RefreshMode;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescriptionPlugin;
-import org.apache.kafka.coordinator.group.api.streams.StreamsTopologyDescriptionPermanentFailureException;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a topology description plugin that implements the interface of Kafka 4.4, in the same way as a 4.4 broker.
+ * Adapts a topology description plugin that implements the interface of Kafka 4.4, and calls it as a 4.4 broker does.
  *
  * <p>Such a plugin identifies a description by group id and topology epoch. If a group is deleted and created again
  * with different topics, the epoch is the same, so the plugin may return the old group's description. A broker knows
@@ -27,13 +26,7 @@ import org.jspecify.annotations.Nullable;
  * proxy is storing a new description of the group. It also returns no description if the plugin still has the
  * description that this proxy stored for a topology with different topics.
  */
-final class KafkaPluginService extends AbstractDescriptionService {
-
-    /**
-     * The error message of a Kafka 4.4 broker whose plugin threw an exception or returned null instead of a future.
-     * Clients may compare the text.
-     */
-    private static final String NO_FUTURE = "Topology description plugin failed.";
+final class KafkaPluginAdapter implements PluginAdapter {
 
     /**
      * How long a group's last push is remembered without heartbeats. After that time, the group may be running only
@@ -45,12 +38,19 @@ final class KafkaPluginService extends AbstractDescriptionService {
     private record Push(Uuid topologyId, Optional<String> digest) {}
 
     private final StreamsGroupTopologyDescriptionPlugin plugin;
+    private final PluginCalls calls;
     private final BoundedMap<String, Push> pushes;
 
-    KafkaPluginService(StreamsGroupTopologyDescriptionPlugin plugin, Parts parts) {
-        super(parts);
+    KafkaPluginAdapter(
+            StreamsGroupTopologyDescriptionPlugin plugin, PluginCalls calls, HeapShare share, LongSupplier nanoTime) {
+        this.calls = calls;
         this.plugin = plugin;
-        this.pushes = new BoundedMap<>(parts.groups(), PUSH_EXPIRY, parts.nanoTime());
+        this.pushes = new BoundedMap<>(share, PUSH_EXPIRY, nanoTime);
+    }
+
+    @Override
+    public PluginKind kind() {
+        return PluginKind.KAFKA_4_4;
     }
 
     @Override
@@ -59,50 +59,47 @@ final class KafkaPluginService extends AbstractDescriptionService {
     }
 
     @Override
-    PushNeed need(AuthorizableRequestContext context, TopologyVersion topology) {
-        return PushNeed.UNKNOWN;
-    }
-
-    /**
-     * Returns false. A redeployment keeps the topology epoch, and the plugin may rely on one description for each
-     * epoch.
-     */
-    @Override
-    public boolean refreshes(RefreshMode mode) {
-        return false;
-    }
-
-    /**
-     * Returns the digest of the stored description. A failed read counts as a missing description, because some plugins
-     * only forward descriptions to another system and cannot read them back.
-     */
-    @Override
-    public CompletableFuture<Optional<String>> lookUp(AuthorizableRequestContext context, TopologyVersion topology) {
-        return storedDigest(context, topology)
-                .exceptionallyCompose(failure -> PluginFailures.wasNotCalled(failure)
-                        ? CompletableFuture.failedFuture(failure)
-                        : CompletableFuture.completedFuture(Optional.empty()));
+    public CompletableFuture<PushNeed> pushNeed(AuthorizableRequestContext context, TopologyVersion topology) {
+        return CompletableFuture.completedFuture(PushNeed.UNKNOWN);
     }
 
     @Override
-    CompletableFuture<Void> store(
+    public Optional<String> outage() {
+        return calls.outage();
+    }
+
+    @Override
+    public CompletableFuture<Void> set(
             AuthorizableRequestContext context,
             TopologyVersion topology,
             StreamsGroupTopologyDescription description,
-            boolean refresh) {
+            boolean isRefresh) {
+        if (!isRefresh) {
+            return set(context, topology, description);
+        }
+        // The plugin may rely on one content for each group and epoch. What it cannot read is replaced.
+        return get(context, topology)
+                .exceptionally(unreadable -> Optional.empty())
+                .thenCompose(stored -> stored.isPresent()
+                        ? CompletableFuture.completedFuture(null)
+                        : set(context, topology, description));
+    }
+
+    private CompletableFuture<Void> set(
+            AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description) {
         String groupId = topology.groupId();
         Push before = pushes.get(groupId);
         Push lastStored = before != null && before.digest().isPresent() ? before : null;
         var running = new Push(topology.id(), Optional.empty());
         pushes.put(groupId, running);
-        return calls.set(context, groupId, KafkaPluginService::isRejection, () -> set(topology, description))
+        return calls.set(kind(), context, groupId, () -> write(topology, description))
                 .exceptionallyCompose(failure -> {
                     pushes.compute(groupId, last -> running.equals(last) ? lastStored : last);
-                    return CompletableFuture.failedFuture(toClientError(failure));
+                    return CompletableFuture.failedFuture(failure);
                 });
     }
 
-    private @Nullable CompletableFuture<Void> set(
+    private @Nullable CompletableFuture<Void> write(
             TopologyVersion topology, StreamsGroupTopologyDescription description) {
         var stored = new Push(topology.id(), Optional.of(DescriptionDigest.of(description)));
         CompletableFuture<Void> future = plugin.setTopology(topology.groupId(), topology.epoch(), description);
@@ -110,38 +107,19 @@ final class KafkaPluginService extends AbstractDescriptionService {
         return future == null ? null : future.thenRun(() -> pushes.put(topology.groupId(), stored));
     }
 
-    private static boolean isRejection(Throwable failure) {
-        return Errors.maybeUnwrapException(failure) instanceof StreamsTopologyDescriptionPermanentFailureException;
-    }
-
-    /**
-     * Returns the error for the client. As in a broker, the error has the plugin's message. If the plugin threw an
-     * exception or returned null instead of a future, the failure is permanent.
-     */
-    private static PushFailedException toClientError(Throwable failure) {
-        Throwable cause = Errors.maybeUnwrapException(failure);
-        if (isRejection(failure)) {
-            return new PushFailedException(PushFailedException.Reason.INVALID, cause.getMessage());
-        }
-        boolean misused = cause instanceof PluginCallException call
-                && (call.reason() == PluginCallException.Reason.RETURNED_NULL
-                        || (call.reason() == PluginCallException.Reason.THREW && call.getCause() instanceof Exception));
-        return new PushFailedException(PluginFailures.reason(cause), misused ? NO_FUTURE : cause.getMessage(), misused);
-    }
-
     @Override
-    CompletableFuture<@Nullable StreamsGroupTopologyDescription> load(
+    public CompletableFuture<Optional<StreamsGroupTopologyDescription>> get(
             AuthorizableRequestContext context, TopologyVersion topology) {
         Push last = pushes.get(topology.groupId());
         if (last != null && last.digest().isEmpty()) {
-            return CompletableFuture.completedFuture(null);
+            return CompletableFuture.completedFuture(Optional.empty());
         }
         return read(context, topology).thenApply(found -> {
             boolean isOfOtherTopics = found != null
                     && last != null
                     && !last.topologyId().equals(topology.id())
                     && last.digest().equals(Optional.of(DescriptionDigest.of(found)));
-            return isOfOtherTopics ? null : found;
+            return isOfOtherTopics ? Optional.empty() : Optional.ofNullable(found);
         });
     }
 
@@ -155,8 +133,13 @@ final class KafkaPluginService extends AbstractDescriptionService {
     }
 
     @Override
-    CompletableFuture<Void> remove(AuthorizableRequestContext context, String groupId) {
+    public CompletableFuture<Void> delete(AuthorizableRequestContext context, String groupId) {
         pushes.remove(groupId);
         return calls.call(PluginOperation.DELETE, context, groupId, () -> plugin.deleteTopology(groupId));
+    }
+
+    @Override
+    public void close() {
+        calls.close();
     }
 }

@@ -1,20 +1,20 @@
 package dev.topoxy.filters.description.plugin;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.LogLines;
 import dev.topoxy.filters.testkit.ManualClock;
+import dev.topoxy.filters.testkit.Outcomes;
 import dev.topoxy.filters.testkit.Race;
 import dev.topoxy.filters.testkit.TestClient;
 import dev.topoxy.filters.testkit.TestPushes;
+import dev.topoxy.filters.testkit.TestServices;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -22,10 +22,12 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescriptionPlugin;
 import org.apache.kafka.coordinator.group.api.streams.StreamsTopologyDescriptionPermanentFailureException;
@@ -40,7 +42,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Timeout(120)
-class KafkaPluginServiceTest {
+class KafkaPluginAdapterTest {
 
     private static final TopologyVersion VERSION = new TopologyVersion("g", 0, new Uuid(1, 1));
     private static final TopologyVersion RECREATED = new TopologyVersion("g", 0, new Uuid(2, 2));
@@ -53,7 +55,7 @@ class KafkaPluginServiceTest {
 
     private final ManualClock clock = new ManualClock();
     private final EpochPlugin plugin = new EpochPlugin();
-    private KafkaPluginService service = service(LONG);
+    private TopologyDescriptionService service = service(LONG);
     private TestPushes pushes = pushes();
 
     /** Stores descriptions by group and epoch, as Kafka's interface requires. Tests can override its behaviour. */
@@ -96,15 +98,11 @@ class KafkaPluginServiceTest {
         public void close() {}
     }
 
-    private KafkaPluginService service(Duration timeout) {
+    private TopologyDescriptionService service(Duration timeout) {
         var loaded = new LoadedPlugin("kafka-plugin", plugin, getClass().getClassLoader(), () -> {});
-        return new KafkaPluginService(
-                plugin,
-                new AbstractDescriptionService.Parts(
-                        new PluginCalls("c", loaded, timeout, 2, 16, PluginListener.NONE, System::nanoTime),
-                        Optional.empty(),
-                        HeapShare.unlimited(),
-                        () -> TimeUnit.MILLISECONDS.toNanos(clock.getAsLong())));
+        var calls = new PluginCalls("c", loaded, timeout, 2, 16, PluginListener.NONE, System::nanoTime);
+        LongSupplier nanoTime = () -> TimeUnit.MILLISECONDS.toNanos(clock.getAsLong());
+        return TestServices.of(new KafkaPluginAdapter(plugin, calls, HeapShare.unlimited(), nanoTime), nanoTime);
     }
 
     private TestPushes pushes() {
@@ -124,7 +122,7 @@ class KafkaPluginServiceTest {
         await().atMost(LONG).until(() -> pushRequested(version));
     }
 
-    private CompletableFuture<Void> push(TopologyVersion version) {
+    private CompletableFuture<PushOutcome> push(TopologyVersion version) {
         return pushes.push(version, DESCRIPTION);
     }
 
@@ -132,14 +130,10 @@ class KafkaPluginServiceTest {
         return service.getTopology(TestClient.ALICE, version).join();
     }
 
-    private static Throwable failure(CompletableFuture<?> future) {
-        Throwable thrown = catchThrowable(future::join);
-        assertThat(thrown).isInstanceOf(CompletionException.class);
-        return Objects.requireNonNull(thrown.getCause());
-    }
-
     @Test
-    void a_push_is_requested_immediately_when_a_member_joins() {
+    void a_push_is_requested_immediately_when_a_member_creates_the_group() {
+        pushes.requests.startedAnew(VERSION, 0);
+
         assertThat(pushes.join(VERSION, "member")).isTrue();
         assertThat(plugin.gets).hasValue(0);
     }
@@ -151,9 +145,26 @@ class KafkaPluginServiceTest {
         clock.advance(36_000);
         assertThat(pushRequested(VERSION)).isTrue();
         assertThat(read(VERSION)).isEmpty();
-        push(VERSION).join();
+        Outcomes.stored(push(VERSION));
         assertThat(read(VERSION)).contains(DESCRIPTION);
         clock.advance(MUCH_LATER);
+        assertThat(pushRequested(VERSION)).isFalse();
+    }
+
+    @Test
+    void a_read_that_a_push_has_overtaken_causes_no_further_push() {
+        var slowRead = new CompletableFuture<StreamsGroupTopologyDescription>();
+        plugin.get = () -> slowRead;
+        pushes.requests.startedAnew(VERSION, 0);
+        assertThat(pushRequested(VERSION)).isTrue();
+        clock.advance(15_000);
+        pushRequested(VERSION);
+        await().atMost(LONG).until(() -> slowRead.getNumberOfDependents() > 0);
+
+        Outcomes.stored(push(VERSION));
+        plugin.get = null;
+        slowRead.complete(null);
+
         assertThat(pushRequested(VERSION)).isFalse();
     }
 
@@ -173,7 +184,12 @@ class KafkaPluginServiceTest {
     @Test
     void a_push_is_requested_if_the_plugin_cannot_load_the_description() {
         plugin.get = () -> CompletableFuture.failedFuture(new IllegalStateException("x"));
-        awaitPushRequest(VERSION);
+
+        await().atMost(LONG).until(() -> {
+            clock.advance(15_000);
+            return pushRequested(VERSION);
+        });
+        assertThat(plugin.gets).as("one failure may be temporary").hasValueGreaterThanOrEqualTo(3);
         assertThat(service.storedDigest(TestClient.ALICE, VERSION))
                 .as("for a review")
                 .failsWithin(LONG);
@@ -227,9 +243,9 @@ class KafkaPluginServiceTest {
         awaitPushRequest(VERSION);
         plugin.set = script;
         try (var log = new LogLines(PluginCalls.class)) {
-            Throwable response = failure(push(VERSION));
-            assertThat(Errors.forException(response)).isEqualTo(Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED);
-            assertThat(response.getMessage()).isEqualTo(message);
+            ApiError response = Outcomes.notStored(push(VERSION)).error();
+            assertThat(response.error()).isEqualTo(Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED);
+            assertThat(response.message()).isEqualTo(message);
             boolean isRejection = name.endsWith("permanent");
             assertThat(log.warnings())
                     .hasSize(isRejection ? 0 : 1)
@@ -248,7 +264,7 @@ class KafkaPluginServiceTest {
         plugin.set = () -> {
             throw new NoClassDefFoundError("x");
         };
-        assertThat(Errors.forException(failure(push(VERSION))))
+        assertThat(Outcomes.notStored(push(VERSION)).error().error())
                 .isEqualTo(Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED);
         clock.advance(MUCH_LATER);
         assertThat(pushRequested(VERSION)).isTrue();
@@ -256,13 +272,14 @@ class KafkaPluginServiceTest {
 
     @Test
     void no_description_is_returned_during_a_push() {
-        push(VERSION).join();
+        pushes.requests.startedAnew(VERSION, 0);
+        Outcomes.stored(push(VERSION));
         var slow = new CompletableFuture<Void>();
         plugin.set = () -> slow;
         var response = push(VERSION);
         assertThat(read(VERSION)).isEmpty();
         slow.complete(null);
-        response.join();
+        Outcomes.stored(response);
         assertThat(read(VERSION)).contains(DESCRIPTION);
     }
 
@@ -274,7 +291,7 @@ class KafkaPluginServiceTest {
         pushes = pushes();
         var slow = new CompletableFuture<Void>();
         plugin.set = () -> slow;
-        assertThat(failure(push(VERSION))).hasMessageContaining("within 2000 ms");
+        assertThat(Outcomes.message(push(VERSION))).contains("within 2000 ms");
         assertThat(read(VERSION)).isEmpty();
         plugin.stored.put("g@0", DESCRIPTION);
         slow.complete(null);
@@ -283,17 +300,17 @@ class KafkaPluginServiceTest {
 
     @Test
     void a_group_recreated_with_the_same_epoch_does_not_get_the_old_description() {
-        push(VERSION).join();
+        Outcomes.stored(push(VERSION));
         assertThat(pushRequested(RECREATED)).isTrue();
         assertThat(read(RECREATED)).isEmpty();
         assertThat(pushRequested(RECREATED)).isFalse();
-        push(RECREATED).join();
+        Outcomes.stored(push(RECREATED));
         assertThat(read(RECREATED)).contains(DESCRIPTION);
     }
 
     @Test
     void no_description_is_returned_for_another_topology_before_its_first_heartbeat() {
-        push(VERSION).join();
+        Outcomes.stored(push(VERSION));
         assertThat(read(RECREATED)).isEmpty();
         assertThat(read(NEXT_EPOCH)).isEmpty();
     }
@@ -306,7 +323,7 @@ class KafkaPluginServiceTest {
         var response = push(VERSION);
         awaitPushRequest(NEXT_EPOCH);
         slow.completeExceptionally(new StreamsTopologyDescriptionPermanentFailureException("never"));
-        failure(response);
+        Outcomes.notStored(response);
         clock.advance(36_000);
         assertThat(pushRequested(NEXT_EPOCH)).isTrue();
     }
@@ -314,7 +331,7 @@ class KafkaPluginServiceTest {
     @Test
     void deleting_a_group_clears_its_permanent_failure() {
         plugin.set = fails(new StreamsTopologyDescriptionPermanentFailureException("never"));
-        failure(push(VERSION));
+        Outcomes.notStored(push(VERSION));
         clock.advance(MUCH_LATER);
         assertThat(pushRequested(VERSION)).isFalse();
         service.deleteTopology(TestClient.ALICE, "g").join();
@@ -338,7 +355,7 @@ class KafkaPluginServiceTest {
         plugin.stored.put("g@0", DESCRIPTION);
         assertThat(read(VERSION)).as("although this proxy waits for a push").contains(DESCRIPTION);
 
-        push(VERSION).join();
+        Outcomes.stored(push(VERSION));
         plugin.stored.put("g@0", Descriptions.withProcessor("other"));
         assertThat(read(RECREATED)).as("for other topics").contains(Descriptions.withProcessor("other"));
     }

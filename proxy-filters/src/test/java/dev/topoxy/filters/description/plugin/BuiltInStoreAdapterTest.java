@@ -10,6 +10,7 @@ import dev.topoxy.filters.description.store.FileTopologyStore;
 import dev.topoxy.filters.description.store.HistoryStore;
 import dev.topoxy.filters.description.store.MemoryTopologyStore;
 import dev.topoxy.filters.testkit.Descriptions;
+import dev.topoxy.filters.testkit.Outcomes;
 import dev.topoxy.filters.testkit.PushedBy;
 import dev.topoxy.filters.testkit.TestClient;
 import dev.topoxy.filters.testkit.TestPushes;
@@ -32,7 +33,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class StoreServiceTest {
+class BuiltInStoreAdapterTest {
 
     private static final TopologyVersion VERSION = new TopologyVersion("g", 0, new Uuid(1, 1));
     private static final StreamsGroupTopologyDescription DESCRIPTION = Descriptions.withProcessor("p");
@@ -43,7 +44,7 @@ class StoreServiceTest {
     @SuppressWarnings("NullAway.Init") // Belongs to the service that was created last.
     private TestPushes pushes;
 
-    private StoreService service(HistoryStore store, Map<String, String> config) {
+    private TopologyDescriptionService service(HistoryStore store, Map<String, String> config) {
         store.configure(config);
         var loaded = new LoadedPlugin("store", store, getClass().getClassLoader(), () -> {});
         var calls = new PluginCalls(
@@ -54,8 +55,7 @@ class StoreServiceTest {
                 4,
                 (operation, nanos, failed) -> called.add(operation),
                 now::get);
-        var service = new StoreService(
-                store, new AbstractDescriptionService.Parts(calls, Optional.empty(), HeapShare.unlimited(), now::get));
+        var service = TestServices.of(new BuiltInStoreAdapter(store, calls), now::get);
         pushes = new TestPushes(service, now::get);
         return service;
     }
@@ -64,7 +64,7 @@ class StoreServiceTest {
         return pushes.asks(VERSION);
     }
 
-    private CompletableFuture<Void> push() {
+    private CompletableFuture<PushOutcome> push() {
         return pushes.push(VERSION, DESCRIPTION);
     }
 
@@ -76,7 +76,7 @@ class StoreServiceTest {
             now.addAndGet(Duration.ofSeconds(40).toNanos());
             assertThat(asks()).isTrue();
 
-            push().join();
+            Outcomes.stored(push());
             now.addAndGet(Duration.ofMinutes(50).toNanos());
             assertThat(asks()).isFalse();
 
@@ -91,7 +91,7 @@ class StoreServiceTest {
         var store = new MemoryTopologyStore(HeapShare.unlimited());
         try (var service = service(store, Map.of())) {
             assertThat(asks()).isTrue();
-            push().join();
+            Outcomes.stored(push());
 
             store.unregister("g");
 
@@ -102,7 +102,7 @@ class StoreServiceTest {
     @Test
     void a_description_that_is_too_large_is_not_requested_again() {
         try (var service = service(new MemoryTopologyStore(HeapShare.unlimited()), Map.of("max.bytes", "5"))) {
-            assertThatThrownBy(push()::join).hasMessageContaining("larger than max.bytes = 5");
+            assertThat(Outcomes.message(push())).contains("larger than max.bytes = 5");
 
             now.addAndGet(Duration.ofMinutes(50).toNanos());
             assertThat(asks()).isFalse();
@@ -112,7 +112,7 @@ class StoreServiceTest {
     @Test
     void a_full_store_names_the_fix_and_asks_again_later() {
         try (var service = service(new MemoryTopologyStore(HeapShare.ofBytes(10)), Map.of())) {
-            assertThatThrownBy(push()::join).hasMessageContaining("is full").hasMessageContaining("Raise -Xmx");
+            assertThat(Outcomes.message(push())).contains("is full").contains("Raise -Xmx");
 
             assertThat(asks()).isFalse();
             now.addAndGet(Duration.ofMinutes(2).toNanos());
@@ -124,7 +124,7 @@ class StoreServiceTest {
     void a_file_that_does_not_fit_into_the_index_is_served_and_not_requested(@TempDir Path directory) {
         Map<String, String> config = Map.of("directory", directory.toString());
         try (var service = service(new FileTopologyStore(HeapShare.unlimited()), config)) {
-            push().join();
+            Outcomes.stored(push());
         }
 
         try (var service = service(new FileTopologyStore(HeapShare.ofBytes(10)), config)) {
@@ -144,13 +144,13 @@ class StoreServiceTest {
             throws IOException {
         Map<String, String> config = Map.of("directory", directory.toString());
         try (var service = service(new FileTopologyStore(HeapShare.unlimited()), config)) {
-            push().join();
+            Outcomes.stored(push());
         }
         Files.writeString(fileIn(directory), "{\"format\":2}");
 
         try (var service = service(new FileTopologyStore(HeapShare.unlimited()), config)) {
             assertThat(asks()).isFalse();
-            assertThatThrownBy(push()::join).hasMessageContaining("newer version of Topoxy");
+            assertThat(Outcomes.message(push())).contains("newer version of Topoxy");
             assertThat(asks()).isFalse();
         }
     }
@@ -159,15 +159,14 @@ class StoreServiceTest {
     void the_client_and_the_api_get_the_cause_of_a_failed_write(@TempDir Path directory) throws IOException {
         try (var service =
                 service(new FileTopologyStore(HeapShare.unlimited()), Map.of("directory", directory.toString()))) {
-            push().join();
+            Outcomes.stored(push());
             Files.createDirectories(Path.of(fileIn(directory) + ".tmp", "in the way"));
 
-            assertThatThrownBy(
-                            service.refreshTopology(TestClient.ALICE, VERSION, Descriptions.withProcessor("q"))::join)
-                    .cause()
-                    .hasMessageContaining("cannot write the group's file (DirectoryNotEmptyException)")
-                    .hasMessageContaining("free space")
-                    .hasMessageNotContaining(directory.toString());
+            assertThat(Outcomes.message(
+                            service.setTopology(TestClient.ALICE, VERSION, Descriptions.withProcessor("q"), true)))
+                    .contains("cannot write the group's file (DirectoryNotEmptyException)")
+                    .contains("free space")
+                    .doesNotContain(directory.toString());
         }
     }
 
@@ -184,7 +183,7 @@ class StoreServiceTest {
             throws IOException {
         var store = new FileTopologyStore(HeapShare.unlimited());
         try (var service = service(store, Map.of("directory", directory.toString()))) {
-            push().join();
+            Outcomes.stored(push());
             Path file = fileIn(directory);
             String stored = Files.readString(file);
             Files.writeString(file, "{\"format\":2}");
@@ -202,10 +201,10 @@ class StoreServiceTest {
     void each_changed_description_replaces_the_previous_one_with_a_derived_id() throws Exception {
         var member = new PushedBy("m1", 0, VERSION.id());
         try (var service = TestServices.open(TopologyDescriptionSettings.memory())) {
-            service.setTopology(member, VERSION, DESCRIPTION).join();
+            Outcomes.stored(service.setTopology(member, VERSION, DESCRIPTION, false));
             for (String processor : List.of("a", "b", "b", "p")) {
                 StreamsGroupTopologyDescription description = Descriptions.withProcessor(processor);
-                service.refreshTopology(member, VERSION, description).join();
+                Outcomes.stored(service.setTopology(member, VERSION, description, true));
 
                 assertThat(service.getTopology(member, VERSION).join()).contains(description);
                 assertThat(service.history()
@@ -227,10 +226,10 @@ class StoreServiceTest {
     @Test
     void the_memory_store_can_be_created_from_settings() throws Exception {
         var service = TestServices.open(TopologyDescriptionSettings.memory());
-        assertThat(service.pushNeed(TestClient.ALICE, VERSION)).isEqualTo(PushNeed.NEEDED);
-        service.setTopology(TestClient.ALICE, VERSION, DESCRIPTION).join();
+        assertThat(service.pushNeed(TestClient.ALICE, VERSION).join()).isEqualTo(PushNeed.NEEDED);
+        Outcomes.stored(service.setTopology(TestClient.ALICE, VERSION, DESCRIPTION, false));
         assertThat(service.getTopology(TestClient.ALICE, VERSION).join()).isEqualTo(Optional.of(DESCRIPTION));
-        assertThat(service.pushNeed(TestClient.ALICE, VERSION)).isEqualTo(PushNeed.NOT_NEEDED);
+        assertThat(service.pushNeed(TestClient.ALICE, VERSION).join()).isEqualTo(PushNeed.NOT_NEEDED);
         service.deleteTopology(TestClient.ALICE, "g").join();
         assertThat(service.getTopology(TestClient.ALICE, VERSION).join()).isEmpty();
         service.close();

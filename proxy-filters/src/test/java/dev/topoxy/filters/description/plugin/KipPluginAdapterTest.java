@@ -1,16 +1,17 @@
 package dev.topoxy.filters.description.plugin;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.description.plugin.PushFailedException.Reason;
+import dev.topoxy.filters.description.plugin.PushOutcome.Reason;
 import dev.topoxy.filters.description.store.StoreFullException;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.LogLines;
+import dev.topoxy.filters.testkit.Outcomes;
 import dev.topoxy.filters.testkit.TestClient;
+import dev.topoxy.filters.testkit.TestServices;
 import dev.topoxy.filters.topology.TopologyVersion;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
 import dev.topoxy.plugin.internal.StoreSettings;
@@ -28,14 +29,13 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.junit.jupiter.api.AfterEach;
@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Timeout(30)
-class PluginServiceTest {
+class KipPluginAdapterTest {
 
     private static final TopologyVersion VERSION = new TopologyVersion("g", 0, new Uuid(1, 1));
     private static final StreamsGroupTopologyDescription DESCRIPTION = Descriptions.withProcessor("p");
@@ -55,33 +55,27 @@ class PluginServiceTest {
 
     private final ScriptedPlugin plugin = new ScriptedPlugin();
     private final List<String> events = Collections.synchronizedList(new ArrayList<>());
-    private final List<PluginService> opened = new ArrayList<>();
+    private final List<TopologyDescriptionService> opened = new ArrayList<>();
 
     private final HeapShare share = HeapShare.ofBytes(4 << 20);
-    private final AtomicLong now = new AtomicLong();
 
-    private PluginService service(Duration timeout, int threads, int queue) {
+    private TopologyDescriptionService service(Duration timeout, int threads, int queue) {
         return service(timeout, threads, queue, getClass().getClassLoader());
     }
 
-    private PluginService service(Duration timeout, int threads, int queue, ClassLoader loader) {
+    private TopologyDescriptionService service(Duration timeout, int threads, int queue, ClassLoader loader) {
         PluginListener listener = (operation, nanos, failed) -> events.add(operation + (failed ? " failed" : ""));
         var loaded = new LoadedPlugin("scripted", plugin, loader, () -> {});
-        var service = new PluginService(
-                plugin,
-                StoreSettings.DEFAULTS,
-                new AbstractDescriptionService.Parts(
-                        new PluginCalls("c", loaded, timeout, threads, queue, listener, now::get),
-                        Optional.empty(),
-                        share,
-                        System::nanoTime));
+        var calls = new PluginCalls("c", loaded, timeout, threads, queue, listener, System::nanoTime);
+        var service = TestServices.of(
+                new KipPluginAdapter(plugin, StoreSettings.DEFAULTS, calls, share, System::nanoTime), System::nanoTime);
         opened.add(service);
         return service;
     }
 
     @AfterEach
     void close() {
-        opened.forEach(PluginService::close);
+        opened.forEach(TopologyDescriptionService::close);
     }
 
     private static Throwable failure(CompletableFuture<?> future) {
@@ -90,40 +84,12 @@ class PluginServiceTest {
         return Objects.requireNonNull(thrown.getCause());
     }
 
-    private CompletableFuture<Void> set(PluginService service) {
-        return service.setTopology(TestClient.ALICE, VERSION, DESCRIPTION);
+    private CompletableFuture<PushOutcome> set(TopologyDescriptionService service) {
+        return service.setTopology(TestClient.ALICE, VERSION, DESCRIPTION, false);
     }
 
-    private static boolean asks(PluginService service) {
-        return service.pushNeed(TestClient.ALICE, VERSION) == PushNeed.NEEDED;
-    }
-
-    private static void decide(PluginService service, int times) {
-        for (int i = 0; i < times; i++) {
-            asks(service);
-        }
-    }
-
-    @Test
-    void a_plugin_that_repeatedly_blocks_heartbeats_is_logged_once() {
-        var service = service(LONG, 1, 1);
-        Callable<Boolean> quick = () -> false;
-        Callable<Boolean> slow = () -> {
-            now.addAndGet(Duration.ofMillis(20).toNanos());
-            return false;
-        };
-        try (var log = new LogLines(PluginCalls.class)) {
-            plugin.required = slow;
-            decide(service, 3);
-            plugin.required = quick;
-            decide(service, 1);
-            plugin.required = slow;
-            decide(service, 2);
-            assertThat(log.warnings()).isEmpty();
-
-            decide(service, 10);
-            assertThat(log.warnings()).singleElement().asString().contains("repeatedly blocks in requiresTopologyPush");
-        }
+    private static boolean asks(TopologyDescriptionService service) {
+        return service.pushNeed(TestClient.ALICE, VERSION).join() == PushNeed.NEEDED;
     }
 
     static Stream<Arguments> failures() {
@@ -173,9 +139,7 @@ class PluginServiceTest {
             var service = service(LONG, 1, 1);
             events.clear();
             try (var log = new LogLines(PluginCalls.class)) {
-                Throwable response = failure(set(service));
-                assertThat(response).isInstanceOf(ApiException.class).hasMessage(message);
-                assertThat(Errors.forException(response)).isEqualTo(error);
+                assertThat(Outcomes.notStored(set(service)).error()).isEqualTo(new ApiError(error, message));
                 assertThat(events).containsExactly(isRejection ? "SET" : "SET failed");
                 assertThat(log.warnings())
                         .hasSize(isRejection ? 0 : 1)
@@ -220,9 +184,9 @@ class PluginServiceTest {
     void a_faulty_call_does_not_affect_later_calls(String name, Callable<CompletableFuture<Void>> script) {
         var service = service(SHORT, 1, 1);
         plugin.set = script;
-        Throwable response = failure(set(service));
-        assertThat(Errors.forException(response)).isEqualTo(Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED);
-        assertThat(response.getMessage()).contains("plugin");
+        ApiError response = Outcomes.notStored(set(service)).error();
+        assertThat(response.error()).isEqualTo(Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED);
+        assertThat(response.message()).contains("plugin");
 
         plugin.get = () -> {
             assertThat(Thread.currentThread().isInterrupted()).isFalse();
@@ -242,23 +206,24 @@ class PluginServiceTest {
                         Reason.BROKEN, new IllegalStateException())
                 .forEach((reason, thrown) -> {
                     plugin.set = () -> CompletableFuture.failedFuture(thrown);
-                    assertThat(Reason.of(failure(set(service(LONG, 1, 1))))).isEqualTo(reason);
+                    assertThat(Outcomes.notStored(set(service(LONG, 1, 1))).reason())
+                            .isEqualTo(reason);
                 });
         plugin.set = CompletableFuture::new;
-        assertThat(Reason.of(failure(set(service(SHORT, 1, 1))))).isEqualTo(Reason.TOO_SLOW);
+        assertThat(Outcomes.notStored(set(service(SHORT, 1, 1))).reason()).isEqualTo(Reason.TOO_SLOW);
     }
 
     @Test
     void the_error_message_has_the_timeout() {
         plugin.set = CompletableFuture::new;
-        assertThat(failure(set(service(SHORT, 1, 1)))).hasMessageContaining("within 100 ms");
+        assertThat(Outcomes.message(set(service(SHORT, 1, 1)))).contains("within 100 ms");
         assertThat(events).containsExactly("SET failed");
     }
 
     @Test
     void a_plugin_can_complete_a_call_on_any_thread() {
         plugin.set = () -> CompletableFuture.runAsync(() -> {}, task -> new Thread(task).start());
-        assertThat(set(service(LONG, 1, 1))).succeedsWithin(LONG);
+        Outcomes.stored(set(service(LONG, 1, 1)));
     }
 
     @Test
@@ -267,9 +232,9 @@ class PluginServiceTest {
         plugin.set = () -> twice;
         var response = set(service(LONG, 1, 1));
         twice.complete(null);
-        assertThat(response).succeedsWithin(LONG);
+        Outcomes.stored(response);
         twice.obtrudeException(new IllegalStateException("second completion"));
-        assertThat(response).succeedsWithin(LONG);
+        Outcomes.stored(response);
     }
 
     @Test
@@ -288,16 +253,15 @@ class PluginServiceTest {
             return CompletableFuture.completedFuture(null);
         };
         var service = service(LONG, 2, 3);
-        var responses = new ArrayList<CompletableFuture<Void>>();
+        var responses = new ArrayList<CompletableFuture<PushOutcome>>();
         for (int i = 0; i < 1_000; i++) {
             responses.add(set(service));
         }
         assertThat(responses.stream().filter(response -> !response.isDone())).hasSize(5);
-        assertThat(failure(responses.get(999))).hasMessageContaining("plugin.queue = 3");
+        assertThat(Outcomes.message(responses.get(999))).contains("plugin.queue = 3");
         entered.await();
         release.countDown();
-        assertThat(responses.stream().limit(5))
-                .allSatisfy(response -> assertThat(response).succeedsWithin(LONG));
+        assertThat(responses.stream().limit(5)).allSatisfy(response -> Outcomes.stored(response));
     }
 
     @Test
@@ -313,11 +277,11 @@ class PluginServiceTest {
         for (int i = 0; i < 5; i++) {
             var running = set(service);
             var waiting = set(service);
-            assertThat(failure(running)).hasMessageContaining("within 100 ms");
-            assertThat(failure(waiting)).hasMessageContaining("within 100 ms");
+            assertThat(Outcomes.message(running)).contains("within 100 ms");
+            assertThat(Outcomes.message(waiting)).contains("within 100 ms");
         }
         release.countDown();
-        await().atMost(LONG).untilAsserted(() -> assertThat(set(service)).succeedsWithin(LONG));
+        await().atMost(LONG).untilAsserted(() -> Outcomes.stored(set(service)));
     }
 
     @Test
@@ -381,23 +345,6 @@ class PluginServiceTest {
     }
 
     @Test
-    void a_plugin_that_blocks_the_event_loop_is_logged_once() {
-        var service = service(LONG, 1, 1);
-        plugin.required = () -> {
-            now.addAndGet(Duration.ofMillis(6).toNanos());
-            return true;
-        };
-        try (var log = new LogLines(PluginCalls.class)) {
-            asks(service);
-            assertThat(log.warnings()).as("the first call, which loads classes").isEmpty();
-            for (int i = 0; i < 5; i++) {
-                assertThat(asks(service)).isTrue();
-            }
-            assertThat(log.warnings()).singleElement().asString().contains("scripted", "requiresTopologyPush");
-        }
-    }
-
-    @Test
     void the_context_class_loader_is_that_of_the_plugin_during_calls() {
         var pluginLoader = new ClassLoader(getClass().getClassLoader()) {};
         var service = service(LONG, 1, 1, pluginLoader);
@@ -415,7 +362,7 @@ class PluginServiceTest {
             return CompletableFuture.completedFuture(null);
         };
         seen.set(null);
-        set(service).join();
+        Outcomes.stored(set(service));
         assertThat(seen).hasValue(pluginLoader);
     }
 
@@ -427,9 +374,9 @@ class PluginServiceTest {
         plugin.close = () -> closes.incrementAndGet() == 1;
         var response = set(service);
         service.close();
-        assertThat(failure(response)).hasMessageContaining("closing");
+        assertThat(Outcomes.message(response)).contains("closing");
         assertThat(closes).hasValue(1);
-        assertThat(failure(set(service))).hasMessageContaining("closing");
+        assertThat(Outcomes.message(set(service))).contains("closing");
         plugin.required = () -> true;
         assertThat(asks(service)).isFalse();
     }
@@ -459,8 +406,7 @@ class PluginServiceTest {
         var version = new TopologyVersion("g\r\n\"x\"" + "y".repeat(1_000), 0, new Uuid(1, 1));
         plugin.set = () -> CompletableFuture.failedFuture(new IllegalStateException("bad\u0007 name"));
         try (var log = new LogLines(PluginCalls.class)) {
-            assertThatThrownBy(service(LONG, 1, 1).setTopology(mallory, version, DESCRIPTION)::join)
-                    .isInstanceOf(CompletionException.class);
+            Outcomes.notStored(service(LONG, 1, 1).setTopology(mallory, version, DESCRIPTION, false));
             assertThat(log.warnings()).singleElement().asString().satisfies(line -> {
                 assertThat(line).doesNotContain("\n", "\r", "\u0007", "\u202E").contains("\\n", "\"x\"");
                 assertThat(line.length()).isLessThan(1_000);
@@ -471,12 +417,12 @@ class PluginServiceTest {
     @Test
     void the_ids_of_replaced_descriptions_use_limited_memory() {
         plugin.get = () -> CompletableFuture.completedFuture(DESCRIPTION);
-        PluginService service = service(Duration.ofSeconds(30), 1, 1, getClass().getClassLoader());
+        TopologyDescriptionService service =
+                service(Duration.ofSeconds(30), 1, 1, getClass().getClassLoader());
 
         for (int i = 0; i < 200; i++) {
             var topology = new TopologyVersion("x".repeat(30_000) + i, 0, VERSION.id());
-            service.refreshTopology(TestClient.ALICE, topology, Descriptions.withProcessor("other"))
-                    .join();
+            Outcomes.stored(service.setTopology(TestClient.ALICE, topology, Descriptions.withProcessor("other"), true));
         }
 
         assertThat(share.used()).isBetween(share.capacity() / 2, share.capacity());

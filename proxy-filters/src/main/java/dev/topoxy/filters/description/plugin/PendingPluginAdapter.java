@@ -6,25 +6,24 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The description service that is used while a plugin has not started yet ({@link PendingPlugin}). This service asks no
- * member for its topology description. All reads, writes and deletions fail with an error that says that the plugin is
- * unavailable.
+ * Stands in for a plugin that has not started yet ({@link PendingPlugin}). No member is asked for its topology
+ * description. All reads, writes and deletions fail with an error that says that the plugin is unavailable.
  */
-final class PendingService extends AbstractDescriptionService {
+final class PendingPluginAdapter implements PluginAdapter {
 
     private final PendingPlugin plugin;
+    private final PluginCalls calls;
 
-    PendingService(PendingPlugin plugin, Parts parts) {
-        super(parts);
+    PendingPluginAdapter(PendingPlugin plugin, PluginCalls calls) {
+        this.calls = calls;
         this.plugin = plugin;
     }
 
     @Override
-    public boolean isLoaded() {
-        return false;
+    public PluginKind kind() {
+        return PluginKind.PENDING;
     }
 
     @Override
@@ -36,27 +35,32 @@ final class PendingService extends AbstractDescriptionService {
     public void groupSeen(String groupId) {}
 
     @Override
-    PushNeed need(AuthorizableRequestContext context, TopologyVersion topology) {
-        return PushNeed.NOT_NEEDED;
+    public CompletableFuture<PushNeed> pushNeed(AuthorizableRequestContext context, TopologyVersion topology) {
+        return CompletableFuture.completedFuture(PushNeed.NOT_NEEDED);
     }
 
     @Override
-    CompletableFuture<Void> store(
+    public CompletableFuture<Void> set(
             AuthorizableRequestContext context,
             TopologyVersion topology,
             StreamsGroupTopologyDescription description,
-            boolean refresh) {
-        return PluginFailures.toClientError(DescriptionStoreException.unavailable());
+            boolean isRefresh) {
+        return CompletableFuture.failedFuture(DescriptionStoreException.unavailable());
     }
 
     @Override
-    CompletableFuture<@Nullable StreamsGroupTopologyDescription> load(
+    public CompletableFuture<Optional<StreamsGroupTopologyDescription>> get(
             AuthorizableRequestContext context, TopologyVersion topology) {
         return CompletableFuture.failedFuture(DescriptionStoreException.unavailable());
     }
 
     @Override
-    CompletableFuture<Void> remove(AuthorizableRequestContext context, String groupId) {
+    public CompletableFuture<Void> delete(AuthorizableRequestContext context, String groupId) {
         return CompletableFuture.failedFuture(DescriptionStoreException.unavailable());
+    }
+
+    @Override
+    public void close() {
+        calls.close();
     }
 }

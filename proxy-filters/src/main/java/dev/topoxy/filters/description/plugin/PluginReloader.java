@@ -4,7 +4,6 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.RefreshMode;
 import dev.topoxy.filters.description.lineage.LineageExporter;
 import dev.topoxy.filters.description.store.BuiltInStores;
-import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.HistoryStore;
 import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
 import dev.topoxy.filters.support.HttpWorker;
@@ -14,38 +13,58 @@ import dev.topoxy.plugin.internal.StoreSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Starts the description store or plugin of a cluster, and replaces the store or plugin when its settings change.
- * Filters keep using this same object across such changes. While no store or plugin is running, calls fail with errors
- * that clients retry.
+ * Filters keep using the same {@link #service} across such changes. While no store or plugin is running, calls fail
+ * with errors that clients retry.
  *
  * <p>A change of settings has three steps: {@link #release}, {@link #start} and {@link #settle}. As long as
  * {@code settle} has not run, you can undo the change without losing descriptions, by running the three steps with the
  * previous settings. Only one thread at a time may call these methods.
+ *
+ * <p>A store or plugin that works is only given up for a plugin that starts. Otherwise {@code start} fails with any
+ * {@link StartPolicy}, so that the caller undoes the change.
  */
-public final class ReloadableService extends ForwardingService {
+public final class PluginReloader implements AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(ReloadableService.class);
+    private static final Logger log = LoggerFactory.getLogger(PluginReloader.class);
 
-    private record Running(ServiceSetup setup, LoadedPlugin plugin, AbstractDescriptionService service) {
+    private record Running(
+            ServiceSetup setup,
+            LoadedPlugin plugin,
+            PluginCalls calls,
+            PluginAdapter adapter,
+            Optional<LineageExporter> lineage) {
 
         boolean canServe(Optional<ServiceSetup> next) {
             return next.filter(setup::hasSamePlugin).isPresent();
         }
+
+        /** Fails all pending calls, and leaves the plugin open for other settings. */
+        void stop() {
+            calls.stop();
+            lineage.ifPresent(LineageExporter::close);
+        }
+
+        void close() {
+            adapter.close();
+            lineage.ifPresent(LineageExporter::close);
+        }
     }
+
+    private record RunningCopy(ServiceSetup setup, TopologyDescriptionService store) {}
 
     private final String clusterName;
     private final PluginListener listener;
     private final HeapShare storeShare;
     private final HeapShare groupShare;
+    private final TopologyDescriptionService service;
 
     /**
      * The description store or plugin in use. During a change, the list also has the memory store that is being
@@ -53,24 +72,33 @@ public final class ReloadableService extends ForwardingService {
      */
     private final List<Running> open = new ArrayList<>();
 
-    private volatile @Nullable AbstractDescriptionService current;
+    /** The {@code kafka} description store that keeps a copy of a plugin's descriptions, if that is configured. */
+    private Optional<RunningCopy> copy = Optional.empty();
 
-    /** The service that copies a plugin's descriptions to a {@code kafka} description store, if that is configured. */
-    private volatile Optional<CopyingDescriptionService> copy = Optional.empty();
+    /** Whether {@link #release} has run since the last {@link #settle}. */
+    private boolean changing;
+
+    /** During a change, the settings of the store or plugin that worked before it. Otherwise empty. */
+    private Optional<ServiceSetup> worked = Optional.empty();
 
     /**
-     * Creates a service that must not be called before {@link #start}.
+     * Creates a reloader whose service must not be called before {@link #start}.
      *
      * @param clusterName the name of the cluster, for logs and thread names
      * @param listener the listener for all calls of the store or plugin
      * @param storeShare the heap budget for stored descriptions
      * @param groupShare the heap budget for the state of groups. That state can be evicted.
      */
-    public ReloadableService(String clusterName, PluginListener listener, HeapShare storeShare, HeapShare groupShare) {
+    public PluginReloader(String clusterName, PluginListener listener, HeapShare storeShare, HeapShare groupShare) {
         this.clusterName = clusterName;
         this.listener = listener;
         this.storeShare = storeShare;
         this.groupShare = groupShare;
+        this.service = new TopologyDescriptionService(groupShare, System::nanoTime);
+    }
+
+    public TopologyDescriptionService service() {
+        return service;
     }
 
     /**
@@ -78,15 +106,20 @@ public final class ReloadableService extends ForwardingService {
      * new instance may need the same directory or port. The memory store stays open, because closing it would lose its
      * descriptions.
      */
-    public void release(Optional<ServiceSetup> next) {
+    public synchronized void release(Optional<ServiceSetup> next) {
+        if (!changing) {
+            changing = true;
+            worked = open.stream().findFirst().filter(any -> service.isLoaded()).map(Running::setup);
+        }
         closeIf(running -> !running.canServe(next) && !running.setup.isMemory());
-        if (!copy.map(CopyingDescriptionService::setup).equals(next.flatMap(ServiceSetup::copy))) {
+        if (!copy.map(RunningCopy::setup).equals(next.flatMap(ServiceSetup::copy))) {
             closeCopy();
         }
     }
 
     private void closeCopy() {
-        copy.ifPresent(CopyingDescriptionService::close);
+        service.copyTo(Optional.empty());
+        copy.ifPresent(running -> running.store.close());
         copy = Optional.empty();
     }
 
@@ -102,10 +135,10 @@ public final class ReloadableService extends ForwardingService {
             throws PluginLoadException {
         startPlugin(next, policy, listening);
         if (copy.isEmpty() && next.copy().isPresent()) {
-            var store = new ReloadableService(clusterName, PluginListener.NONE, storeShare, groupShare);
+            var store = new PluginReloader(clusterName, PluginListener.NONE, storeShare, groupShare);
             store.start(next.copy().get(), policy, listening);
-            copy = Optional.of(new CopyingDescriptionService(
-                    next.copy().get(), store, this::running, groupShare, System::nanoTime));
+            copy = Optional.of(new RunningCopy(next.copy().get(), store.service));
+            service.copyTo(Optional.of(new DescriptionCopy(service, store.service, groupShare, System::nanoTime)));
         }
     }
 
@@ -123,10 +156,13 @@ public final class ReloadableService extends ForwardingService {
             ((HistoryStore) kept.plugin.instance()).configure(next.settings().pluginConfig());
         }
         boolean sameCalls = kept.setup.hasSameCalls(next);
-        use(new Running(next, kept.plugin, sameCalls ? kept.service : newService(next, kept.plugin)));
+        use(
+                sameCalls
+                        ? new Running(next, kept.plugin, kept.calls, kept.adapter, kept.lineage)
+                        : run(next, kept.plugin));
         open.remove(kept);
         if (!sameCalls) {
-            kept.service.stop();
+            kept.stop();
         }
     }
 
@@ -139,6 +175,10 @@ public final class ReloadableService extends ForwardingService {
                 kafka.connectAfter(listening);
             }
             use(setup, loader.configure(builtIn.get()));
+            return;
+        }
+        if (worked.isPresent() && !worked.get().hasSamePlugin(setup)) {
+            use(setup, PendingPlugin.startOnce(setup));
             return;
         }
         if (policy == StartPolicy.FAIL_FAST) {
@@ -165,18 +205,19 @@ public final class ReloadableService extends ForwardingService {
     }
 
     /** Completes a change. Closes the memory store if it has been replaced. */
-    public void settle(Optional<ServiceSetup> next) {
+    public synchronized void settle(Optional<ServiceSetup> next) {
+        changing = false;
+        worked = Optional.empty();
         closeIf(running -> !running.canServe(next));
     }
 
     private void use(ServiceSetup setup, LoadedPlugin plugin) {
-        use(new Running(setup, plugin, newService(setup, plugin)));
+        use(run(setup, plugin));
     }
 
     private void use(Running running) {
         if (running.setup.settings().refresh() == RefreshMode.ON_RESTART
-                && running.service.decidesPushes()
-                && !running.service.refreshes(RefreshMode.AUTO)) {
+                && running.adapter.kind() == PluginKind.KIP_1331) {
             log.warn(
                     "With refresh: on-restart, plugin {} gets changed descriptions under new ids. Other proxies, and this"
                             + " one after a restart, may return an earlier description. If you run several proxies, remove"
@@ -184,42 +225,41 @@ public final class ReloadableService extends ForwardingService {
                     running.plugin.name());
         }
         open.add(running);
-        current = running.service;
+        service.use(running.adapter, running.lineage);
     }
 
     private synchronized void closeIf(Predicate<Running> condition) {
         List<Running> closing = open.stream().filter(condition).toList();
         open.removeAll(closing);
-        closing.forEach(running -> running.service.close());
+        closing.forEach(Running::close);
     }
 
-    private AbstractDescriptionService newService(ServiceSetup setup, LoadedPlugin loaded) {
-        var parts = new AbstractDescriptionService.Parts(
-                new PluginCalls(
-                        clusterName,
-                        loaded,
-                        setup.settings().pluginTimeout(),
-                        setup.settings().pluginThreads(),
-                        setup.settings().pluginQueue(),
-                        listener,
-                        System::nanoTime),
-                setup.openLineage()
-                        .map(catalog ->
-                                new LineageExporter(clusterName, catalog, HttpWorker.RETRY_BACKOFF, storeShare)),
-                groupShare,
+    private Running run(ServiceSetup setup, LoadedPlugin loaded) {
+        var calls = new PluginCalls(
+                clusterName,
+                loaded,
+                setup.settings().pluginTimeout(),
+                setup.settings().pluginThreads(),
+                setup.settings().pluginQueue(),
+                listener,
                 System::nanoTime);
-        if (loaded.instance() instanceof PendingPlugin pending) {
-            return new PendingService(pending, parts);
+        Optional<LineageExporter> lineage = setup.openLineage()
+                .map(catalog -> new LineageExporter(clusterName, catalog, HttpWorker.RETRY_BACKOFF, storeShare));
+        return new Running(setup, loaded, calls, adapter(setup, loaded.instance(), calls), lineage);
+    }
+
+    private PluginAdapter adapter(ServiceSetup setup, AutoCloseable instance, PluginCalls calls) {
+        if (instance instanceof PendingPlugin pending) {
+            return new PendingPluginAdapter(pending, calls);
         }
-        if (loaded.instance() instanceof HistoryStore store) {
-            return new StoreService(store, parts);
+        if (instance instanceof HistoryStore store) {
+            return new BuiltInStoreAdapter(store, calls);
         }
-        if (loaded.instance() instanceof StreamsGroupTopologyDescriptionPlugin plugin) {
-            return new PluginService(plugin, pushSettings(plugin, setup), parts);
+        if (instance instanceof StreamsGroupTopologyDescriptionPlugin plugin) {
+            return new KipPluginAdapter(plugin, pushSettings(plugin, setup), calls, groupShare, System::nanoTime);
         }
-        var plugin = (org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescriptionPlugin)
-                loaded.instance();
-        return new KafkaPluginService(plugin, parts);
+        var plugin = (org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescriptionPlugin) instance;
+        return new KafkaPluginAdapter(plugin, calls, groupShare, System::nanoTime);
     }
 
     /**
@@ -231,24 +271,6 @@ public final class ReloadableService extends ForwardingService {
         return plugin instanceof TopologyDescriptionStore
                 ? StoreSettings.of(setup.settings().pluginConfig())
                 : StoreSettings.DEFAULTS;
-    }
-
-    @Override
-    TopologyDescriptionService current() {
-        Optional<CopyingDescriptionService> withCopy = copy;
-        return withCopy.isPresent() ? withCopy.get() : running();
-    }
-
-    private TopologyDescriptionService running() {
-        return Objects.requireNonNull(current, "The service has not been started");
-    }
-
-    /**
-     * Tells the data catalog, if one is configured, about a topology version whose description no client has pushed.
-     * May block while it decompresses the description.
-     */
-    public void exportLineage(String groupId, DescriptionVersion version) {
-        Optional.ofNullable(current).ifPresent(service -> service.exportLineage(groupId, version));
     }
 
     @Override

@@ -7,13 +7,14 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.LogLines;
+import dev.topoxy.filters.testkit.Outcomes;
 import dev.topoxy.filters.testkit.ScriptedService;
 import dev.topoxy.filters.testkit.TestClient;
 import dev.topoxy.filters.testkit.TestServices;
 import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.filters.topology.TopologyVersion;
+import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,22 +23,27 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class CopyingDescriptionServiceTest {
+class DescriptionCopyTest {
 
     private static final TopologyVersion VERSION = new TopologyVersion("g", 0, new Uuid(1, 1));
     private static final StreamsGroupTopologyDescription DESCRIPTION = Descriptions.withProcessor("new");
 
     private final AtomicLong now = new AtomicLong();
     private final ScriptedService plugin = new ScriptedService();
-    private final ReloadableService store = TestServices.open(TopologyDescriptionSettings.memory());
-    private final CopyingDescriptionService copy = new CopyingDescriptionService(
-            ReloadableServiceTest.setup("memory", Map.of(), 10), store, () -> plugin, HeapShare.unlimited(), now::get);
+    private final TopologyDescriptionService store = TestServices.open(TopologyDescriptionSettings.memory());
+    private final TopologyDescriptionService copy = copyingTo(store);
 
-    CopyingDescriptionServiceTest() throws PluginLoadException {}
+    DescriptionCopyTest() throws PluginLoadException {}
+
+    private TopologyDescriptionService copyingTo(TopologyDescriptionService target) {
+        TopologyDescriptionService service = plugin.serve();
+        service.copyTo(Optional.of(new DescriptionCopy(service, target, HeapShare.unlimited(), now::get)));
+        return service;
+    }
 
     @AfterEach
     void close() {
-        copy.close();
+        store.close();
     }
 
     @Test
@@ -46,8 +52,7 @@ class CopyingDescriptionServiceTest {
         copy.pushNeed(TestClient.ALICE, VERSION);
         awaitCopy();
 
-        store.setTopology(TestClient.ALICE, VERSION, Descriptions.withProcessor("old"))
-                .join();
+        Outcomes.stored(store.setTopology(TestClient.ALICE, VERSION, Descriptions.withProcessor("old"), false));
         now.addAndGet(Duration.ofSeconds(31).toNanos());
         copy.pushNeed(TestClient.ALICE, VERSION);
 
@@ -58,8 +63,7 @@ class CopyingDescriptionServiceTest {
     void names_that_the_plugin_removes_are_not_copied() {
         plugin.get = topology -> CompletableFuture.completedFuture(Optional.of(DESCRIPTION));
 
-        copy.setTopology(TestClient.ALICE, VERSION, Descriptions.withProcessor("secret"))
-                .join();
+        Outcomes.stored(copy.setTopology(TestClient.ALICE, VERSION, Descriptions.withProcessor("secret"), false));
 
         awaitCopy();
         assertThat(copy.history().orElseThrow().summary("g").orElseThrow().versions())
@@ -77,14 +81,12 @@ class CopyingDescriptionServiceTest {
     @Test
     void a_description_that_is_too_large_for_the_copy_is_logged() {
         var small = new ScriptedService();
-        small.set = topology -> CompletableFuture.failedFuture(
-                new PushFailedException(PushFailedException.Reason.TOO_LARGE, "9 bytes"));
+        small.set = topology -> CompletableFuture.failedFuture(new TopologyDescriptionTooLargeException("9 bytes"));
         plugin.get = topology -> CompletableFuture.completedFuture(Optional.of(DESCRIPTION));
 
-        try (var log = new LogLines(CopyingDescriptionService.class);
-                var copying = new CopyingDescriptionService(
-                        copy.setup(), small, () -> plugin, HeapShare.unlimited(), now::get)) {
-            copying.setTopology(TestClient.ALICE, VERSION, DESCRIPTION).join();
+        try (var log = new LogLines(DescriptionCopy.class);
+                var copying = copyingTo(small.serve())) {
+            Outcomes.stored(copying.setTopology(TestClient.ALICE, VERSION, DESCRIPTION, false));
 
             assertThat(log.warnings()).singleElement().asString().contains("kafka.copy", "'g'", "9 bytes");
         }

@@ -8,10 +8,10 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.support.KafkaAccess;
 import dev.topoxy.filters.testkit.Descriptions;
+import dev.topoxy.filters.testkit.Outcomes;
 import dev.topoxy.filters.testkit.TestClient;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.io.IOException;
-import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -23,29 +23,29 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.StreamsTopologyDescriptionUpdateFailedException;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class ReloadableServiceTest {
+class PluginReloaderTest {
 
     private static final TopologyVersion VERSION = new TopologyVersion("g", 0, new Uuid(1, 1));
     private static final StreamsGroupTopologyDescription DESCRIPTION = Descriptions.withProcessor("p");
     private static final ServiceSetup MEMORY = setup("memory", Map.of(), 10);
 
     private final HeapShare storeShare = HeapShare.unlimited();
-    private final ReloadableService service =
-            new ReloadableService("c", PluginListener.NONE, storeShare, HeapShare.unlimited());
+    private final PluginReloader reloader =
+            new PluginReloader("c", PluginListener.NONE, storeShare, HeapShare.unlimited());
+    private final TopologyDescriptionService service = reloader.service();
 
     @TempDir
     private Path directory;
 
     @AfterEach
     void close() {
-        service.close();
+        reloader.close();
     }
 
     static ServiceSetup setup(String plugin, Map<String, String> config, int timeoutSeconds) {
@@ -72,17 +72,21 @@ class ReloadableServiceTest {
     }
 
     private void begin(ServiceSetup next) throws PluginLoadException {
-        service.release(Optional.of(next));
-        service.start(next, StartPolicy.FAIL_FAST, CompletableFuture.completedFuture(null));
+        reloader.release(Optional.of(next));
+        reloader.start(next, StartPolicy.FAIL_FAST, CompletableFuture.completedFuture(null));
     }
 
     private void change(ServiceSetup next) throws PluginLoadException {
         begin(next);
-        service.settle(Optional.of(next));
+        reloader.settle(Optional.of(next));
+    }
+
+    private CompletableFuture<PushOutcome> tryPush(StreamsGroupTopologyDescription description) {
+        return service.setTopology(TestClient.ALICE, VERSION, description, true);
     }
 
     private void push(StreamsGroupTopologyDescription description) {
-        service.refreshTopology(TestClient.ALICE, VERSION, description).join();
+        Outcomes.stored(tryPush(description));
     }
 
     private Optional<StreamsGroupTopologyDescription> stored() {
@@ -97,7 +101,8 @@ class ReloadableServiceTest {
         change(setup("memory", Map.of("max.bytes", "1"), 20));
 
         assertThat(stored()).contains(DESCRIPTION);
-        assertThatThrownBy(() -> push(Descriptions.withProcessor("other"))).hasMessageContaining("max.bytes = 1");
+        assertThat(Outcomes.message(tryPush(Descriptions.withProcessor("other"))))
+                .contains("max.bytes = 1");
     }
 
     @Test
@@ -157,13 +162,6 @@ class ReloadableServiceTest {
         assertThat(stored()).contains(DESCRIPTION);
     }
 
-    @Test
-    void no_default_method_hides_that_of_the_running_service() {
-        assertThat(ReloadableService.class.getMethods())
-                .filteredOn(Method::isDefault)
-                .isEmpty();
-    }
-
     static ServiceSetup pluginOf(BackendPlugin.Backend backend) {
         return setup(BackendPlugin.class.getName(), Map.of("backend", backend.name), 10);
     }
@@ -171,13 +169,14 @@ class ReloadableServiceTest {
     @Test
     void a_plugin_whose_backend_is_down_is_retried_unless_the_start_must_fail_fast() throws Exception {
         var backend = new BackendPlugin.Backend();
-        backend.response = CompletableFuture.failedFuture(new IOException("secret is refused"));
+        backend.response = CompletableFuture.failedFuture(new IOException("db?password=secret is refused"));
         assertThatThrownBy(() -> begin(pluginOf(backend))).hasMessageContaining("refused");
 
-        service.start(pluginOf(backend), StartPolicy.RETRY, CompletableFuture.completedFuture(null));
-        assertThat(service.outage().orElseThrow()).contains("has not started").doesNotContain("secret");
-        assertThatThrownBy(() -> push(DESCRIPTION))
-                .hasCauseInstanceOf(StreamsTopologyDescriptionUpdateFailedException.class);
+        reloader.start(pluginOf(backend), StartPolicy.RETRY, CompletableFuture.completedFuture(null));
+        assertThat(service.outage().orElseThrow())
+                .contains("has not started", "is refused")
+                .doesNotContain("secret");
+        assertThat(tryPush(DESCRIPTION).join()).isInstanceOf(PushOutcome.Failed.class);
 
         backend.response = CompletableFuture.completedFuture(null);
         await().atMost(Duration.ofSeconds(60)).until(() -> service.isLoaded());
@@ -186,12 +185,67 @@ class ReloadableServiceTest {
         assertThat(service.outage()).isEmpty();
     }
 
+    /** Changes the settings as a sidecar does. */
+    private void changeWithRetries(ServiceSetup next) throws PluginLoadException {
+        reloader.release(Optional.of(next));
+        reloader.start(next, StartPolicy.RETRY, CompletableFuture.completedFuture(null));
+        reloader.settle(Optional.of(next));
+    }
+
+    @Test
+    void a_sidecar_rejects_settings_that_break_its_working_plugin_and_can_restore_it() throws Exception {
+        ServiceSetup working = pluginOf(new BackendPlugin.Backend());
+        changeWithRetries(working);
+        await().atMost(Duration.ofSeconds(60)).until(() -> service.isLoaded());
+        push(DESCRIPTION);
+
+        assertThatThrownBy(() -> changeWithRetries(setup(BackendPlugin.class.getName(), Map.of(), 60)))
+                .isInstanceOf(PluginLoadException.class)
+                .hasMessageContaining("backend is missing");
+        changeWithRetries(working);
+
+        await().atMost(Duration.ofSeconds(60)).until(() -> service.isLoaded());
+        assertThat(stored()).contains(DESCRIPTION);
+    }
+
+    @Test
+    void a_sidecar_retries_the_restored_plugin_and_accepts_any_settings_while_no_plugin_works() throws Exception {
+        var backend = new BackendPlugin.Backend();
+        change(pluginOf(backend));
+        backend.response = CompletableFuture.failedFuture(new IOException("down"));
+        ServiceSetup missing = setup("com.example.Missing", Map.of(), 60);
+        assertThatThrownBy(() -> changeWithRetries(missing)).isInstanceOf(PluginLoadException.class);
+
+        changeWithRetries(pluginOf(backend));
+        assertThat(service.outage().orElseThrow()).contains(BackendPlugin.class.getName());
+
+        changeWithRetries(missing);
+        assertThat(service.outage().orElseThrow()).contains("com.example.Missing");
+    }
+
+    @Test
+    @Tag("long")
+    void a_successor_that_hangs_is_rejected_and_closed_when_it_returns() throws Exception {
+        change(MEMORY);
+        push(DESCRIPTION);
+        var backend = new BackendPlugin.Backend();
+        backend.response = new CompletableFuture<>();
+
+        assertThatThrownBy(() ->
+                        changeWithRetries(setup(BackendPlugin.class.getName(), Map.of("backend", backend.name), 1)))
+                .hasMessageContaining("plugin.timeout.ms");
+        backend.response.complete(null);
+
+        await().atMost(Duration.ofSeconds(60)).until(() -> backend.closed.get() == 1);
+        assertThat(stored()).contains(DESCRIPTION);
+    }
+
     @Test
     @Tag("long")
     void a_plugin_that_hangs_does_not_prevent_the_start_and_is_closed_if_it_was_replaced_meanwhile() throws Exception {
         var backend = new BackendPlugin.Backend();
         backend.response = new CompletableFuture<>();
-        service.start(pluginOf(backend), StartPolicy.RETRY, CompletableFuture.completedFuture(null));
+        reloader.start(pluginOf(backend), StartPolicy.RETRY, CompletableFuture.completedFuture(null));
         assertThat(service.isLoaded()).isFalse();
 
         change(MEMORY);
@@ -211,7 +265,7 @@ class ReloadableServiceTest {
             var listening = new CompletableFuture<Void>();
             Set<Thread> before = Thread.getAllStackTraces().keySet();
 
-            service.start(setup("kafka", config, 10), StartPolicy.RETRY, listening);
+            reloader.start(setup("kafka", config, 10), StartPolicy.RETRY, listening);
 
             assertThat(service.isLoaded()).isFalse();
             assertThat(Thread.getAllStackTraces().keySet())
@@ -239,7 +293,7 @@ class ReloadableServiceTest {
             ServiceSetup setup = setup(plugin.getKey(), Map.of(), 10);
             assertThatThrownBy(() -> begin(setup)).isInstanceOf(PluginLoadException.class);
 
-            service.start(setup, StartPolicy.RETRY, CompletableFuture.completedFuture(null));
+            reloader.start(setup, StartPolicy.RETRY, CompletableFuture.completedFuture(null));
 
             await().untilAsserted(() ->
                     assertThat(service.outage().orElseThrow()).contains(plugin.getKey(), plugin.getValue()));
