@@ -154,14 +154,18 @@ final class AccessScenarios {
                 .errorCode();
     }
 
-    private static RawClient login(ScenarioRun run, String user) throws Exception {
+    static RawClient login(ScenarioRun run, String user) throws Exception {
         RawClient client = RawClient.connect(run.target().secured());
         run.expect(Errors.NONE.code(), client.login(user, password(user)).errorCode());
         return client;
     }
 
     private static void grant(ScenarioRun run, String user, AclOperation operation) throws Exception {
-        create(run.target(), List.of(acl(ResourceType.GROUP, run.group(), user, operation, AclPermissionType.ALLOW)));
+        grant(run, run.group(), user, operation);
+    }
+
+    static void grant(ScenarioRun run, String group, String user, AclOperation operation) throws Exception {
+        create(run.target(), List.of(acl(ResourceType.GROUP, group, user, operation, AclPermissionType.ALLOW)));
     }
 
     private static void deny(ScenarioRun run, String user, AclOperation operation) throws Exception {

@@ -3,6 +3,8 @@ package dev.topoxy.conformance;
 import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.RawClient;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 
@@ -11,9 +13,13 @@ import org.apache.kafka.clients.admin.Admin;
  *
  * @param bootstrap address for clients without a login
  * @param secured address for clients that log in; their permissions depend on ACLs
+ * @param sidecars an address for each instance of an application. Behind a proxy, they share nothing but the plugin's
+ *     files.
+ * @param calls the directory in which the plugin records its calls
  * @param cluster cluster of the target
  */
-record ConformanceTarget(String name, String bootstrap, String secured, KafkaCluster cluster) {
+record ConformanceTarget(
+        String name, String bootstrap, String secured, List<String> sidecars, Path calls, KafkaCluster cluster) {
 
     /** An existing topic with two partitions, which is the source topic of raw members. */
     static final String INPUT = "conformance-input";

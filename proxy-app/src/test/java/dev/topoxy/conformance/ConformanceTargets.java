@@ -13,9 +13,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -33,6 +35,9 @@ final class ConformanceTargets implements AutoCloseable {
      */
     static final int PLUGIN_TIMEOUT_MS = 6_000;
 
+    private static final int SIDECARS = 3;
+    private static final String CALLS_SETTING = "test.plugin.directory";
+
     private final ConformanceTarget reference;
     private final ConformanceTarget proxied;
     private final ProxyProcess proxy;
@@ -45,27 +50,45 @@ final class ConformanceTargets implements AutoCloseable {
 
     /** Starts both targets. The directory is for the configuration, plugins and log of the proxy. */
     static ConformanceTargets start(Path directory, boolean monitors) throws Exception {
-        CompletableFuture<KafkaCluster> starting = CompletableFuture.supplyAsync(
-                () -> cluster(ClusterSpec.of(KafkaArtifacts.V4_4).withTopologyPlugin()));
+        Path nativeCalls = Files.createTempDirectory(Files.createDirectories(directory), "native-calls-");
+        Path proxiedCalls = Files.createTempDirectory(Files.createDirectories(directory), "proxied-calls-");
+        CompletableFuture<KafkaCluster> starting =
+                CompletableFuture.supplyAsync(() -> cluster(ClusterSpec.of(KafkaArtifacts.V4_4)
+                        .withTopologyPlugin()
+                        .withProperty(CALLS_SETTING, nativeCalls.toString())));
         KafkaCluster older = cluster(ClusterSpec.of(KafkaArtifacts.V4_3));
         KafkaCluster newer = starting.join();
         ListenAddresses addresses = ListenAddresses.free();
         ProxyProcess proxy = ProxyProcess.withConfig(
-                config(directory, older, addresses, monitors), addresses.open(), directory.resolve("proxy.log"));
+                config(directory, older, addresses, proxiedCalls, monitors),
+                addresses.open(),
+                directory.resolve("proxy.log"));
         ConformanceTarget reference = new ConformanceTarget(
-                "native", newer.bootstrap(KafkaBroker.INTERNAL), newer.bootstrap(KafkaBroker.CLIENT), newer);
-        ConformanceTarget proxied = new ConformanceTarget("proxy", addresses.open(), addresses.secured(), older);
+                "native",
+                newer.bootstrap(KafkaBroker.INTERNAL),
+                newer.bootstrap(KafkaBroker.CLIENT),
+                Collections.nCopies(SIDECARS, newer.bootstrap(KafkaBroker.INTERNAL)),
+                nativeCalls,
+                newer);
+        ConformanceTarget proxied = new ConformanceTarget(
+                "proxy", addresses.open(), addresses.secured(), addresses.sidecars(), proxiedCalls, older);
         for (ConformanceTarget target : List.of(reference, proxied)) {
             AccessScenarios.grantTopics(target);
         }
         return new ConformanceTargets(reference, proxied, proxy);
     }
 
-    private record ListenAddresses(String open, String secured) {
+    private record ListenAddresses(String open, String secured, List<String> sidecars) {
 
         static ListenAddresses free() {
-            int port = FreePorts.consecutive(2 * ProxyProcess.PORTS);
-            return new ListenAddresses("127.0.0.1:" + port, "127.0.0.1:" + (port + ProxyProcess.PORTS));
+            return new ListenAddresses(
+                    one(),
+                    one(),
+                    Stream.generate(ListenAddresses::one).limit(SIDECARS).toList());
+        }
+
+        private static String one() {
+            return "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         }
     }
 
@@ -97,12 +120,31 @@ final class ConformanceTargets implements AutoCloseable {
         });
     }
 
-    private static Path config(Path directory, KafkaCluster cluster, ListenAddresses addresses, boolean monitors)
+    private static Path config(
+            Path directory, KafkaCluster cluster, ListenAddresses addresses, Path calls, boolean monitors)
             throws IOException {
         Path plugins = Files.createDirectories(directory.resolve("plugins"));
         Files.copy(TestPluginJar.get(), plugins.resolve("test-plugin.jar"), StandardCopyOption.REPLACE_EXISTING);
-        String clusters = config("open", cluster.bootstrap(KafkaBroker.INTERNAL), addresses.open(), plugins, monitors)
-                + config("secured", cluster.bootstrap(KafkaBroker.CLIENT), addresses.secured(), plugins, monitors);
+        StringBuilder clusters = new StringBuilder()
+                .append(config(
+                        "open", cluster.bootstrap(KafkaBroker.INTERNAL), addresses.open(), plugins, calls, monitors))
+                .append(config(
+                        "secured",
+                        cluster.bootstrap(KafkaBroker.CLIENT),
+                        addresses.secured(),
+                        plugins,
+                        calls,
+                        monitors));
+        // To save processes, each sidecar is a further cluster in the same one.
+        for (int i = 0; i < SIDECARS; i++) {
+            clusters.append(config(
+                    "sidecar-" + i,
+                    cluster.bootstrap(KafkaBroker.INTERNAL),
+                    addresses.sidecars().get(i),
+                    plugins,
+                    calls,
+                    false));
+        }
         // The connection of a scenario is silent while its application starts, which can take long.
         return Files.writeString(
                 directory.resolve("topoxy.yaml"), "handshake.timeout.ms: 120000\nclusters:\n" + clusters);
@@ -114,7 +156,8 @@ final class ConformanceTargets implements AutoCloseable {
      * One scenario shows that.
      * Other scenarios with such a process have the default setting.
      */
-    private static String config(String name, String bootstrap, String listen, Path plugins, boolean monitors) {
+    private static String config(
+            String name, String bootstrap, String listen, Path plugins, Path calls, boolean monitors) {
         return """
                   - name: %s
                     bootstrap.servers: %s
@@ -126,11 +169,13 @@ final class ConformanceTargets implements AutoCloseable {
                       "c-heartbeat-of-a-later-topology": reject
                       "c-heartbeat-of-members-after-the-push-*": reject
                       "c-access-*": reject
+                      "recorded-*": reject
                     topology.description:
                       %s: %s
                       plugins.directory: %s
                       plugin.timeout.ms: %d
                       plugin.threads: 32
+                      plugin.config: {%s: %s}
                 """.formatted(
                         name,
                         bootstrap,
@@ -139,7 +184,9 @@ final class ConformanceTargets implements AutoCloseable {
                         TestPluginJar.BROKER_SETTING,
                         TestPluginJar.CLASS_NAME,
                         plugins,
-                        PLUGIN_TIMEOUT_MS);
+                        PLUGIN_TIMEOUT_MS,
+                        CALLS_SETTING,
+                        calls);
     }
 
     ConformanceTarget reference() {

@@ -79,6 +79,12 @@ final class KnownDifferences {
                     ANY,
                     ANY),
             Known.of(
+                    "A proxy cannot know what the plugin has kept of an earlier group with the same id. So it also calls `deleteTopology` when a group is created.",
+                    "calls-.*",
+                    "/[0-9]+ calls when the group is created",
+                    "\"set v[12]\"",
+                    "\"delete, set v[12]\""),
+            Known.of(
                     "The broker returns no members to a user who may push but not describe. The proxy then only accepts"
                             + " members with a successful heartbeat on the same connection.",
                     "access-of-a-reader-(denied-to-describe|without-topics)",

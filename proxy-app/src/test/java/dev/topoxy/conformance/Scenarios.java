@@ -14,6 +14,7 @@ final class Scenarios {
                         QuickRun.isActive() ? List.<Scenario>of() : PluginScenarios.longRunning(),
                         ClientScenarios.all(),
                         PluginScenarios.all(),
+                        PluginCallScenarios.all(),
                         PushScenarios.all(),
                         ShapeScenarios.all(),
                         HeartbeatScenarios.all(),

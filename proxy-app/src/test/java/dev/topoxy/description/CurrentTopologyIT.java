@@ -36,7 +36,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which topology a group has after changes that the proxy did not see. */
 @Tag("long")
-@Tag("light")
 class CurrentTopologyIT {
 
     private static final byte NOT_STORED = 1;

@@ -5,23 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.docs.Example;
 import dev.topoxy.docs.ExampleKind;
-import dev.topoxy.testkit.ChildJvm;
-import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;
-import dev.topoxy.testkit.Maven;
 import dev.topoxy.testkit.NativeTopology;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.SharedBrokers;
 import dev.topoxy.testkit.StreamsApp;
-import dev.topoxy.testkit.Workspace;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -36,34 +31,25 @@ class ExamplePluginIT {
     @TempDir
     static Path directory;
 
+    private static UnpackedArchive archive;
     private static Path home;
     private static Path example;
 
     @BeforeAll
     static void buildAndInstallTheExample() throws IOException {
-        home = Files.createDirectory(directory.resolve("topoxy"));
+        archive = UnpackedArchive.in(directory);
+        home = archive.home();
         example = home.resolve("examples/plugin");
-        run("tar -xzf '" + Workspace.target(".") + "'/topoxy-*.tar.gz --strip-components=1", 0);
 
         List<String> commands = ExampleKind.PLUGIN.texts();
         assertThat(commands).first().isEqualTo("mvn -f examples/plugin package");
-        Maven.runWithoutTopoxy(
-                directory.resolve("repository"),
-                example,
+        archive.build(
+                "examples/plugin",
                 "package",
                 KafkaArtifacts.BUILD_CLASSPATH,
                 "-DincludeScope=compile",
                 "-Dmdep.outputFile=target/classpath");
-        commands.stream().skip(1).forEach(command -> run(command, 0));
-    }
-
-    private static String run(String command, int exitCode) {
-        List<String> line = List.of("sh", "-e", "-c", "cd '" + home + "'; " + command);
-        try (ChildJvm shell =
-                ChildJvm.startScript(command, line, Map.of(), directory.resolve(command.hashCode() + ".log"))) {
-            assertThat(shell.exitCode(120)).as(shell::logTail).isEqualTo(exitCode);
-            return shell.logTail();
-        }
+        commands.stream().skip(1).forEach(command -> archive.run(command, 0));
     }
 
     @Test
@@ -124,9 +110,11 @@ class ExamplePluginIT {
         Path untouched = directory.resolve("untouched");
         Files.writeString(home.resolve("topoxy.yaml"), configuration("broker1:9092", untouched));
 
-        assertThat(run("bin/topoxy check --config topoxy.yaml", 0)).doesNotContain("warning: cluster 'main': the");
+        assertThat(archive.run("bin/topoxy check --config topoxy.yaml", 0))
+                .doesNotContain("warning: cluster 'main': the");
         assertThat(untouched).doesNotExist();
-        assertThat(run("bin/topoxy check --bootstrap-servers b:9092 --topology-plugin com.example.DirectoryPlugin", 2))
+        assertThat(archive.run(
+                        "bin/topoxy check --bootstrap-servers b:9092 --topology-plugin com.example.DirectoryPlugin", 2))
                 .contains("directory is missing");
     }
 
@@ -151,21 +139,11 @@ class ExamplePluginIT {
     }
 
     private static ProxyProcess startSidecar(KafkaCluster cluster, String name) throws IOException {
-        String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
-        Path file = Files.writeString(
-                directory.resolve(name + ".yaml"),
-                configuration(cluster.bootstrap(), directory.resolve("shared")) + "    listen: " + listen
-                        + "\nmode: sidecar\n");
-        return ProxyProcess.start(
-                Optional.of(home),
-                List.of("--config", file.toString()),
-                Map.of(),
-                listen,
-                directory.resolve(name + ".log"));
+        return archive.startSidecar(name, configuration(cluster.bootstrap(), directory.resolve("shared")), Map.of());
     }
 
     private static String configuration(String brokers, Path descriptions) {
-        return Example.find("docs/plugins.md", "clusters:")
+        return Example.find("docs/plugins.md", "DirectoryPlugin")
                 .replace("broker1:9092", brokers)
                 .replace("/var/lib/descriptions", descriptions.toString());
     }

@@ -1,6 +1,7 @@
 package dev.topoxy.description;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.topoxy.testkit.FastHeartbeatBroker;
 import dev.topoxy.testkit.FreePorts;
@@ -25,6 +26,7 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * Pushes descriptions above the size limit. They must be rejected without being buffered, and must not be requested
@@ -99,14 +101,15 @@ class MaxBytesIT {
             TopologyDescription flood = ofBytes(NINETY_MEGABYTES);
             // This request warms up the JVM and the read buffers before the measurement.
             assertRejected(member.push(ofBytes(2_000_000)), 2_000_000);
-            long before = proxy.jvm().rssKb();
+            long before = OS.LINUX.isCurrentOs() ? proxy.jvm().rssKb() : 0;
 
             var rejection = member.push(flood);
 
             assertRejected(rejection, NINETY_MEGABYTES);
-            assertThat(proxy.jvm().rssKb() - before).isLessThan(FEW_MEGABYTES_IN_KB);
             assertThat(member.heartbeat().errorCode()).isZero();
             assertThat(member.heartbeat().topologyDescriptionRequired()).isFalse();
+            assumeTrue(OS.LINUX.isCurrentOs(), "Only Linux shows the memory of a process in /proc");
+            assertThat(proxy.jvm().rssKb() - before).isLessThan(FEW_MEGABYTES_IN_KB);
         }
     }
 

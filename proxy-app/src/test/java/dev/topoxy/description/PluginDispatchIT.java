@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests a proxy with a plugin jar in the plugins directory. The plugin takes five seconds for a push. */
 @Tag("long")
-@Tag("light")
 class PluginDispatchIT {
 
     /** Longer than the five seconds of the plugin, and twice the session timeout. */
@@ -70,6 +69,24 @@ class PluginDispatchIT {
             assertThat(pushed.errorCode()).isZero();
             assertThat(heartbeats).allMatch(beat -> beat.errorCode() == 0 && beat.memberEpoch() == epoch);
             assertThat(members(admin, group)).containsExactly("member");
+        }
+    }
+
+    /** Each call takes longer than the session timeout. */
+    @Test
+    void a_plugin_that_blocks_in_each_heartbeat_costs_no_member_its_place_and_still_gets_its_push() throws Exception {
+        try (RecordingPluginProxy own = RecordingPluginProxy.inFrontOf(cluster.bootstrap(), Map.of());
+                RawClient client = RawClient.connect(own.bootstrap())) {
+            RawMember member = RawMember.of(client, "hanging-but-alive", "member");
+            assertThat(member.join(FastHeartbeatBroker.INPUT).errorCode()).isZero();
+
+            Awaitility.await().until(() -> {
+                StreamsGroupHeartbeatResponseData response = member.heartbeat();
+                assertThat(response.errorCode()).isZero();
+                return response.topologyDescriptionRequired();
+            });
+
+            assertThat(member.heartbeat().errorCode()).isZero();
         }
     }
 

@@ -44,6 +44,7 @@ class PluginFleetIT {
         ROLLING_UPDATE,
         STOP_AND_START,
         ROLLBACK,
+        ABORTED_CANARY,
         OTHER_TOPICS,
         LOST_JOIN_RESPONSE,
         LOST_REQUEST,
@@ -104,6 +105,14 @@ class PluginFleetIT {
         switch (event) {
             case ROLLING_UPDATE -> deploy(next, FleetMember::join);
             case ROLLBACK -> deploy(versions.get(Math.max(0, versions.size() - 2)), FleetMember::join);
+            case ABORTED_CANARY -> {
+                for (Setup setup : Setup.values()) {
+                    var canary = new FleetMember(fleet, setup, proxy, next, topic);
+                    canary.join();
+                    canary.leave();
+                }
+                proxy = left;
+            }
             case LOST_JOIN_RESPONSE -> deploy(next, member -> member.joinTwice(proxy));
             case LOST_REQUEST -> deploy(next, member -> member.joinWithoutPush(proxy));
             case STOP_AND_START -> {

@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Test;
  * application.
  */
 @Tag("long")
-@Tag("light")
 class StandbyReplicasIT {
 
     private static final String GROUP = "standby";

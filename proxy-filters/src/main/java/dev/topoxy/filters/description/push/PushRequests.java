@@ -4,24 +4,36 @@ import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.RefreshMode;
 import dev.topoxy.filters.description.plugin.PushNeed;
+import dev.topoxy.filters.description.plugin.PushOutcome;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.group.Instance;
+import dev.topoxy.filters.group.RunningVersions;
 import dev.topoxy.filters.group.StreamsGroups;
+import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.filters.topology.TopologyVersion;
 import dev.topoxy.plugin.internal.PushState.Phase;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which members of one cluster's groups are asked to send ("push") their topology description, and passes the
- * pushed descriptions to the description store or plugin. This class keeps a {@link GroupPushState} state machine for
- * each group, and makes the calls that the state machine requires. Thread-safe; no method blocks.
+ * Decides which members of one cluster's groups are asked to send ("push") their topology description. This class keeps
+ * a {@link GroupPushState} state machine for each group, and makes the calls that the state machine requires.
+ * Thread-safe; no method blocks.
  */
 public final class PushRequests {
 
@@ -57,52 +69,156 @@ public final class PushRequests {
      * @param isNew whether this is the first accepted join of any member of the instance
      */
     public void joined(TopologyVersion topology, Instance instance, boolean isNew, String memberId) {
-        states.compute(topology.groupId(), known -> {
-            GroupPushState group = orNew(known, topology);
-            group.joined(instance, isNew, memberId);
+        change(topology, group -> group.joined(instance, isNew, memberId, rules()));
+    }
+
+    /** Records that the broker has accepted the last heartbeat of a member. */
+    public void left(String groupId, String memberId) {
+        states.compute(groupId, group -> {
+            if (group != null) {
+                group.left(memberId);
+            }
             return group;
         });
     }
 
     /**
-     * Records an accepted heartbeat, and returns whether the member must push its description. If the result is true,
-     * the caller must ask the member.
+     * Records that a join has created the group, or has given it a new topology. Returns false if that is known
+     * already, because several members have joined at once.
+     *
+     * @param absentAt when the proxy asked the broker, which did not have the streams group then; in nanoseconds
      */
-    public boolean mustAsk(
-            AuthorizableRequestContext client, TopologyVersion topology, String memberId, boolean canPush) {
-        if (!service.isLoaded()) {
-            return false;
-        }
-        PushNeed need = service.pushNeed(client, topology);
-        GroupPushState.Rules rules = rules();
-        groups.pluginDecided(topology.groupId(), rules.pluginDecides() && need == PushNeed.UNKNOWN);
-        GroupPushState group = stateOf(topology);
-        if (group.heartbeat(memberId, need, rules, now())) {
-            // A failed lookup is repeated after the backoff.
-            CompletableFuture<Void> unused = service.lookUp(client, topology).thenAccept(group::lookedUp);
-        }
-        boolean ask = canPush && group.tryAsk(memberId, need, rules, now());
-        if (ask) {
-            groups.pushRequested(topology.groupId());
-        }
-        return ask;
+    public boolean startedAnew(TopologyVersion topology, long absentAt) {
+        var fresh = new GroupPushState(topology.id(), Phase.WANTED, OptionalLong.of(nanoTime.getAsLong()), now());
+        return fresh.equals(states.compute(
+                topology.groupId(), known -> known != null && known.hasStartedSince(absentAt) ? known : fresh));
     }
 
     /**
-     * Stores a pushed description that has passed all checks. Fails like
-     * {@link TopologyDescriptionService#setTopology}.
+     * Records a join that may have created the group. The client may not describe the group, so the proxy cannot tell.
      */
-    public CompletableFuture<Void> store(
-            AuthorizableRequestContext context,
+    public void mayHaveStarted(TopologyVersion topology) {
+        states.compute(topology.groupId(), known -> known == null ? newState(topology, Phase.WANTED) : known);
+    }
+
+    /**
+     * An accepted heartbeat of a member that runs the group's topology.
+     *
+     * @param canPush whether the member supports the API version in which it can be asked
+     * @param hasNewEpoch whether the response changes the member's epoch. The broker raises it whenever a member has
+     *     joined or left.
+     * @param describeGroup asks the broker for the members of the group
+     * @param onEventLoop makes a future complete on the thread on which {@code describeGroup} must be called
+     */
+    public record Heartbeat(
+            AuthorizableRequestContext client,
             TopologyVersion topology,
-            String memberId,
-            StreamsGroupTopologyDescription description) {
+            StreamsGroupHeartbeatRequestData request,
+            boolean canPush,
+            boolean hasNewEpoch,
+            Supplier<CompletableFuture<DescribedGroup>> describeGroup,
+            UnaryOperator<CompletableFuture<PushNeed>> onEventLoop) {}
+
+    /**
+     * Records a heartbeat, and returns whether the member must push its description. If the result is true, the caller
+     * must ask the member. The result may wait for the broker, and briefly for a plugin's
+     * {@code requiresTopologyPush}, but never for a read or a write.
+     */
+    public CompletableFuture<Boolean> mustAsk(Heartbeat heartbeat) {
+        GroupPushState group = stateOf(heartbeat.topology);
+        if (heartbeat.hasNewEpoch) {
+            group.groupChanged(rules(), now());
+        }
+        if (!service.isLoaded()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return heartbeat
+                .onEventLoop
+                .apply(service.pushNeed(heartbeat.client, heartbeat.topology))
+                .thenCompose(need -> mustAsk(heartbeat, group, need));
+    }
+
+    private CompletableFuture<Boolean> mustAsk(Heartbeat heartbeat, GroupPushState group, PushNeed need) {
+        TopologyVersion topology = heartbeat.topology;
+        String memberId = heartbeat.request.memberId();
+        GroupPushState.Rules rules = rules();
+        groups.pluginDecided(topology.groupId(), rules.pluginDecides() && need == PushNeed.UNKNOWN);
+        group.heartbeat(memberId, need, rules, now());
+        if (!heartbeat.canPush) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return checkStore(heartbeat, group, need, rules).thenApply(checked -> {
+            boolean ask = group.tryAsk(memberId, rules, now());
+            if (ask) {
+                groups.pushRequested(topology.groupId());
+            }
+            return ask;
+        });
+    }
+
+    /** Takes the next step of the {@link DescriptionCheck}. A later heartbeat uses the result of a slow read. */
+    private CompletableFuture<Void> checkStore(
+            Heartbeat heartbeat, GroupPushState group, PushNeed need, GroupPushState.Rules rules) {
+        if (!rules.checksStore()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        TopologyVersion topology = heartbeat.topology;
+        String memberId = heartbeat.request.memberId();
+        if (group.mustAdopt(memberId)) {
+            Instance instance = groups.instances().of(heartbeat.request, heartbeat.client.clientId());
+            change(topology, each -> each.adopt(memberId, instance, now()));
+        }
+        if (group.tryRead(service.isFailing(), now())) {
+            service.storedDigest(heartbeat.client, topology).whenComplete((digest, failure) -> {
+                if (failure != null) {
+                    group.readFailed(rules);
+                } else if (group.read(digest, need, rules, now())) {
+                    groups.pushed(topology.groupId(), Optional.empty());
+                }
+            });
+        }
+        if (!group.needsMembers(memberId, heartbeat.request.memberEpoch() == 0)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return heartbeat.describeGroup.get().handle((described, failure) -> {
+            if (failure == null) {
+                described(topology, memberId, described);
+            } else {
+                change(topology, each -> each.notDescribed(memberId, false));
+            }
+            return null;
+        });
+    }
+
+    /** Records how the broker has described a group to one of its members. */
+    public void described(TopologyVersion topology, String memberId, DescribedGroup described) {
+        GroupPushState.Rules rules = rules();
+        Errors error = Errors.forCode(described.errorCode());
+        if (error == Errors.NONE && described.members().size() <= JoinOrder.MAX_MEMBERS) {
+            change(topology, group -> group.described(RunningVersions.of(described), rules));
+        } else {
+            boolean isPermanent = error == Errors.NONE || error.exception() instanceof AuthorizationException;
+            change(topology, group -> group.notDescribed(memberId, isPermanent));
+        }
+    }
+
+    /** Records that a push has passed all checks. The caller must report its outcome. */
+    public Arrived arrived(TopologyVersion topology, String memberId, StreamsGroupTopologyDescription description) {
         GroupPushState group = stateOf(topology);
-        GroupPushState.Push push = group.started(memberId, rules(), now());
-        CompletableFuture<Void> storing = push.isRefresh()
-                ? service.refreshTopology(context, topology, description)
-                : service.setTopology(context, topology, description);
-        return storing.whenComplete((stored, failure) -> group.ended(push, failure, rules(), now()));
+        GroupPushState.Push push = group.started(memberId, DescriptionDigest.of(description), rules(), now());
+        return new Arrived(push.isRefresh(), outcome -> group.ended(push, outcome, rules(), now()));
+    }
+
+    /**
+     * A push that is about to be stored.
+     *
+     * @param isRefresh whether only the proxy, not the plugin, has asked for it
+     */
+    public record Arrived(boolean isRefresh, Consumer<PushOutcome> listener) {
+
+        public void ended(PushOutcome outcome) {
+            listener.accept(outcome);
+        }
     }
 
     /**
@@ -110,14 +226,6 @@ public final class PushRequests {
      */
     public void tooLarge(TopologyVersion topology, String memberId) {
         stateOf(topology).tooLarge(memberId);
-    }
-
-    /**
-     * Records the topology that the broker reports for a group. The topology may have changed through members that use
-     * another proxy.
-     */
-    public void described(TopologyVersion topology) {
-        states.compute(topology.groupId(), known -> known == null ? null : orNew(known, topology));
     }
 
     /** Forgets a group that the broker no longer has. */
@@ -132,22 +240,29 @@ public final class PushRequests {
                 : Objects.requireNonNull(states.compute(topology.groupId(), current -> orNew(current, topology)));
     }
 
-    private static GroupPushState orNew(@Nullable GroupPushState known, TopologyVersion topology) {
+    /** Changes what a group's state knows of its members, and measures its heap size again. */
+    private void change(TopologyVersion topology, Consumer<GroupPushState> change) {
+        states.compute(topology.groupId(), known -> {
+            GroupPushState group = orNew(known, topology);
+            change.accept(group);
+            return group;
+        });
+    }
+
+    private GroupPushState orNew(@Nullable GroupPushState known, TopologyVersion topology) {
         if (known == null) {
-            return new GroupPushState(topology.id(), Phase.UNKNOWN);
+            return newState(topology, Phase.UNKNOWN);
         }
-        // After a change of topology, ask for a push without looking up the stored description. A plugin with the
-        // interface of Kafka 4.4 would return the description of the previous topology.
-        return known.topologyId().equals(topology.id()) ? known : new GroupPushState(topology.id(), Phase.WANTED);
+        return known.topologyId().equals(topology.id()) ? known : newState(topology, Phase.WANTED);
+    }
+
+    private GroupPushState newState(TopologyVersion topology, Phase phase) {
+        return new GroupPushState(topology.id(), phase, OptionalLong.empty(), now());
     }
 
     private GroupPushState.Rules rules() {
-        boolean pluginDecides = service.decidesPushes();
         return new GroupPushState.Rules(
-                pluginDecides,
-                service.refreshes(refresh),
-                pluginDecides && refresh != RefreshMode.NEVER,
-                service.pushSettings());
+                service.kind(), refresh, service.history().isPresent(), service.pushSettings());
     }
 
     private long now() {

@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.plugin.PluginLoadException;
-import dev.topoxy.filters.description.plugin.ReloadableService;
+import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.testkit.Descriptions;
+import dev.topoxy.filters.testkit.Outcomes;
 import dev.topoxy.filters.testkit.TestClient;
 import dev.topoxy.filters.testkit.TestPushes;
 import dev.topoxy.filters.testkit.TestServices;
@@ -22,7 +23,7 @@ class PushRequestsTest {
     private static final TopologyVersion TOPOLOGY = new TopologyVersion("g", 0, new Uuid(1, 1));
 
     private final AtomicLong now = new AtomicLong();
-    private final ReloadableService store = TestServices.open(TopologyDescriptionSettings.memory());
+    private final TopologyDescriptionService store = TestServices.open(TopologyDescriptionSettings.memory());
     private final TestPushes members = new TestPushes(store, now::get);
 
     PushRequestsTest() throws PluginLoadException {}
@@ -38,7 +39,7 @@ class PushRequestsTest {
     }
 
     private void push(String member) {
-        members.push(TOPOLOGY, member, Descriptions.withProcessor(member)).join();
+        Outcomes.stored(members.push(TOPOLOGY, member, Descriptions.withProcessor(member)));
     }
 
     private void passBackoff() {
