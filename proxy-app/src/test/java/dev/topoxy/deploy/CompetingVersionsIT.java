@@ -30,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
  * second trial their joins are delayed, so that both have found the group empty. {@value #TRIALS} sets the number of trials.
  */
 @Tag("long")
-@Tag("light")
 class CompetingVersionsIT {
 
     static final String TRIALS = "topoxy.deploy.trials";

@@ -16,15 +16,19 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.streams.Topology;
 import org.awaitility.Awaitility;
@@ -41,6 +45,18 @@ record DeployedApplication(KafkaCluster cluster, StreamsApp.Setup setup) {
 
     static final String ALLOW_SAFE = "topology.changes: allow-safe";
     static final String CONFIRMED = "topology.changes.min.broker.version: 4.2.1";
+
+    /**
+     * Two bugs of Kafka can end the stream thread of an instance whose transaction has timed out during a fault. Such
+     * instances replace the thread, as an application must. If Topoxy rejects them, they still stop.
+     *
+     * <ul>
+     *   <li>The broker answers the commit of a timed-out transaction with INVALID_TXN_STATE instead of PRODUCER_FENCED
+     *       (KAFKA-20785).
+     *   <li>If the consumer is fenced while it unsubscribes, its late callback clears the next subscription.
+     * </ul>
+     */
+    static final String KAFKA_BUGS = ".*(InvalidTxnStateException|Consumer is not subscribed to any topics).*";
 
     /** Returns a shared broker on which each step of a deployment takes one second instead of five. */
     static KafkaCluster sharedBroker(String release) {
@@ -101,6 +117,17 @@ record DeployedApplication(KafkaCluster cluster, StreamsApp.Setup setup) {
                         .formatted(brokers, listen, String.join(", ", settings)));
         Path log = Workspace.target("logs").resolve("deployment-" + name + ".log");
         return ProxyProcess.withConfig(config, listen, log);
+    }
+
+    /** Gives this group another session timeout than the broker's. */
+    void setSessionTimeout(Duration timeout) throws Exception {
+        var group = new ConfigResource(ConfigResource.Type.GROUP, setup.applicationId());
+        var entry = new ConfigEntry("streams.session.timeout.ms", Long.toString(timeout.toMillis()));
+        try (Admin admin = cluster.admin()) {
+            admin.incrementalAlterConfigs(Map.of(group, List.of(new AlterConfigOp(entry, AlterConfigOp.OpType.SET))))
+                    .all()
+                    .get(60, TimeUnit.SECONDS);
+        }
     }
 
     /** Returns the committed offsets. */

@@ -34,22 +34,9 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
-@Tag("light")
 class DeploymentMembersIT {
 
     private static final Map<String, String> EXACTLY_ONCE = Map.of("processing.guarantee", "exactly_once_v2");
-
-    /**
-     * Two bugs of Kafka 4.4.0 can end the stream thread of an instance that was suspended within a transaction. The
-     * instances replace such a thread, as an application must. If Topoxy rejects them, they still stop.
-     *
-     * <ul>
-     *   <li>The broker answers the commit of a timed-out transaction with INVALID_TXN_STATE instead of PRODUCER_FENCED
-     *       (KAFKA-20785).
-     *   <li>If the consumer is fenced while it unsubscribes, its late callback clears the next subscription.
-     * </ul>
-     */
-    private static final String KAFKA_BUGS = ".*(InvalidTxnStateException|Consumer is not subscribed to any topics).*";
 
     private final KafkaCluster cluster = KafkaCluster.start(ClusterSpec.of(KafkaArtifacts.V4_4)
             .withProperty("group.streams.min.session.timeout.ms", "12000")
@@ -97,8 +84,10 @@ class DeploymentMembersIT {
     }
 
     @Test
-    void the_new_version_starts_when_the_session_of_a_static_member_has_ended() {
+    void the_new_version_starts_when_the_session_of_a_static_member_has_ended() throws Exception {
         DeployedApplication application = DeployedApplication.create(cluster, "static", EXACTLY_ONCE);
+        // Kafka's default. The new version must join before the session ends, also on a busy machine.
+        application.setSessionTimeout(Duration.ofSeconds(45));
         Map<String, String> instance = Map.of("group.instance.id", "instance-1");
         try (OrderLoad orders = new OrderLoad(application);
                 StreamsApp old = application.start(proxy, Topologies::orders, instance)) {
@@ -179,7 +168,7 @@ class DeploymentMembersIT {
 
     private StreamsAppProcess startProcess(DeployedApplication application, String name) {
         Map<String, String> settings = new HashMap<>(EXACTLY_ONCE);
-        settings.put(StreamsApp.REPLACE_THREAD_AFTER, KAFKA_BUGS);
+        settings.put(StreamsApp.REPLACE_THREAD_AFTER, DeployedApplication.KAFKA_BUGS);
         return StreamsAppProcess.start(
                 KafkaArtifacts.V4_4,
                 proxy.bootstrap(),

@@ -39,7 +39,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the reset of a group harms neither the brokers nor the committed offsets. */
 @Tag("long")
-@Tag("light")
 class GroupResetIT {
 
     private static final String OFFSETS_TOPIC = "__consumer_offsets";

@@ -66,7 +66,14 @@ class InterruptedDeploymentIT {
         Interrupted(Step step, String killed) {
             this.step = step;
             String name = killed + "-" + step.name().toLowerCase(Locale.ROOT).replace('_', '-');
-            application = DeployedApplication.create(cluster, name, Map.of("processing.guarantee", "exactly_once_v2"));
+            application = DeployedApplication.create(
+                    cluster,
+                    name,
+                    Map.of(
+                            "processing.guarantee",
+                            "exactly_once_v2",
+                            StreamsApp.REPLACE_THREAD_AFTER,
+                            DeployedApplication.KAFKA_BUGS));
             orders = new OrderLoad(application);
         }
 

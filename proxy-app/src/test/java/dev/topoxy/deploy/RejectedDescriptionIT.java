@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Deploys a safe change of topics through two sidecars, whose plugin rejects the new description. */
 @Tag("long")
-@Tag("light")
 class RejectedDescriptionIT {
 
     private static final String PLUGIN = "com.example.DirectoryPlugin";
@@ -64,7 +63,6 @@ class RejectedDescriptionIT {
         Path plugins = directory.resolve("plugins");
         PluginJar.in(directory)
                 .with(PLUGIN, source.replace("Path partial =", RULE + "Path partial ="))
-                .with("com.example.DescriptionFormat", Files.readString(EXAMPLE.resolve("DescriptionFormat.java")))
                 .writeTo(plugins.resolve("directory.jar"));
         return plugins;
     }

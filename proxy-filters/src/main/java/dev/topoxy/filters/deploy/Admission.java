@@ -5,6 +5,7 @@ import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.deploy.HandoverSteps.Outcome;
 import dev.topoxy.filters.group.GroupQueries;
+import dev.topoxy.filters.group.RunningVersions;
 import dev.topoxy.filters.topology.DescriptionDigest;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -30,6 +31,7 @@ import org.slf4j.event.Level;
  * <ul>
  *   <li>A failed step does not fail the heartbeat, because an error would stop the client. The member waits, and its
  *       next heartbeat tries again.
+ *   <li>An instance whose version runs in the group may join, whatever the description store says.
  *   <li>A review only rejects an instance that is known to run a different version ({@link WaitingInstance#isChanged}).
  *   <li>If committed offsets have expired while the group was empty, they are restored before the client learns that
  *       its join was accepted.
@@ -50,18 +52,28 @@ final class Admission {
     private final RollingDeployments deployments;
     private final ChangeReviewer reviewer;
     private final Rejections rejections;
+    private final UnreviewedJoins unreviewed;
 
-    Admission(RollingDeployments deployments, ChangeReviewer reviewer, Rejections rejections) {
+    Admission(
+            RollingDeployments deployments,
+            ChangeReviewer reviewer,
+            Rejections rejections,
+            UnreviewedJoins unreviewed) {
         this.deployments = deployments;
         this.reviewer = reviewer;
         this.rejections = rejections;
+        this.unreviewed = unreviewed;
     }
 
     /** Handles a heartbeat or join. If a step fails, the member continues to wait: an error would stop the client. */
     CompletableFuture<StreamsGroupHeartbeatResponseData> heartbeat(WaitingMember member, Call call) {
         String groupId = member.candidate().groupId();
         return advance(member, call).exceptionally(failure -> {
-            String error = Errors.maybeUnwrapException(failure).toString();
+            Throwable cause = Errors.maybeUnwrapException(failure);
+            if (cause instanceof ReviewUnavailableException) {
+                member.candidate().waitsFor(WaitReason.DESCRIPTION_STORE);
+            }
+            String error = cause.toString();
             log.warn(
                     groupId,
                     "A new instance of application {} continues to wait after an error: {}",
@@ -107,20 +119,12 @@ final class Admission {
     CompletableFuture<Void> described(
             WaitingInstance candidate, StreamsGroupTopologyDescription description, Call call) {
         String digest = DescriptionDigest.of(description);
-        if (!reviewer.comparesDescriptions()) {
+        if (!reviewer.followsVersions()) {
             candidate.expectNoDescription();
         }
-        return reviewer.storedDigest(candidate.groupId(), candidate.topology(), call)
-                .thenCompose(stored -> candidate.compareDigests(digest, stored)
-                        ? review(candidate, Optional.of(description), call).thenCompose(decision -> {
-                            if (decision.isEmpty()) {
-                                return askAgain(candidate, call);
-                            }
-                            if (!deployments.reviewed(candidate, Optional.of(digest), decision.get())) {
-                                throw Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.exception(TOO_MANY_VERSIONS);
-                            }
-                            return CompletableFuture.completedFuture(null);
-                        })
+        return GroupBeforeJoin.ask(candidate.groupId(), candidate.topology(), call)
+                .thenCompose(group -> candidate.compareWithMembers(digest, group, deployments.nanoTime())
+                        ? compareWithStore(candidate, description, digest, group.running(), call)
                         : CompletableFuture.<Void>completedFuture(null))
                 .exceptionallyCompose(
                         failure -> Errors.maybeUnwrapException(failure) instanceof ReviewUnavailableException
@@ -128,9 +132,42 @@ final class Admission {
                                 : CompletableFuture.failedFuture(failure));
     }
 
+    private CompletableFuture<Void> compareWithStore(
+            WaitingInstance candidate,
+            StreamsGroupTopologyDescription description,
+            String digest,
+            RunningVersions running,
+            Call call) {
+        return reviewer.storedDigest(
+                        candidate.groupId(),
+                        candidate.topology(),
+                        stored -> stored.equals(digest) || running.includes(stored),
+                        call)
+                .thenCompose(stored -> candidate.compareWithStore(digest, stored, running)
+                        ? compareInFull(candidate, description, digest, call)
+                        : CompletableFuture.completedFuture(null));
+    }
+
+    private CompletableFuture<Void> compareInFull(
+            WaitingInstance candidate, StreamsGroupTopologyDescription description, String digest, Call call) {
+        return review(candidate, Optional.of(description), call).thenCompose(decision -> {
+            if (decision.isEmpty()) {
+                return askAgain(candidate, call);
+            }
+            if (!deployments.reviewed(candidate, Optional.of(digest), decision.get())) {
+                throw Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.exception(TOO_MANY_VERSIONS);
+            }
+            return CompletableFuture.completedFuture(null);
+        });
+    }
+
     private CompletableFuture<Void> withoutStore(WaitingInstance candidate) {
-        candidate.storeUnavailable(reviewer.isStoreLoading(), deployments.now(), deployments.nanoTime());
-        boolean isChanged = candidate.isChanged();
+        candidate.storeUnavailable(
+                reviewer.isStoreLoading(),
+                deployments.allowed(candidate.groupId()),
+                deployments.now(),
+                deployments.nanoTime());
+        boolean isChanged = candidate.isChanged() && allowsOnlySafeChanges(candidate);
         log.warn(
                 candidate.groupId() + isChanged,
                 "Cannot review a new instance of application {}, because the description store or plugin is unavailable. {}"
@@ -249,8 +286,7 @@ final class Admission {
         long now = deployments.nanoTime();
         Optional<NewVersion> version = member.candidate().version();
         if (version.isPresent()
-                && member.candidate().isRejectedByBroker()
-                && !member.candidate().lacksStore()
+                && member.candidate().hasDeadline()
                 && version.get().isExpired(now)) {
             return rejections.expired(member, version.get().handover());
         }
@@ -274,16 +310,13 @@ final class Admission {
 
     /** Lets the member join if it may. Returns empty if the broker rejects the join because of the running version. */
     private CompletableFuture<Optional<StreamsGroupHeartbeatResponseData>> join(WaitingMember member, Call call) {
+        WaitingInstance candidate = member.candidate();
         StreamsGroupHeartbeatRequestData join = member.join();
-        if (allowsOnlySafeChanges(member.candidate())) {
-            member.candidate()
-                    .digestForOthers(reviewer.isStoreShared())
-                    .ifPresent(digest -> SoleJoin.tagVersion(join, digest));
-        }
-        if (!mustJoinAlone(member.candidate())) {
+        deployments.tagVersion(join, candidate.instance());
+        if (!allowsOnlySafeChanges(candidate) || !candidate.mustJoinAlone(deployments.nanoTime())) {
             return send(member, join, call, accepted -> respond(member, join, accepted, call));
         }
-        SoleJoin sole = new SoleJoin(join, call);
+        SoleJoin sole = new SoleJoin(join, candidate.instance().digest(), call);
         return sole.isGroupTaken()
                 .thenCompose(isTaken -> isTaken
                         ? CompletableFuture.completedFuture(Optional.of(awaitComparison(member)))
@@ -294,23 +327,12 @@ final class Admission {
         return deployments.allowed(candidate.groupId()) == TopologyChanges.ALLOW_SAFE;
     }
 
-    private boolean mustJoinAlone(WaitingInstance candidate) {
-        return allowsOnlySafeChanges(candidate)
-                && candidate.version().filter(NewVersion::isDeployed).isEmpty()
-                && candidate.mustJoinAlone(reviewer.isStoreShared(), deployments.nanoTime());
-    }
-
     private CompletableFuture<StreamsGroupHeartbeatResponseData> respondIfAlone(
             SoleJoin sole,
             WaitingMember member,
             StreamsGroupHeartbeatRequestData join,
             StreamsGroupHeartbeatResponseData accepted,
             Call call) {
-        if (!member.candidate().lacksStore()) {
-            // Ask this member for its description, because other instances wait to be compared with it. The regular
-            // request for the description may have gone to a member that has left.
-            accepted.setTopologyDescriptionRequired(true);
-        }
         return sole.stayIfAlone()
                 .thenCompose(stays -> stays
                         ? respond(member, join, accepted, call)
@@ -323,8 +345,7 @@ final class Admission {
      */
     private StreamsGroupHeartbeatResponseData awaitComparison(WaitingMember member) {
         WaitingInstance candidate = member.candidate();
-        if (!candidate.lacksStore()) {
-            candidate.foundOthers(deployments.nanoTime());
+        if (candidate.foundOthers(deployments.nanoTime())) {
             log.log(
                     Level.INFO,
                     "description of " + candidate.groupId(),
@@ -405,14 +426,12 @@ final class Admission {
 
     private StreamsGroupHeartbeatResponseData joined(WaitingMember member, StreamsGroupHeartbeatResponseData response) {
         WaitingInstance candidate = member.candidate();
-        if (candidate.instance().passReview() && candidate.lacksStore()) {
-            deployments.joinedUnreviewed();
-            log.warn(
-                    "instance " + candidate.instance().id(),
-                    "Process {} of application {} has joined without a review, because the description store or plugin"
-                            + " is unavailable. Check that its version can use the application's state.",
-                    LogText.quoted(member.details().processId()),
-                    LogText.quoted(candidate.groupId()));
+        if (candidate.instance().passReview() && !candidate.isReviewed()) {
+            unreviewed.add(
+                    candidate.groupId(),
+                    candidate.instance(),
+                    member.details().processId(),
+                    candidate.lacksStore() ? UnreviewedJoins.Cause.NO_STORE : UnreviewedJoins.Cause.NO_DESCRIPTION);
         }
         deployed(candidate);
         deployments.remove(member);

@@ -6,10 +6,12 @@ import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.deploy.VersionComparison.Running;
 import dev.topoxy.filters.description.TopologyDescriptionFilters;
+import dev.topoxy.filters.description.plugin.PluginKind;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.group.GroupQueries;
+import dev.topoxy.filters.group.RunningVersions;
 import dev.topoxy.filters.group.StreamsGroups;
 import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.filters.topology.TopologyDescriptionIds;
@@ -29,12 +31,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -86,23 +90,23 @@ final class ChangeReviewer {
         return !service.isLoaded();
     }
 
-    /** Returns whether reviews compare descriptions, and not only topics. */
-    boolean comparesDescriptions() {
-        return descriptions.allowsReviewOfDescriptions();
+    /** Returns whether the description of a new version with the same topics will be stored once it has joined. */
+    boolean followsVersions() {
+        return descriptions.followsVersions();
     }
 
     /**
-     * Returns whether this proxy sees the descriptions that other proxies store. A built-in description store reports a
-     * lag only if it is shared. A plugin without a history is assumed to be shared.
+     * Returns whether the plugin keeps the first description of a topology, and may be unable to read it. A review then
+     * only uses that description while a member is known to run it, and never waits for the plugin.
      */
-    boolean isStoreShared() {
-        return service.history().map(history -> history.lag().isPresent()).orElse(true);
+    private boolean isStoreOptional() {
+        return service.kind() == PluginKind.KIP_1331 && !followsVersions();
     }
 
     /** Returns whether the description store may have a description to compare a joining instance with. */
     CompletableFuture<Boolean> mayHaveDescription(
             String groupId, StreamsGroupHeartbeatRequestData.Topology joining, Call call) {
-        if (!descriptions.allowsReviewOfDescriptions() || !service.remembers(groupId)) {
+        if (isStoreOptional() || !service.remembers(groupId)) {
             return CompletableFuture.completedFuture(false);
         }
         // A description that is missing from the history may still exist, because the history may be a copy that lags
@@ -113,7 +117,7 @@ final class ChangeReviewer {
         }
         return GroupQueries.describe(call, groupId).thenCompose(group -> switch (Errors.forCode(group.errorCode())) {
             case NONE, TOPIC_AUTHORIZATION_FAILED ->
-                storedDigest(groupId, joining, call).handle((digest, failure) -> failure != null || digest.isPresent());
+                readDigest(groupId, joining, call).handle((digest, failure) -> failure == null && digest.isPresent());
             case GROUP_ID_NOT_FOUND, GROUP_AUTHORIZATION_FAILED, INVALID_GROUP_ID ->
                 CompletableFuture.completedFuture(false);
             default -> CompletableFuture.completedFuture(true);
@@ -123,19 +127,34 @@ final class ChangeReviewer {
     /**
      * Returns the digest of the description that is stored for the topics of a join. The future completes on the event
      * loop. It fails in the same way as the future of {@link #review} if the description store does not work.
+     *
+     * @param isRelevant whether a digest is that of a member or of the joining instance
      */
     CompletableFuture<Optional<String>> storedDigest(
-            String groupId, StreamsGroupHeartbeatRequestData.Topology joining, Call call) {
-        if (!descriptions.allowsReviewOfDescriptions()) {
-            return CompletableFuture.completedFuture(Optional.empty());
+            String groupId,
+            StreamsGroupHeartbeatRequestData.Topology joining,
+            Predicate<String> isRelevant,
+            Call call) {
+        return readDigest(groupId, joining, call).handle((digest, failure) -> usable(digest, failure, isRelevant));
+    }
+
+    /** Returns what a review may use of the result of a read. */
+    private <T> Optional<T> usable(Optional<T> stored, @Nullable Throwable failure, Predicate<T> isRelevant) {
+        if (isStoreOptional()) {
+            return failure == null ? stored.filter(isRelevant) : Optional.empty();
         }
+        if (failure != null) {
+            throw new ReviewUnavailableException();
+        }
+        return stored;
+    }
+
+    private CompletableFuture<Optional<String>> readDigest(
+            String groupId, StreamsGroupHeartbeatRequestData.Topology joining, Call call) {
         return call.connection()
                 .clusterId()
                 .thenCompose(clusterId -> call.onEventLoop(
-                        service.storedDigest(call.context(), TopologyDescriptionIds.of(clusterId, groupId, joining))))
-                .exceptionally(failure -> {
-                    throw new ReviewUnavailableException();
-                });
+                        service.storedDigest(call.context(), TopologyDescriptionIds.of(clusterId, groupId, joining))));
     }
 
     /**
@@ -144,6 +163,7 @@ final class ChangeReviewer {
      * @param description the description of the new version, if its client has sent one
      * @return a future that completes on the event loop. Its value is empty if the caller should try again later. The
      *     future fails with {@link ReviewUnavailableException} while the description store or plugin does not work.
+     *     With {@code allow} and no description, the review does not need the store.
      */
     CompletableFuture<Optional<ReviewDecision>> review(
             TopologyChanges allowed,
@@ -151,7 +171,7 @@ final class ChangeReviewer {
             StreamsGroupHeartbeatRequestData.Topology joining,
             Optional<StreamsGroupTopologyDescription> description,
             Call call) {
-        if (!service.isLoaded()) {
+        if (!service.isLoaded() && needsStore(allowed, description)) {
             return CompletableFuture.failedFuture(new ReviewUnavailableException());
         }
         return GroupQueries.describe(call, groupId)
@@ -159,6 +179,10 @@ final class ChangeReviewer {
                         .thenCompose(classic -> classic.isPresent()
                                 ? switches.review(allowed, classic.get(), joining, description, call)
                                 : review(allowed, groupId, group, joining, description, call)));
+    }
+
+    static boolean needsStore(TopologyChanges allowed, Optional<StreamsGroupTopologyDescription> description) {
+        return allowed == TopologyChanges.ALLOW_SAFE || description.isPresent();
     }
 
     /** Returns the classic group with this id, if the broker has found no streams group with the id. */
@@ -183,7 +207,8 @@ final class ChangeReviewer {
                 .thenCompose(running -> running.isEmpty()
                         ? CompletableFuture.completedFuture(Optional.empty())
                         : compare(allowed, groupId, joining, running.get(), call)
-                                .thenCompose(comparison -> call.onEventLoop(review(comparison, description, call)))
+                                .thenCompose(comparison -> call.onEventLoop(
+                                        review(comparison, RunningVersions.of(group), description, call)))
                                 .thenCompose(
                                         compared -> toDecision(compared, allowed, running.get(), storedDigest, call)
                                                 .thenApply(Optional::of)));
@@ -248,11 +273,14 @@ final class ChangeReviewer {
                         true));
             case TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED ->
                 Optional.of(new Running(runningVersion(group, clusterId), Optional.empty(), false));
-            // The group is new, or was reset. After a reset, only the stored description of its last version remains.
+            // The group was reset or has expired, so only the stored description of its last version remains. A plugin
+            // can
+            // only be asked for the one with the same topics.
             case GROUP_ID_NOT_FOUND ->
                 Optional.of(new Running(
                         newest(group.groupId())
-                                .map(stored -> new TopologyVersion(group.groupId(), joining.epoch(), stored.baseId())),
+                                .map(stored -> new TopologyVersion(group.groupId(), joining.epoch(), stored.baseId()))
+                                .or(() -> Optional.of(TopologyDescriptionIds.of(clusterId, group.groupId(), joining))),
                         Optional.of(JoinTopologyConverter.asDescribed(joining)),
                         true));
             default -> Optional.empty();
@@ -287,17 +315,19 @@ final class ChangeReviewer {
     }
 
     private CompletableFuture<Compared> review(
-            VersionComparison comparison, Optional<StreamsGroupTopologyDescription> after, Call call) {
+            VersionComparison comparison,
+            RunningVersions members,
+            Optional<StreamsGroupTopologyDescription> after,
+            Call call) {
         Optional<TopologyVersion> running = comparison.running().version();
-        if (running.isEmpty() || !descriptions.allowsReviewOfDescriptions()) {
+        if (running.isEmpty() || !needsStore(comparison.allowed(), after)) {
             return CompletableFuture.completedFuture(Compared.topicsOf(comparison));
         }
         // Read the description store even if the new version has no description. That description may be missing only
         // because the store was unavailable, and the review must then fail instead of comparing only topics.
         return service.getTopology(call.context(), running.get())
-                .exceptionally(failure -> {
-                    throw new ReviewUnavailableException();
-                })
+                .handle((stored, failure) ->
+                        usable(stored, failure, found -> members.includes(DescriptionDigest.of(found))))
                 .thenCompose(before -> {
                     if (before.isEmpty() || after.isEmpty()) {
                         return CompletableFuture.completedFuture(Compared.topicsOf(comparison));

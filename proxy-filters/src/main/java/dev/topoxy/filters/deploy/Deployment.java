@@ -9,13 +9,15 @@ import java.util.Optional;
 
 /**
  * The status of a new version of an application that is waiting to replace the running version, or has failed to
- * replace it. The new version has a changed topology or group protocol. Ids and messages may contain names from
- * clients. Messages are escaped, but ids are not.
+ * replace it. The new version has a changed topology or group protocol, or cannot be compared with the running one. Ids
+ * and messages may contain names from clients. Messages are escaped, but ids are not.
  *
  * @param groupId the group, which is also the application id
  * @param switchesProtocol whether the running version uses the classic protocol
  * @param since the time at which the first member of the new version joined
- * @param deadline the time until which the new version waits
+ * @param deadline the time until which the new version waits. The time limit only starts with a review, so until then
+ *     this is the earliest possible time.
+ * @param waitsFor what the new version waits for; empty if it has failed
  * @param oldMembers ids of members of the running version, at most {@link #MAX_OLD_MEMBERS}; empty if there are none
  *     left or if the clients may not describe the group
  * @param oldInstances names of the instances of the old members, sorted. These instances may use other proxies, or no
@@ -35,6 +37,7 @@ public record Deployment(
         boolean switchesProtocol,
         Instant since,
         Instant deadline,
+        Optional<WaitReason> waitsFor,
         List<String> oldMembers,
         List<String> oldInstances,
         List<NewMember> newMembers,
@@ -48,7 +51,7 @@ public record Deployment(
 
     /** The state of a deployment. Deployments that have succeeded are not shown. */
     public enum State {
-        /** The new version waits for the members of the running version to leave. */
+        /** The members of the new version wait, usually for those of the running version to leave. */
         WAITING,
         /**
          * The change is not allowed, or the broker cannot be made to forget the group's old topology. The members of

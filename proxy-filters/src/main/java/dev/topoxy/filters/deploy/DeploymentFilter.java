@@ -35,6 +35,7 @@ final class DeploymentFilter implements Filter<StreamsGroupHeartbeatRequestData,
     private final ChangeReviewer reviewer;
     private final Admission admission;
     private final RejectedJoins rejectedJoins;
+    private final UnreviewedJoins unreviewed;
     private final HeartbeatSpeedup heartbeatSpeedup;
 
     DeploymentFilter(
@@ -43,13 +44,15 @@ final class DeploymentFilter implements Filter<StreamsGroupHeartbeatRequestData,
             NativeSupport nativeSupport,
             ChangeReviewer reviewer,
             Admission admission,
-            RejectedJoins rejectedJoins) {
+            RejectedJoins rejectedJoins,
+            UnreviewedJoins unreviewed) {
         this.deployments = deployments;
         this.instances = instances;
         this.nativeSupport = nativeSupport;
         this.reviewer = reviewer;
         this.admission = admission;
         this.rejectedJoins = rejectedJoins;
+        this.unreviewed = unreviewed;
         this.heartbeatSpeedup = new HeartbeatSpeedup(deployments::nanoTime);
     }
 
@@ -71,16 +74,11 @@ final class DeploymentFilter implements Filter<StreamsGroupHeartbeatRequestData,
             StreamsGroupHeartbeatRequestData request, Call call) {
         boolean isJoin = request.topology() != null;
         if (isJoin && deployments.isEnabled(request.groupId())) {
-            return JoinResult.send(request, call).thenCompose(result -> {
-                recordJoin(request, result.response(), call);
-                return result.isRejected()
-                        ? rejected(request, result.response(), call)
-                        : CompletableFuture.completedFuture(result.response());
-            });
+            return forwardJoin(request, call);
         }
         return call.<StreamsGroupHeartbeatResponseData>proceed(request).thenCompose(response -> {
             if (isJoin) {
-                recordJoin(request, response, call);
+                passReview(request, response, call);
                 rejectedJoins.log(
                         request.groupId(),
                         Objects.requireNonNull(request.topology()).subtopologies(),
@@ -92,11 +90,33 @@ final class DeploymentFilter implements Filter<StreamsGroupHeartbeatRequestData,
         });
     }
 
-    private void recordJoin(
+    /** Forwards a join in a group that allows changes. Its instance has passed the review, or cannot get one. */
+    private CompletableFuture<StreamsGroupHeartbeatResponseData> forwardJoin(
+            StreamsGroupHeartbeatRequestData join, Call call) {
+        instances.find(join, call.context().clientId()).ifPresent(instance -> deployments.tagVersion(join, instance));
+        CompletableFuture<Boolean> needsNoReview = hasPassedReview(join, call)
+                ? CompletableFuture.completedFuture(true)
+                : GroupBeforeJoin.ask(join.groupId(), Objects.requireNonNull(join.topology()), call)
+                        .handle((group, failure) -> failure == null && group.isNewApplication());
+        return needsNoReview.thenCompose(isSafe -> JoinResult.send(join, call).thenCompose(result -> {
+            if (passReview(join, result.response(), call) && !isSafe) {
+                unreviewed.add(
+                        join.groupId(),
+                        instances.of(join, call.context().clientId()),
+                        Objects.requireNonNullElse(join.processId(), ""),
+                        UnreviewedJoins.Cause.NO_DESCRIPTION);
+            }
+            return result.isRejected()
+                    ? rejected(join, result.response(), call)
+                    : CompletableFuture.completedFuture(result.response());
+        }));
+    }
+
+    /** Records an accepted join. Returns whether it is the first of its instance. */
+    private boolean passReview(
             StreamsGroupHeartbeatRequestData join, StreamsGroupHeartbeatResponseData response, Call call) {
-        if (response.errorCode() == Errors.NONE.code()) {
-            instances.of(join, call.context().clientId()).passReview();
-        }
+        return response.errorCode() == Errors.NONE.code()
+                && instances.of(join, call.context().clientId()).passReview();
     }
 
     /** Returns whether this is the join of a new instance in a group whose versions are reviewed. */
@@ -117,21 +137,25 @@ final class DeploymentFilter implements Filter<StreamsGroupHeartbeatRequestData,
     }
 
     /**
-     * Holds back the join of a new instance, if a stored topology description may exist to compare the instance with.
-     * The broker only compares topics, so it would accept versions that corrupt each other's state. The join is
-     * forwarded if the broker has its own description plugin, because the proxy then stores no descriptions.
+     * Holds back the join of a new instance to learn its version. The broker only compares topics, so it would accept
+     * versions that corrupt each other's state. With {@code allow}, that is only worth the delay if there is a
+     * description to compare it with. The join is forwarded if the broker has its own description plugin, because the
+     * proxy then stores no descriptions.
      */
     private CompletableFuture<StreamsGroupHeartbeatResponseData> holdIfComparable(
             StreamsGroupHeartbeatRequestData join, Call call) {
-        return nativeSupport
-                .server(call, join.groupId())
-                .thenCompose(server -> server == NativeSupport.Server.BROKER
-                        ? forward(join, call)
-                        : reviewer.mayHaveDescription(join.groupId(), Objects.requireNonNull(join.topology()), call)
-                                .thenCompose(
-                                        mayHave -> mayHave || deployments.isWaiting(join.groupId(), join.memberId())
-                                                ? hold(join, call)
-                                                : forward(join, call)));
+        String groupId = join.groupId();
+        return nativeSupport.server(call, groupId).thenCompose(server -> {
+            if (server == NativeSupport.Server.BROKER) {
+                return forward(join, call);
+            }
+            if (deployments.allowed(groupId) == TopologyChanges.ALLOW_SAFE
+                    || deployments.isWaiting(groupId, join.memberId())) {
+                return hold(join, call);
+            }
+            return reviewer.mayHaveDescription(groupId, Objects.requireNonNull(join.topology()), call)
+                    .thenCompose(mayHave -> mayHave ? hold(join, call) : forward(join, call));
+        });
     }
 
     private CompletableFuture<StreamsGroupHeartbeatResponseData> hold(

@@ -20,6 +20,7 @@ public final class DeploymentFilters implements Feature {
     private final ChangeReviewer reviewer;
     private final Admission admission;
     private final RejectedJoins rejectedJoins;
+    private final UnreviewedJoins unreviewed;
 
     /**
      * Creates the feature.
@@ -34,7 +35,9 @@ public final class DeploymentFilters implements Feature {
         this.deployments = deployments;
         this.descriptions = descriptions;
         this.reviewer = new ChangeReviewer(descriptions);
-        this.admission = new Admission(deployments, reviewer, new Rejections(deployments, descriptions.service()));
+        this.unreviewed = new UnreviewedJoins(deployments);
+        this.admission =
+                new Admission(deployments, reviewer, new Rejections(deployments, descriptions.service()), unreviewed);
     }
 
     @Override
@@ -46,7 +49,8 @@ public final class DeploymentFilters implements Feature {
                         descriptions.nativeSupport(),
                         reviewer,
                         admission,
-                        rejectedJoins),
+                        rejectedJoins,
+                        unreviewed),
                 new ReviewFilter(deployments, descriptions, admission));
     }
 }

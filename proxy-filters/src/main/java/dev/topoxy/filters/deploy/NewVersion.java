@@ -130,10 +130,12 @@ final class NewVersion {
      * Returns the deployment for display. Empty if the deployment has succeeded, is about to succeed, or has been
      * cancelled by stopping the waiting members.
      */
-    synchronized Optional<Deployment> view(List<WaitingMember> members) {
-        boolean isHeldUp =
-                members.stream().anyMatch(member -> member.candidate().isHeldUp());
-        if (isDeployed() || (phase instanceof Waiting && !isHeldUp)) {
+    synchronized Optional<Deployment> view(List<WaitingMember> members, long now) {
+        Optional<WaitingInstance> heldUp = members.stream()
+                .map(WaitingMember::candidate)
+                .filter(candidate -> candidate.isHeldUp(now))
+                .findFirst();
+        if (isDeployed() || (phase instanceof Waiting && heldUp.isEmpty())) {
             return Optional.empty();
         }
         Optional<Failed> failure = phase instanceof Failed failed ? Optional.of(failed) : Optional.empty();
@@ -143,6 +145,7 @@ final class NewVersion {
                 review.filter(Review::switchesProtocol).isPresent(),
                 attempt.since,
                 deadline(),
+                heldUp.filter(any -> failure.isEmpty()).map(WaitingInstance::waitsFor),
                 attempt.handover.oldMembers(),
                 attempt.handover.oldInstances(),
                 members.stream().map(WaitingMember::details).toList(),

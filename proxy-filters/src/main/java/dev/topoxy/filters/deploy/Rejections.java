@@ -52,6 +52,11 @@ final class Rejections {
             String reason = ", and it could not be deployed within " + time + ". The last error was: " + error.get();
             return reject(member, State.EXPIRED, reason, reason);
         }
+        if (member.candidate().waitsFor() == WaitReason.RUNNING_DESCRIPTION) {
+            String reason = ", and another new version has started first. The two could not be compared within " + time
+                    + ", because its description is not stored. Stop one of them.";
+            return reject(member, State.EXPIRED, reason, reason);
+        }
         String reason = ", and instances of the previous version are still running after " + time
                 + ". Stop them, or raise " + TopologyChangeSettings.TIMEOUT_NAME + ".";
         String clients = handover.oldClients().isEmpty() ? "" : " Still running: " + handover.oldClients();

@@ -7,6 +7,7 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.group.Instance;
 import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.RunningVersions;
 import dev.topoxy.filters.group.StreamsObserver;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -14,11 +15,13 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 
 /**
@@ -74,14 +77,25 @@ public final class RollingDeployments {
      * Returns the deployment of a group, if one is in progress or has failed. If there are several, returns the latest.
      */
     public Optional<Deployment> find(String groupId) {
-        return Optional.ofNullable(groups.get(groupId)).flatMap(room -> room.view(nanoTime()));
+        return Optional.ofNullable(groups.get(groupId)).flatMap(this::view);
     }
 
     /** Returns the deployments of all groups that are in progress or have failed, in no particular order. */
     public List<Deployment> all() {
         return groups.entries().stream()
-                .flatMap(group -> group.getValue().view(nanoTime()).stream())
+                .flatMap(group -> view(group.getValue()).stream())
                 .toList();
+    }
+
+    private Optional<Deployment> view(WaitingRoom room) {
+        return room.view(now().plus(settings.timeout()), nanoTime());
+    }
+
+    /** Returns the number of instances that wait for each reason. Leaves out the short wait of a normal review. */
+    public Map<WaitReason, Long> waitingInstances() {
+        return groups.entries().stream()
+                .flatMap(group -> group.getValue().waits(nanoTime()).stream())
+                .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
     }
 
     /** Returns how many changed topologies have replaced the running one. */
@@ -99,7 +113,7 @@ public final class RollingDeployments {
         return expired.sum();
     }
 
-    /** Returns how many instances have joined without a review, because the description store was unavailable. */
+    /** Returns how many instances have joined without a review, although their group allows changes. */
     public long unreviewed() {
         return unreviewed.sum();
     }
@@ -117,6 +131,13 @@ public final class RollingDeployments {
     /** Returns which changed topologies may be deployed in the group. */
     public TopologyChanges allowed(String groupId) {
         return settings.of(groupId);
+    }
+
+    /** Lets all proxies see which version a joining member runs, if its group needs that and the version is known. */
+    void tagVersion(StreamsGroupHeartbeatRequestData join, Instance instance) {
+        if (allowed(join.groupId()) == TopologyChanges.ALLOW_SAFE) {
+            instance.digest().ifPresent(digest -> RunningVersions.tag(join, digest));
+        }
     }
 
     TopologyChangeSettings settings() {

@@ -2,13 +2,12 @@ package dev.topoxy.filters.deploy;
 
 import dev.topoxy.core.filter.Call;
 import dev.topoxy.filters.group.GroupQueries;
+import dev.topoxy.filters.group.RunningVersions;
 import dev.topoxy.filters.topology.TopologyDescriptionIds;
 import dev.topoxy.filters.topology.TopologyVersion;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +15,6 @@ import java.util.function.Function;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Member;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
-import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.KeyValue;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatRequest;
 
@@ -33,39 +31,24 @@ import org.apache.kafka.common.requests.StreamsGroupHeartbeatRequest;
  * <p>If two members see each other, both would leave. To avoid that, the member with the lowest id waits briefly for
  * the others to leave.
  *
- * <p>Processes that provably run the same version do not count as others. The proof is a client tag with the digest of
- * the description, which the proxy adds to the join and the broker returns with each member. So the instances that
- * have waited for a deployment can all join even if the description store rejects their description. A process that
- * has joined without a full review, or through a proxy before 0.3.0, has no tag and counts as another version.
+ * <p>Processes that are known to run the same version do not count as others, see {@link RunningVersions}.
  *
  * <p>Used only on the connection's event loop.
  */
 final class SoleJoin {
 
-    /** Proxies of different releases read this key, so it must not change. */
-    private static final String VERSION_TAG = "topoxy.description.digest";
-
     private static final int POLL_MS = 20;
     private static final int MAX_POLLS = 10;
 
     private final StreamsGroupHeartbeatRequestData join;
+    private final Optional<String> digest;
     private final Call call;
 
-    SoleJoin(StreamsGroupHeartbeatRequestData join, Call call) {
+    /** Prepares the join of a member whose description has this digest, if that is known. */
+    SoleJoin(StreamsGroupHeartbeatRequestData join, Optional<String> digest, Call call) {
         this.join = join;
+        this.digest = digest;
         this.call = call;
-    }
-
-    /** Adds the digest of the member's description to its join. The broker keeps it until the member joins again. */
-    static void tagVersion(StreamsGroupHeartbeatRequestData join, String digest) {
-        List<KeyValue> tags = new ArrayList<>(tagsOf(join));
-        tags.removeIf(tag -> tag.key().equals(VERSION_TAG));
-        tags.add(new KeyValue().setKey(VERSION_TAG).setValue(digest));
-        join.setClientTags(tags);
-    }
-
-    private static List<KeyValue> tagsOf(StreamsGroupHeartbeatRequestData join) {
-        return Objects.requireNonNullElse(join.clientTags(), List.of());
     }
 
     /**
@@ -119,20 +102,13 @@ final class SoleJoin {
 
     /** Returns the members of the processes that may run another version. */
     private List<Member> others(DescribedGroup group) {
-        // One tag is enough for a process, because threads that start after its review join without a tag.
-        Set<String> sameVersion = new HashSet<>();
-        sameVersion.add(join.processId());
-        group.members().stream().filter(this::hasSameVersion).forEach(member -> sameVersion.add(member.processId()));
+        RunningVersions running = RunningVersions.of(group);
         return group.members().stream()
-                .filter(member -> !isJoiningMember(member) && !sameVersion.contains(member.processId()))
+                .filter(member ->
+                        !isJoiningMember(member) && !member.processId().equals(join.processId()))
+                .filter(member -> digest.filter(own -> running.runs(member.memberId(), own))
+                        .isEmpty())
                 .toList();
-    }
-
-    private boolean hasSameVersion(Member member) {
-        return member.clientTags().stream()
-                .filter(tag -> tag.key().equals(VERSION_TAG))
-                .anyMatch(tag ->
-                        tagsOf(join).contains(new KeyValue().setKey(VERSION_TAG).setValue(tag.value())));
     }
 
     private boolean hasLowestId(DescribedGroup group) {

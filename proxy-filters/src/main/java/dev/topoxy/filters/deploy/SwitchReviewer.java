@@ -92,8 +92,11 @@ final class SwitchReviewer {
         }
         Optional<StreamsGroupTopologyDescription> after =
                 description.filter(pushed -> call.tryReserve(COPIES * HeapSize.of(pushed)));
-        return call.onEventLoop(
-                        CompletableFuture.supplyAsync(() -> running(groupId, assigned, after.isPresent()), blocking))
+        return call.onEventLoop(CompletableFuture.supplyAsync(
+                        () -> ChangeReviewer.needsStore(allowed, description)
+                                ? running(groupId, assigned, after.isPresent())
+                                : new ProtocolSwitchComparison.Running(assigned, Optional.empty()),
+                        blocking))
                 .thenCompose(running -> compare(groupId, running, joining, after, call)
                         .thenApply(consequences -> Review.ofSwitch(allowed, groupId, consequences))
                         .thenApply(review -> after.filter(

@@ -1,11 +1,11 @@
 package dev.topoxy.filters.deploy;
 
 import dev.topoxy.filters.group.Instance;
+import dev.topoxy.filters.group.RunningVersions;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 
 /**
@@ -15,14 +15,15 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
  * {@code now} are on the clock of {@link RollingDeployments#nanoTime}. Thread-safe.
  *
  * <pre>
- * Unasked -> Asked -> Described -> Unchanged      the broker decides about its join
+ * Unasked -> Asked -> Described -> Unchanged      its version runs or is stored, or the application is new
  *              |          +------> Unreviewable   the store is unavailable, so it may only join an empty group
  *              |          +------> Reviewed       it is rejected, joins, or waits for a {@link Handover}
  *              +-----------------> Reviewed       by its topics, if it sends no description
  * </pre>
  *
- * The review starts over if the running version or the setting {@code topology.changes} changes while the instance
- * waits. It also starts over if the group has members that the instance has not been compared with.
+ * {@link JoinEvidence} says whether it may join beside the members that have the same topics. The review starts over if
+ * the running version or the setting {@code topology.changes} changes while the instance waits. It also starts over if
+ * the group has members that the instance has not been compared with.
  *
  * <p>Only one member of the instance is asked for the topology description at a time. Example: member A is asked at
  * time zero. If A falls silent, member B is asked at its first heartbeat after 5 seconds. The review goes on without a
@@ -42,6 +43,9 @@ final class WaitingInstance {
      */
     private static final int MAX_HEARTBEATS_WITHOUT_PUSH = 4;
 
+    /** The time after which a wait is shown to users. Most reviews take a fraction of a second. */
+    private static final long NOTICEABLE_NANOS = Duration.ofSeconds(10).toNanos();
+
     /** The time of the instance's first join. */
     record Arrival(Instant time, long nanoTime) {}
 
@@ -51,17 +55,6 @@ final class WaitingInstance {
         WAIT,
         /** Go on without a description. */
         SKIP
-    }
-
-    /** What has kept the instance from being compared with members that have the same topics. */
-    private enum Missing {
-        NOTHING,
-        /**
-         * No description is stored for the instance's topics. This is normal for a short time, because a version that
-         * joins an empty group only pushes its description after the join.
-         */
-        DESCRIPTION,
-        STORE
     }
 
     private sealed interface Phase {}
@@ -83,17 +76,15 @@ final class WaitingInstance {
     private final ByteBuffer topology;
     private final Arrival arrival;
     private final boolean canDescribe;
+    private final JoinEvidence evidence = new JoinEvidence();
 
     private Phase phase = new Unasked();
     private long reviewStartedAt;
     private Arrival timeoutStart;
     private Optional<NewVersion> version = Optional.empty();
-    private Missing missing = Missing.NOTHING;
-    private OptionalLong foundOthersAt = OptionalLong.empty();
-    private boolean expectsNoDescription;
+    private WaitReason waitsFor = WaitReason.REVIEW;
     private boolean differsFromStored;
-    private Optional<String> differingDigest = Optional.empty();
-    private Optional<String> digestOfOldTopics = Optional.empty();
+
     private boolean wasComparedInFull;
     private boolean rejectedByBroker;
     private boolean running;
@@ -203,15 +194,19 @@ final class WaitingInstance {
     }
 
     /**
-     * Records that the push could not be reviewed, because the description store is unavailable. An instance that is
-     * known to run a changed version waits for the store. While the store is loading, any instance waits for up to 20
-     * seconds, because a proxy in a sidecar starts together with its application. All other instances may only join an
-     * empty group.
+     * Records that the push could not be reviewed, because the description store is unavailable. While the store is
+     * loading, any instance waits for up to 20 seconds, because a proxy in a sidecar starts together with its
+     * application. Otherwise, only {@code allow-safe} waits: an instance that is known to run a changed version waits
+     * for the store, and all others may only join an empty group.
      */
-    synchronized void storeUnavailable(boolean isLoading, Instant time, long now) {
-        missing = Missing.STORE;
-        timeoutStart = new Arrival(time, now);
-        if (isChanged() || (isLoading && now - arrival.nanoTime() <= DESCRIPTION_NANOS)) {
+    synchronized void storeUnavailable(boolean isLoading, TopologyChanges allowed, Instant time, long now) {
+        evidence.storeUnavailable();
+        waitsFor = WaitReason.DESCRIPTION_STORE;
+        boolean needsStore = allowed == TopologyChanges.ALLOW_SAFE;
+        if (needsStore) {
+            timeoutStart = new Arrival(time, now);
+        }
+        if ((needsStore && isChanged()) || (isLoading && now - arrival.nanoTime() <= DESCRIPTION_NANOS)) {
             postponeReview(now);
         } else {
             phase = new Unreviewable();
@@ -219,44 +214,28 @@ final class WaitingInstance {
     }
 
     synchronized boolean lacksStore() {
-        return missing == Missing.STORE;
+        return evidence.lacksStore();
     }
 
-    /** Records that the description of a running version will never be available, as with a plugin in the brokers. */
+    /** Records that the description of a new version will not be stored, as with a plugin in the brokers. */
     synchronized void expectNoDescription() {
-        expectsNoDescription = true;
+        evidence.expectNoDescription();
+    }
+
+    /** Returns whether the instance may only join a group whose members all run its version. */
+    synchronized boolean mustJoinAlone(long now) {
+        return evidence.mustJoinAlone(now);
     }
 
     /**
-     * Returns whether the instance may only join a group without members of other instances.
-     *
-     * <p>If the description of those members is missing, the restriction normally ends after 20 seconds. The
-     * description may never arrive, because those members may use an old client, or a proxy that keeps descriptions
-     * only in its own memory. The restriction has no time limit if the description is expected: the previous
-     * version has pushed one, and all proxies share the description store.
+     * Records that the instance could not join alone. Returns whether it now waits for the description of the others.
      */
-    synchronized boolean mustJoinAlone(boolean isStoreShared, long now) {
-        return switch (missing) {
-            case NOTHING -> false;
-            case STORE -> true;
-            case DESCRIPTION ->
-                (wasComparedInFull && isStoreShared) || now - foundOthersAt.orElse(now) <= DESCRIPTION_NANOS;
-        };
-    }
-
-    /**
-     * Returns the digest by which other instances of this version can recognize this one at the broker. Empty unless
-     * they would otherwise wait for a stored description without a time limit, see {@link #mustJoinAlone}.
-     */
-    synchronized Optional<String> digestForOthers(boolean isStoreShared) {
-        return missing == Missing.DESCRIPTION && wasComparedInFull && isStoreShared
-                ? version.flatMap(known -> known.key().digest())
-                : Optional.empty();
-    }
-
-    /** Records that the instance could not join alone. */
-    synchronized void foundOthers(long now) {
-        foundOthersAt = OptionalLong.of(foundOthersAt.orElse(now));
+    synchronized boolean foundOthers(long now) {
+        if (evidence.lacksDescription()) {
+            evidence.foundOthers(now);
+            waitsFor = WaitReason.RUNNING_DESCRIPTION;
+        }
+        return evidence.lacksDescription();
     }
 
     /** Records that the push has failed permanently, so that the review goes on without a description. */
@@ -264,19 +243,37 @@ final class WaitingInstance {
         phase = new Asked(memberId, now, MAX_HEARTBEATS_WITHOUT_PUSH);
     }
 
+    /** Compares the pushed description with the group's members. Returns whether the store must be asked too. */
+    synchronized boolean compareWithMembers(String digest, GroupBeforeJoin group, long now) {
+        instance.describedAs(digest);
+        // The broker also rejects other settings of internal topics, which a description does not contain.
+        if (rejectedByBroker || !(group.isNewApplication() || group.running().includes(digest))) {
+            return true;
+        }
+        if (group.isNewApplication()) {
+            evidence.newApplication();
+        } else {
+            evidence.sameVersionRuns(now);
+        }
+        differsFromStored = false;
+        waitsFor = WaitReason.REVIEW;
+        phase = new Unchanged();
+        return false;
+    }
+
     /**
      * Compares the pushed description with the one that is stored for the same topics. Returns whether the versions
      * must be compared in full.
      */
-    synchronized boolean compareDigests(String digest, Optional<String> storedDigest) {
-        instance.describedAs(digest);
-        differingDigest = storedDigest.filter(stored -> !stored.equals(digest));
-        differsFromStored = differingDigest.isPresent();
-        boolean isOutdated = differsFromStored && differingDigest.equals(digestOfOldTopics);
-        missing = (storedDigest.isPresent() && !isOutdated) || expectsNoDescription
-                ? Missing.NOTHING
-                : Missing.DESCRIPTION;
-        if (storedDigest.isPresent() && !differsFromStored && !rejectedByBroker) {
+    synchronized boolean compareWithStore(String digest, Optional<String> storedDigest, RunningVersions running) {
+        evidence.stored(storedDigest, digest, running);
+        if (rejectedByBroker) {
+            evidence.rejectedByBroker();
+        }
+        waitsFor = waitsFor == WaitReason.DESCRIPTION_STORE ? WaitReason.REVIEW : waitsFor;
+        differsFromStored =
+                storedDigest.filter(stored -> !stored.equals(digest)).isPresent();
+        if (!differsFromStored && !evidence.lacksDescription()) {
             phase = new Unchanged();
             return false;
         }
@@ -286,6 +283,7 @@ final class WaitingInstance {
     synchronized void reviewed(NewVersion of, ReviewDecision decision) {
         version = Optional.of(of);
         phase = new Reviewed(decision);
+        waitsFor = rejectedByBroker ? WaitReason.RUNNING_VERSION : waitsFor;
         wasComparedInFull |= decision.ofDescriptions();
     }
 
@@ -326,12 +324,8 @@ final class WaitingInstance {
     /** Records that the broker rejects the join because of the running version. */
     synchronized void rejectedByBroker() {
         rejectedByBroker = true;
-        if (differsFromStored && missing == Missing.NOTHING && !expectsNoDescription) {
-            // A plugin for Kafka 4.4 returns the group's description whatever the topics are. Since no member runs
-            // with the topics of this instance, that description says nothing about a member that joins with them.
-            digestOfOldTopics = differingDigest;
-            missing = Missing.DESCRIPTION;
-        }
+        evidence.rejectedByBroker();
+        waitsFor = WaitReason.RUNNING_VERSION;
         if (phase instanceof Unchanged || phase instanceof Unreviewable) {
             // The version has changed after all. For example, the settings of internal topics may differ, and a
             // description does not contain them.
@@ -362,15 +356,40 @@ final class WaitingInstance {
     }
 
     synchronized boolean hasWaitedForHandover() {
-        return rejectedByBroker || running;
+        return evidence.hasWaitedForHandover();
     }
 
-    /** Returns whether it is certain that the instance will not join with its next heartbeat. */
-    synchronized boolean isHeldUp() {
+    /**
+     * Returns whether anything is known about the safety of the version. Without descriptions, only other topics tell
+     * something.
+     */
+    synchronized boolean isReviewed() {
+        return phase instanceof Unchanged
+                || decision()
+                        .filter(decision -> decision.ofDescriptions() || (rejectedByBroker && !lacksStore()))
+                        .isPresent();
+    }
+
+    synchronized void waitsFor(WaitReason reason) {
+        waitsFor = reason;
+    }
+
+    synchronized WaitReason waitsFor() {
+        return waitsFor;
+    }
+
+    /** Returns whether users should see the instance: it cannot join now, or has waited for longer than usual. */
+    synchronized boolean isHeldUp(long now) {
         return hasWaitedForHandover()
+                || now - arrival.nanoTime() >= NOTICEABLE_NANOS
                 || (isChanged()
                         && decision()
                                 .filter(decision -> !decision.review().isAllowed())
                                 .isPresent());
+    }
+
+    /** Returns whether {@code topology.changes.timeout.ms} limits the wait. */
+    synchronized boolean hasDeadline() {
+        return hasWaitedForHandover() && waitsFor != WaitReason.DESCRIPTION_STORE;
     }
 }

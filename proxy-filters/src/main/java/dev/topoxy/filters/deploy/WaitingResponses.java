@@ -43,6 +43,9 @@ final class WaitingResponses {
 
     private static final int TASK_OFFSET_INTERVAL_MS = 60_000;
 
+    private static final String SPRING_HINT = "With Spring Boot, a stopped instance counts as running until its session"
+            + " times out, unless it had spring.kafka.streams.leave-group-on-close=true.";
+
     private WaitingResponses() {}
 
     static StreamsGroupHeartbeatResponseData error(String memberId, Errors error, @Nullable String message) {
@@ -68,9 +71,13 @@ final class WaitingResponses {
         long waitedMs =
                 TimeUnit.NANOSECONDS.toMillis(now - member.candidate().arrival().nanoTime());
         long intervalMs = Math.max(MIN_REVIEW_INTERVAL_MS, Math.min(MAX_REVIEW_INTERVAL_MS, waitedMs / 4));
-        String detail = member.candidate().lacksStore()
-                ? "The proxy waits for its description store to compare the topology with the running one."
-                : "The proxy is comparing the topology with the running one.";
+        String detail = switch (member.candidate().waitsFor()) {
+            case DESCRIPTION_STORE ->
+                "The proxy waits for its description store to compare the topology with the running one.";
+            case RUNNING_DESCRIPTION ->
+                "The proxy waits for the description of the running topology to compare this one with it.";
+            case RUNNING_VERSION, REVIEW -> "The proxy is comparing the topology with the running one.";
+        };
         return withoutTasks(member, (int) intervalMs)
                 .setTopologyDescriptionRequired(askForDescription)
                 .setStatus(status(Status.ASSIGNMENT_DELAYED, detail));
@@ -88,7 +95,7 @@ final class WaitingResponses {
                                                         : "The topology of this instance differs from that of the"
                                                                 + " running instances. It")
                                                 + " gets tasks when the last of them has stopped. It waits until "
-                                                + deadline.truncatedTo(ChronoUnit.SECONDS))
+                                                + deadline.truncatedTo(ChronoUnit.SECONDS) + ". " + SPRING_HINT)
                                 : List.of());
     }
 

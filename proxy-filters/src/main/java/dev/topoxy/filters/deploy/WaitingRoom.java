@@ -3,6 +3,7 @@ package dev.topoxy.filters.deploy;
 import dev.topoxy.filters.group.Instance;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -89,11 +90,59 @@ final class WaitingRoom {
                 .toList();
     }
 
-    /** Returns the latest deployment that is in progress or has failed. */
-    synchronized Optional<Deployment> view(long now) {
-        return versions.stream()
-                .flatMap(version -> version.view(membersOf(version, now)).stream())
+    /**
+     * Returns the latest deployment that is in progress or has failed. A failure does not hide instances that wait.
+     *
+     * @param nextDeadline the deadline of a deployment that would start now
+     */
+    synchronized Optional<Deployment> view(Instant nextDeadline, long now) {
+        Optional<Deployment> latest = versions.stream()
+                .flatMap(version -> version.view(membersOf(version, now), now).stream())
                 .reduce((earlier, later) -> later);
+        return latest.filter(deployment -> deployment.state() == Deployment.State.WAITING)
+                .or(() -> viewOfUncompared(nextDeadline, now))
+                .or(() -> latest);
+    }
+
+    /** Returns the instances that wait although no review has found their version, as in an outage of the store. */
+    private Optional<Deployment> viewOfUncompared(Instant deadline, long now) {
+        List<WaitingMember> uncompared = heldUp(now)
+                .filter(member -> member.candidate()
+                        .version()
+                        .filter(version -> !version.isDeployed())
+                        .isEmpty())
+                .toList();
+        return uncompared.stream()
+                .map(WaitingMember::candidate)
+                .findFirst()
+                .map(first -> new Deployment(
+                        first.groupId(),
+                        Deployment.State.WAITING,
+                        false,
+                        first.arrival().time(),
+                        deadline,
+                        Optional.of(first.waitsFor()),
+                        List.of(),
+                        List.of(),
+                        uncompared.stream().map(WaitingMember::details).toList(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        List.of(),
+                        Optional.empty()));
+    }
+
+    /** Returns what each instance that is held up waits for. */
+    synchronized List<WaitReason> waits(long now) {
+        return heldUp(now)
+                .map(WaitingMember::candidate)
+                .distinct()
+                .map(WaitingInstance::waitsFor)
+                .toList();
+    }
+
+    private Stream<WaitingMember> heldUp(long now) {
+        return members.values().stream()
+                .filter(member -> !member.isGone(now) && member.candidate().isHeldUp(now));
     }
 
     private Stream<WaitingInstance> candidates() {

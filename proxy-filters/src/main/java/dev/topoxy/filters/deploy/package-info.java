@@ -9,13 +9,13 @@
  *       rejected because of its topology.
  *   <li>The filter responds that the client is a member without tasks. The group's {@code WaitingRoom} keeps the join
  *       request, because the client does not send it again.
- *   <li>{@code Admission} asks the {@code WaitingInstance} for its topology description. {@code ChangeReviewer}
- *       collects what is known about both versions, and {@code VersionComparison} decides whether the change is
- *       allowed.
+ *   <li>{@code Admission} asks the {@code WaitingInstance} for its topology description. If a member runs that version,
+ *       the instance joins. Otherwise {@code ChangeReviewer} collects what is known about both versions, and
+ *       {@code VersionComparison} decides whether the change is allowed.
  *   <li>If the broker rejects the join of an allowed version, {@code HandoverSteps} copies the committed offsets and
  *       waits until the group has no members. It then resets the group, so that the broker forgets the old topology.
  *   <li>An instance that could not be compared with running instances of the same topics only stays in the group if it
- *       is alone there. {@code SoleJoin} enforces this rule.
+ *       is alone there. {@code JoinEvidence} decides that, and {@code SoleJoin} enforces it.
  *   <li>The response to the accepted join goes to the client after any expired offsets have been restored.
  * </ol>
  *

@@ -88,7 +88,7 @@ public final class GroupQueries {
      * Returns whether the client has READ on the group, even if the broker is not the group's coordinator. The check
      * sends a heartbeat without a member id, for which any broker checks READ before it rejects the request.
      */
-    public static CompletableFuture<Boolean> hasReadAccess(ClientConnection connection, String groupId) {
+    public static CompletableFuture<Boolean> hasReadAccessAtAnyBroker(ClientConnection connection, String groupId) {
         HeartbeatRequestData request = new HeartbeatRequestData().setGroupId(groupId);
         return connection
                 .<HeartbeatResponseData>ask(request, HEARTBEAT_VERSION)

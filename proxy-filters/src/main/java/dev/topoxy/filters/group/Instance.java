@@ -35,6 +35,7 @@ public final class Instance {
     private Optional<String> digest = Optional.empty();
     private boolean joined;
     private boolean passedReview;
+    private boolean descriptionRejected;
 
     Instance(long now) {
         startedAt = now;
@@ -83,13 +84,22 @@ public final class Instance {
         return passedReview;
     }
 
-    /** Records the digest of the topology description that the instance has sent for a review. */
+    /** Records the digest of the topology description that the instance has sent. */
     public synchronized void describedAs(String pushed) {
         digest = Optional.of(pushed);
     }
 
-    /** Returns the digest of the instance's topology description, if the instance has sent one for a review. */
+    /** Returns the digest of the instance's topology description, if the instance has sent one. */
     public synchronized Optional<String> digest() {
         return digest;
+    }
+
+    /** Records that the description of this instance cannot be stored, so that it is not requested again. */
+    public synchronized void rejectDescription() {
+        descriptionRejected = true;
+    }
+
+    public synchronized boolean isDescriptionRejected() {
+        return descriptionRejected;
     }
 }

@@ -33,7 +33,10 @@ public final class Instances {
                 .filter(known -> known.includes(join.memberId(), clientId, nanoTime.getAsLong()));
     }
 
-    /** Returns the instance that a joining member belongs to. The client must have READ on the group. */
+    /**
+     * Returns the instance that a joining member belongs to. The client must have READ on the group. A member whose
+     * join this proxy has not seen counts as an instance of its own.
+     */
     public Instance of(StreamsGroupHeartbeatRequestData join, String clientId) {
         long now = nanoTime.getAsLong();
         return Objects.requireNonNull(instances.compute(key(join), known -> {

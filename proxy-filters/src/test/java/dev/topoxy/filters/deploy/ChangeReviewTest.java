@@ -13,7 +13,7 @@ class ChangeReviewTest extends DeploymentFixture {
 
     @Test
     void a_change_that_loses_state_is_refused_with_the_reason_unless_all_changes_are_allowed() {
-        join(OLD, "old");
+        start(OLD, "old");
         join(AppVersion.of("sums"), "new");
 
         StreamsGroupHeartbeatResponseData refused = beat("new");
@@ -35,7 +35,7 @@ class ChangeReviewTest extends DeploymentFixture {
     @Test
     void a_change_that_can_never_run_is_refused_even_if_all_changes_are_allowed() {
         allow(TopologyChanges.ALLOW);
-        join(OLD, "old");
+        start(OLD, "old");
         joinWithOtherSettings(OLD.withPartitions(8), "new");
 
         assertThat(beat("new").errorMessage())
@@ -46,7 +46,7 @@ class ChangeReviewTest extends DeploymentFixture {
     @Test
     void existing_repartition_topics_keep_their_partitions_although_a_new_coordinator_does_not_know_them() {
         allow(TopologyChanges.ALLOW);
-        join(OLD.withPartitions(0), "old");
+        start(OLD.withPartitions(0), "old");
         leave("old");
         joinWithOtherSettings(OLD.withPartitions(8), "new");
 
@@ -57,7 +57,7 @@ class ChangeReviewTest extends DeploymentFixture {
     void a_larger_input_topic_may_require_more_partitions_than_a_repartition_topic_has() {
         allow(TopologyChanges.ALLOW);
         coordinator.topics.put("large", 8);
-        join(OLD.withPartitions(0), "old");
+        start(OLD.withPartitions(0), "old");
         join(OLD.withPartitions(0).withInput("large"), "new");
 
         assertThat(beat("new").errorMessage()).contains("needs 8 partitions, and the topic has 4");
@@ -66,7 +66,7 @@ class ChangeReviewTest extends DeploymentFixture {
     @Test
     void a_version_without_its_input_topic_does_not_replace_the_running_one() {
         allow(TopologyChanges.ALLOW);
-        join(OLD, "old");
+        start(OLD, "old");
         join(OLD.withInput("missing"), "new");
 
         assertThat(beat("new").errorMessage()).contains("missing does not exist", "Create it before you deploy");
@@ -74,7 +74,7 @@ class ChangeReviewTest extends DeploymentFixture {
 
     @Test
     void a_second_deployment_waits_for_the_first_one_and_is_compared_with_it() {
-        join(OLD, "old");
+        start(OLD, "old");
         join(WITH_RETURNS, "first");
         join(AppVersion.of("totals", "refunds"), "second");
         beat("second");
@@ -92,7 +92,7 @@ class ChangeReviewTest extends DeploymentFixture {
 
     @Test
     void a_rollback_to_the_previous_version_is_safe_although_it_removes_what_was_added() {
-        join(OLD, "old");
+        start(OLD, "old");
         join(WITH_RETURNS, "new");
         leave("old");
         beat("new");
@@ -109,7 +109,7 @@ class ChangeReviewTest extends DeploymentFixture {
 
     @Test
     void only_the_same_version_continues_with_the_records_that_remain_after_a_rollback() {
-        join(OLD, "old");
+        start(OLD, "old");
         join(WITH_RETURNS, "new");
         leave("old");
         beat("new");
@@ -135,7 +135,7 @@ class ChangeReviewTest extends DeploymentFixture {
     @Test
     void the_topics_of_a_new_version_can_be_created_in_advance_if_the_broker_knows_that_they_are_empty() {
         coordinator.topics.put(RETURNS_CHANGELOG, 4);
-        join(OLD, "old");
+        start(OLD, "old");
         join(WITH_RETURNS, "new");
         assertThat(beat("new").errorMessage()).isNull();
 
@@ -149,7 +149,7 @@ class ChangeReviewTest extends DeploymentFixture {
         coordinator.topics.put(RETURNS_CHANGELOG, 4);
         coordinator.lastOffsets.put(RETURNS_CHANGELOG, 5L);
         coordinator.partitionsElsewhere.add(0);
-        join(OLD, "old");
+        start(OLD, "old");
         join(WITH_RETURNS, "new");
 
         assertThat(beat("new").errorMessage()).contains("shop-returns-changelog (could not be checked)");
@@ -160,7 +160,7 @@ class ChangeReviewTest extends DeploymentFixture {
         coordinator.topics.put(RETURNS_CHANGELOG, 4);
         coordinator.lastOffsets.put(RETURNS_CHANGELOG, 5L);
         coordinator.partitionsElsewhere.add(1);
-        join(OLD, "old");
+        start(OLD, "old");
         join(WITH_RETURNS, "new");
 
         assertThat(beat("new").errorMessage()).contains("not empty: shop-returns-changelog. ");
@@ -235,7 +235,7 @@ class ChangeReviewTest extends DeploymentFixture {
 
     @Test
     void a_stored_description_does_not_contain_the_settings_of_internal_topics() {
-        join(OLD, "old");
+        start(OLD, "old");
         coordinator.describeError = Errors.TOPIC_AUTHORIZATION_FAILED;
 
         join(WITH_RETURNS, "new");
@@ -246,7 +246,7 @@ class ChangeReviewTest extends DeploymentFixture {
     @Test
     void a_stored_description_suffices_if_all_changes_are_allowed() {
         allow(TopologyChanges.ALLOW);
-        join(OLD, "old");
+        start(OLD, "old");
         coordinator.describeError = Errors.TOPIC_AUTHORIZATION_FAILED;
 
         join(WITH_RETURNS, "new");

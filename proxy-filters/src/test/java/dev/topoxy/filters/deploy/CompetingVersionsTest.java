@@ -2,9 +2,10 @@ package dev.topoxy.filters.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
+import dev.topoxy.filters.description.plugin.PluginKind;
+import dev.topoxy.filters.testkit.ScriptedConnection;
+import dev.topoxy.filters.topology.DescriptionCodec;
 import io.netty.util.concurrent.GlobalEventExecutor;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +15,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks two new versions with the same topics, each of which may replace the running one, but not join the other. */
@@ -41,26 +43,30 @@ class CompetingVersionsTest extends DeploymentFixture {
     }
 
     @Test
-    void another_instance_of_the_first_version_joins_when_the_description_has_arrived() {
-        awaitHandover(FIRST, "first");
-        leave("old");
-        beat("first");
+    void an_instance_that_arrives_after_the_handover_does_not_keep_the_waiting_ones_of_its_version_out() {
+        deployFirstAtAnotherProxyWhileTwinWaits();
+        ScriptedConnection ofTwin = connection;
+        allow(TopologyChanges.ALLOW_SAFE);
         join(FIRST, "late");
-        run(A_WHILE, FIRST, "late");
-        assertThat(coordinator.members).containsExactly("first");
+        beat("late");
+        connection = ofTwin;
 
-        describe(FIRST, "first");
-        run(A_WHILE, FIRST, "late");
+        run(A_WHILE, FIRST, "twin");
 
-        assertThat(coordinator.members).containsExactly("first", "late");
+        assertThat(coordinator.members).containsExactly("first", "late", "twin");
     }
 
-    @Test
-    void with_a_store_that_all_proxies_share_the_wait_has_no_limit() {
-        shareStore();
+    @ParameterizedTest
+    @EnumSource(names = "PENDING", mode = EnumSource.Mode.EXCLUDE)
+    void the_second_version_never_joins_the_first_without_a_comparison(PluginKind kind) {
+        plugin.kind = kind;
         deployFirstWhileSecondWaits();
 
         assertThat(run(Duration.ofMinutes(2), SECOND, "second").errorMessage()).isNull();
+        assertThat(deployments.waitingInstances()).containsOnlyKeys(WaitReason.RUNNING_DESCRIPTION);
+        assertThat(deployments.find(AppVersion.APPLICATION).flatMap(Deployment::waitsFor))
+                .contains(WaitReason.RUNNING_DESCRIPTION);
+        assertThat(run(TIMEOUT, SECOND, "second").errorMessage()).contains("another new version");
         assertThat(coordinator.members).containsExactly("first");
     }
 
@@ -74,13 +80,27 @@ class CompetingVersionsTest extends DeploymentFixture {
     }
 
     @Test
-    void an_instance_of_the_same_version_does_not_vouch_for_other_members() {
+    void a_member_that_is_only_there_for_a_moment_does_not_let_its_version_join_another_one() {
+        deployFirstAtAnotherProxyWhileTwinWaits();
+        coordinator.members.add("unknown");
+        assertThat(beat("twin").topologyDescriptionRequired()).isTrue();
+        describe(FIRST, "twin");
+        coordinator.members.remove("first");
+
+        now -= Duration.ofMillis(1_800).toNanos();
+        run(A_WHILE, FIRST, "twin");
+
+        assertThat(coordinator.members).containsExactly("unknown");
+    }
+
+    @Test
+    void a_version_that_runs_may_also_join_beside_members_of_an_unknown_version() {
         deployFirstAtAnotherProxyWhileTwinWaits();
         coordinator.members.add("unknown");
 
-        run(Duration.ofMinutes(1), FIRST, "twin");
+        run(A_WHILE, FIRST, "twin");
 
-        assertThat(coordinator.members).doesNotContain("twin");
+        assertThat(coordinator.members).contains("twin");
     }
 
     private void deployFirstAtAnotherProxyWhileTwinWaits() {
@@ -95,12 +115,15 @@ class CompetingVersionsTest extends DeploymentFixture {
     }
 
     @Test
-    void with_a_memory_store_the_description_may_be_at_another_proxy_so_the_wait_ends() {
-        deployFirstWhileSecondWaits();
+    void members_of_an_unknown_version_may_never_send_a_description_so_the_wait_for_it_ends() {
+        awaitHandover(SECOND, "second");
+        leave("old");
+        coordinator.afterJoin = () -> coordinator.members.add("a-rival");
 
         run(Duration.ofSeconds(40), SECOND, "second");
 
-        assertThat(coordinator.members).containsExactly("first", "second");
+        assertThat(coordinator.members).containsExactly("a-rival", "second");
+        assertThat(deployments.unreviewed()).isOne();
     }
 
     @ParameterizedTest
@@ -122,15 +145,9 @@ class CompetingVersionsTest extends DeploymentFixture {
     /** A plugin for Kafka 4.4 keeps one description for each topology epoch, which a deployment does not change. */
     @Test
     void the_description_of_the_old_topics_does_not_pass_for_that_of_a_rival() {
-        TopologyDescriptionService builtIn = store;
-        store = (TopologyDescriptionService) Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {TopologyDescriptionService.class},
-                (proxy, method, arguments) -> method.getName().equals("storedDigest")
-                        ? CompletableFuture.completedFuture(Optional.of("digest of the old version"))
-                        : method.invoke(builtIn, arguments));
-        allow(TopologyChanges.ALLOW_SAFE);
-        connection.runOn(GlobalEventExecutor.INSTANCE);
+        plugin.kind = PluginKind.KAFKA_4_4;
+        plugin.read = Optional.of(CompletableFuture.completedFuture(
+                Optional.of(DescriptionCodec.decode(OLD.description("old").topologyDescription()))));
         awaitHandover(SECOND, "second");
         leave("old");
         coordinator.afterJoin = () -> coordinator.members.add("a-rival");
@@ -168,23 +185,17 @@ class CompetingVersionsTest extends DeploymentFixture {
     }
 
     @Test
-    void an_ordinary_handover_takes_one_heartbeat_and_three_descriptions_of_the_group() {
+    void an_ordinary_handover_takes_one_heartbeat_and_four_descriptions_of_the_group() {
         awaitHandover(FIRST, "first");
         leave("old");
         coordinator.broker.received().clear();
 
         assertThat(beat("first").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
-        assertThat(coordinator.broker.received(ApiKeys.STREAMS_GROUP_DESCRIBE)).hasSize(3);
+        assertThat(coordinator.broker.received(ApiKeys.STREAMS_GROUP_DESCRIBE)).hasSize(4);
     }
 
     private void shareStore() {
-        TopologyDescriptionService builtIn = store;
-        store = (TopologyDescriptionService) Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {TopologyDescriptionService.class},
-                (proxy, method, arguments) ->
-                        method.getName().equals("history") ? Optional.empty() : method.invoke(builtIn, arguments));
-        allow(TopologyChanges.ALLOW_SAFE);
+        plugin.kind = PluginKind.BASE_CLASS;
     }
 
     private void awaitHandover(AppVersion version, String member) {

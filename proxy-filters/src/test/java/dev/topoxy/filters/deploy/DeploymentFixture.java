@@ -30,14 +30,14 @@ abstract class DeploymentFixture {
 
     final SimulatedCoordinator coordinator = new SimulatedCoordinator();
     final HeapShare heap = HeapShare.ofBytes(1_250_000);
-    TopologyDescriptionService store;
+    final SteeredStore plugin = new SteeredStore();
+    final TopologyDescriptionService store = TestServices.of(plugin, () -> this.now);
     RollingDeployments deployments;
     ScriptedConnection connection;
     long now;
 
     @BeforeEach
-    void start() throws Exception {
-        store = TestServices.open(TopologyDescriptionSettings.memory());
+    void start() {
         allow(TopologyChanges.ALLOW_SAFE);
     }
 

@@ -18,7 +18,7 @@ class DeploymentLimitsTest extends DeploymentFixture {
     @Test
     void the_offsets_of_many_thousands_of_partitions_are_not_requested() {
         coordinator.topics.put(RETURNS_CHANGELOG, 20_000);
-        join(OLD, "old");
+        start(OLD, "old");
         join(WITH_RETURNS, "new");
 
         assertThat(beat("new").errorMessage()).contains("shop-returns-changelog (could not be checked)");
@@ -30,7 +30,7 @@ class DeploymentLimitsTest extends DeploymentFixture {
         coordinator.topics.put("shop-s0-changelog", 2_000);
         coordinator.topics.put("shop-s1-changelog", 2_000);
         coordinator.topics.put("shop-s2-changelog", 2_000);
-        join(OLD, "old");
+        start(OLD, "old");
         join(OLD.withMoreStores(3), "new");
 
         assertThat(coordinator.broker.received(ApiKeys.LIST_OFFSETS))
@@ -49,7 +49,7 @@ class DeploymentLimitsTest extends DeploymentFixture {
 
     @Test
     void at_most_a_hundred_consequences_are_kept() {
-        join(OLD.withMoreStores(200), "old");
+        start(OLD.withMoreStores(200), "old");
         join(OLD, "new");
 
         assertThat(deployments.find(AppVersion.APPLICATION).orElseThrow().consequences())
@@ -58,7 +58,7 @@ class DeploymentLimitsTest extends DeploymentFixture {
 
     @Test
     void a_member_continues_to_wait_while_there_is_no_memory_for_its_join() {
-        join(OLD, "old");
+        start(OLD, "old");
         join(WITH_RETURNS, "new");
         leave("old");
 
@@ -70,7 +70,7 @@ class DeploymentLimitsTest extends DeploymentFixture {
 
     @Test
     void a_member_does_not_wait_if_its_join_would_use_most_of_the_memory() {
-        join(OLD, "old");
+        start(OLD, "old");
         StreamsGroupHeartbeatRequestData join = OLD.join("new");
         join.topology().subtopologies().get(0).setSourceTopics(Collections.nCopies(50_000, "a"));
 
@@ -79,7 +79,7 @@ class DeploymentLimitsTest extends DeploymentFixture {
 
     @Test
     void topics_are_compared_if_the_descriptions_need_too_much_memory() {
-        join(OLD, "old");
+        start(OLD, "old");
         send(WITH_RETURNS.join("new"));
         connection.heapPerRequest(2_000_000);
         StreamsGroupTopologyDescriptionUpdateResponseData response = connection
@@ -95,7 +95,7 @@ class DeploymentLimitsTest extends DeploymentFixture {
 
     @Test
     void a_comparison_that_fails_with_each_heartbeat_does_not_flood_the_log() {
-        join(OLD, "old");
+        start(OLD, "old");
         coordinator.metadataError = Errors.COORDINATOR_LOAD_IN_PROGRESS;
 
         try (LogLines log = new LogLines(Admission.class)) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.filters.deploy.Deployment.State;
+import dev.topoxy.filters.description.plugin.PluginKind;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.testkit.LogLines;
 import java.util.List;
@@ -12,6 +13,8 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks the review of instances whose join the broker would accept. */
 class NewInstanceReviewTest extends DeploymentFixture {
@@ -170,6 +173,57 @@ class NewInstanceReviewTest extends DeploymentFixture {
         assertThat(document().versions()).hasSize(2);
         assertThat(beat("new").topologyDescriptionRequired()).isFalse();
         assertThat(beat("old").topologyDescriptionRequired()).isFalse();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"BUILT_IN", "BASE_CLASS", "KAFKA_4_4"})
+    void a_group_that_the_broker_has_lost_is_reviewed_while_its_changelogs_have_records(PluginKind kind) {
+        plugin.kind = kind;
+        start(CACHING, "old");
+        loseGroup(5);
+
+        join(RENAMED, "new");
+
+        assertThat(beat("new").errorMessage()).contains("cache");
+        start(CACHING, "unchanged");
+        assertThat(deployments.unreviewed()).isZero();
+    }
+
+    @Test
+    void an_application_without_a_group_and_without_state_is_new() {
+        start(CACHING, "old");
+        loseGroup(0);
+
+        start(RENAMED, "new");
+
+        assertThat(deployments.unreviewed()).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ALLOW_SAFE", "ALLOW"})
+    void an_instance_that_finds_state_but_no_description_is_counted(TopologyChanges changes) {
+        allow(changes);
+        loseGroup(5);
+
+        start(RENAMED, "new");
+
+        assertThat(deployments.unreviewed()).isOne();
+    }
+
+    @Test
+    void each_further_instance_of_an_old_client_is_counted() {
+        sendAsOldClient(OLD.join("first"));
+        sendAsOldClient(OLD.join("second"));
+        sendAsOldClient(OLD.join("second"));
+
+        assertThat(deployments.unreviewed()).isOne();
+    }
+
+    private void loseGroup(long recordsInChangelog) {
+        coordinator.members.clear();
+        coordinator.topology = Optional.empty();
+        coordinator.topics.put("shop-totals-changelog", 4);
+        coordinator.lastOffsets.put("shop-totals-changelog", recordsInChangelog);
     }
 
     private GroupDocument document() {

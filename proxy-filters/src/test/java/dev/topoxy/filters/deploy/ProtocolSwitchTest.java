@@ -242,8 +242,10 @@ class ProtocolSwitchTest extends DeploymentFixture {
     void other_kinds_of_groups_are_left_to_the_broker() {
         run("worker").setProtocolType("connect");
 
-        assertThat(join(OLD, "new").errorCode()).isEqualTo(Errors.GROUP_ID_NOT_FOUND.code());
-        assertThat(deployments.isWaiting("shop", "new")).isFalse();
+        join(OLD, "new");
+
+        assertThat(beat("new").errorCode()).isEqualTo(Errors.GROUP_ID_NOT_FOUND.code());
+        assertThat(deployments.all()).isEmpty();
     }
 
     @Test

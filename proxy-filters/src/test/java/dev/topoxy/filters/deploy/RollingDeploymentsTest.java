@@ -19,7 +19,7 @@ class RollingDeploymentsTest extends DeploymentFixture {
     @Test
     void by_default_the_brokers_rejection_reaches_the_client_unchanged() {
         allow(TopologyChanges.REJECT);
-        join(OLD, "old");
+        start(OLD, "old");
 
         StreamsGroupHeartbeatResponseData response = send(WITH_RETURNS.join("new"));
 
@@ -30,7 +30,7 @@ class RollingDeploymentsTest extends DeploymentFixture {
 
     @Test
     void other_invalid_requests_and_accepted_joins_are_left_to_the_broker() {
-        join(OLD, "old");
+        start(OLD, "old");
         coordinator.rejection = "The topology is invalid.";
 
         join(WITH_RETURNS, "new");
@@ -51,7 +51,10 @@ class RollingDeploymentsTest extends DeploymentFixture {
         assertThat(waiting.status())
                 .singleElement()
                 .satisfies(status -> assertThat(status.statusDetail())
-                        .contains("when the last of them has stopped", "It waits until 1970-01-01T00:30"));
+                        .contains(
+                                "when the last of them has stopped",
+                                "It waits until 1970-01-01T00:30",
+                                "leave-group-on-close=true"));
 
         leave("old1");
         assertThat(beat("new").memberEpoch()).isEqualTo(WaitingResponses.WAITING_EPOCH);
@@ -77,7 +80,7 @@ class RollingDeploymentsTest extends DeploymentFixture {
 
     @Test
     void only_one_member_of_a_deployed_version_is_asked_for_its_description() {
-        join(OLD, "old");
+        start(OLD, "old");
         join(WITH_RETURNS, "new1");
         join(WITH_RETURNS, "new2");
         leave("old");
@@ -90,7 +93,7 @@ class RollingDeploymentsTest extends DeploymentFixture {
 
     @Test
     void a_version_that_waits_too_long_is_rejected_and_gets_in_later_when_the_old_one_has_left() {
-        join(OLD, "old");
+        start(OLD, "old");
         join(WITH_RETURNS, "new");
         long start = now;
         while (now - start < TIMEOUT.toNanos()) {
@@ -118,7 +121,7 @@ class RollingDeploymentsTest extends DeploymentFixture {
 
     @Test
     void a_later_attempt_has_the_full_time_again() {
-        join(OLD, "old");
+        start(OLD, "old");
         join(WITH_RETURNS, "first");
         leave("first");
         for (long start = now;
@@ -134,7 +137,7 @@ class RollingDeploymentsTest extends DeploymentFixture {
     @Test
     void a_version_that_once_waited_too_long_has_the_full_time_again_after_it_has_run() {
         allow(TopologyChanges.ALLOW);
-        join(OLD, "old");
+        start(OLD, "old");
         join(WITH_RETURNS, "late");
         for (long start = now;
                 now - start <= TIMEOUT.toNanos();
@@ -164,7 +167,7 @@ class RollingDeploymentsTest extends DeploymentFixture {
 
     @Test
     void a_waiting_member_that_leaves_cancels_the_deployment_without_the_broker() {
-        join(OLD, "old");
+        start(OLD, "old");
         join(WITH_RETURNS, "new");
         int requests = coordinator.broker.received().size();
 
@@ -176,7 +179,7 @@ class RollingDeploymentsTest extends DeploymentFixture {
 
     @Test
     void a_waiting_member_that_was_killed_does_not_keep_the_deployment() {
-        join(OLD, "old");
+        start(OLD, "old");
         join(WITH_RETURNS, "new");
         now += Duration.ofMinutes(1).toNanos();
 
@@ -185,7 +188,7 @@ class RollingDeploymentsTest extends DeploymentFixture {
 
     @Test
     void a_waiting_member_joins_again_after_the_proxy_has_restarted() {
-        join(OLD, "old");
+        start(OLD, "old");
         join(WITH_RETURNS, "new");
 
         allow(TopologyChanges.ALLOW_SAFE);
@@ -195,7 +198,7 @@ class RollingDeploymentsTest extends DeploymentFixture {
 
     @Test
     void a_member_that_got_its_tasks_through_another_proxy_no_longer_waits() {
-        join(OLD, "old");
+        start(OLD, "old");
         join(WITH_RETURNS, "new");
         ScriptedConnection first = connection;
         RollingDeployments deploymentsOfFirst = deployments;
@@ -214,7 +217,7 @@ class RollingDeploymentsTest extends DeploymentFixture {
 
     @Test
     void a_member_joins_again_if_the_response_to_its_accepted_join_was_lost() {
-        join(OLD, "old");
+        start(OLD, "old");
         int epoch = join(WITH_RETURNS, "new").memberEpoch();
         leave("old");
         assertThat(beat("new").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
@@ -224,7 +227,7 @@ class RollingDeploymentsTest extends DeploymentFixture {
 
     @Test
     void a_late_member_of_the_old_version_is_unknown_instead_of_its_group() {
-        join(OLD, "old");
+        start(OLD, "old");
         coordinator.members.clear();
         coordinator.reset();
         StreamsGroupHeartbeatRequestData late = AppVersion.heartbeat("old", SimulatedCoordinator.EPOCH);

@@ -98,6 +98,11 @@ final class SimulatedCoordinator {
     /** Runs after each description of the group, before its response. */
     Runnable afterDescribe = () -> {};
 
+    /** Whether members get a new epoch when one has joined or left. Otherwise their epoch is always {@link #EPOCH}. */
+    boolean raisesEpoch;
+
+    private int epoch = EPOCH;
+    private Set<String> membersOfEpoch = Set.of();
     private final Map<String, String> processes = new HashMap<>();
     private final Map<String, List<StreamsGroupHeartbeatRequestData.KeyValue>> tags = new HashMap<>();
     private boolean isClassic;
@@ -148,10 +153,14 @@ final class SimulatedCoordinator {
         } else if (request.memberEpoch() < 0) {
             members.remove(request.memberId());
             return response.setMemberEpoch(request.memberEpoch());
-        } else if (request.memberEpoch() > EPOCH) {
+        } else if (request.memberEpoch() > epoch) {
             return response.setErrorCode(Errors.FENCED_MEMBER_EPOCH.code());
         }
-        return response.setMemberEpoch(EPOCH).setHeartbeatIntervalMs(5_000);
+        if (raisesEpoch && !members.equals(membersOfEpoch)) {
+            membersOfEpoch = Set.copyOf(members);
+            epoch++;
+        }
+        return response.setMemberEpoch(epoch).setHeartbeatIntervalMs(5_000);
     }
 
     private MetadataResponseData metadata(MetadataRequestData request) {

@@ -2,73 +2,44 @@ package dev.topoxy.filters.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
-import dev.topoxy.filters.description.store.MemoryTopologyStore;
+import dev.topoxy.filters.description.plugin.PluginKind;
+import dev.topoxy.filters.description.plugin.TestAdapters;
 import dev.topoxy.filters.testkit.LogLines;
-import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks reviews while the store or plugin cannot return the running version. */
 class StoreOutageTest extends DeploymentFixture {
 
     private static final AppVersion CACHING = OLD.withLocalStores("cache");
+    private static final AppVersion NEXT = OLD.withLocalStores("cache", "index");
     private static final AppVersion CHANGED = WITH_RETURNS.withLocalStores("cache");
-
-    private volatile boolean isDown;
-    private volatile boolean isPlugin;
-    private volatile boolean isLoaded = true;
-    private volatile boolean hangs;
-    private volatile Map<String, Object> results = Map.of();
 
     @BeforeEach
     void startOldVersionAndFailReads() {
-        TopologyDescriptionService working = store;
-        store = (TopologyDescriptionService) Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {TopologyDescriptionService.class},
-                (proxy, method, arguments) -> {
-                    if (results.containsKey(method.getName())) {
-                        return results.get(method.getName());
-                    }
-                    if (isPlugin && method.getName().equals("history")) {
-                        return Optional.empty();
-                    }
-                    if (method.getName().equals("isLoaded")) {
-                        return isLoaded;
-                    }
-                    if (hangs && method.getName().equals("storedDigest")) {
-                        return new CompletableFuture<>();
-                    }
-                    return isDown && Set.of("getTopology", "storedDigest").contains(method.getName())
-                            ? CompletableFuture.failedFuture(new IOException("down"))
-                            : method.invoke(working, arguments);
-                });
-        allow(TopologyChanges.ALLOW_SAFE);
         start(CACHING, "old");
-        isDown = true;
+        plugin.kind = PluginKind.BASE_CLASS;
+        plugin.failReads();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void an_instance_waits_while_others_work_and_then_joins_the_empty_group_unreviewed(boolean plugin) {
-        isPlugin = plugin;
-        join(CACHING, "new");
-        StreamsGroupHeartbeatResponseData waiting = run(TIMEOUT.multipliedBy(2), CACHING, "new");
+    @Test
+    void an_instance_waits_while_others_work_and_then_joins_the_empty_group_unreviewed() {
+        join(NEXT, "new");
+        StreamsGroupHeartbeatResponseData waiting = run(TIMEOUT.multipliedBy(2), NEXT, "new");
         assertThat(waiting.status().get(0).statusDetail()).contains("description store");
         assertThat(coordinator.members).containsExactly("old");
         assertThat(deployments.unreviewed()).isZero();
+        assertThat(deployments.waitingInstances()).isEqualTo(Map.of(WaitReason.DESCRIPTION_STORE, 1L));
+        assertThat(deployments.find(AppVersion.APPLICATION)).hasValueSatisfying(deployment -> {
+            assertThat(deployment.waitsFor()).contains(WaitReason.DESCRIPTION_STORE);
+            assertThat(deployment.deadline()).isAfter(deployments.now());
+        });
 
         leave("old");
         try (LogLines log = new LogLines(Admission.class)) {
@@ -80,29 +51,28 @@ class StoreOutageTest extends DeploymentFixture {
 
     @Test
     void the_log_says_how_a_plugin_that_can_never_read_lets_instances_join() {
-        isPlugin = true;
+
         try (LogLines log = new LogLines(Admission.class)) {
-            join(CACHING, "new");
+            join(NEXT, "new");
             assertThat(log.warnings()).anyMatch(line -> line.contains("getTopology") && line.contains("null"));
         }
 
-        CompletableFuture<Optional<?>> nothing = CompletableFuture.completedFuture(Optional.empty());
-        results = Map.of("getTopology", nothing, "storedDigest", nothing);
-        run(Duration.ofMinutes(1), CACHING, "new");
+        plugin.read = Optional.of(CompletableFuture.completedFuture(Optional.empty()));
+        run(Duration.ofMinutes(1), NEXT, "new");
 
         assertThat(coordinator.members).containsExactly("old", "new");
     }
 
     @Test
-    void only_the_threads_of_one_instance_join_an_empty_group_unreviewed() {
+    void only_one_version_joins_an_empty_group_unreviewed() {
         leave("old");
         join(CACHING, "first");
         connection.clientId("second-thread");
         send(CACHING.join("sibling").setProcessId("process-of-first"));
-        join(CACHING, "second");
+        join(NEXT, "second");
 
         for (String member : List.of("first", "second", "sibling")) {
-            run(Duration.ofSeconds(30), CACHING, member);
+            run(Duration.ofSeconds(30), member.equals("second") ? NEXT : CACHING, member);
         }
 
         assertThat(coordinator.members).containsExactlyInAnyOrder("first", "sibling");
@@ -113,12 +83,12 @@ class StoreOutageTest extends DeploymentFixture {
     void a_store_that_is_loading_may_still_protect_an_empty_group() {
         AppVersion unsafe = CACHING.withLocalStores("renamed");
         leave("old");
-        isLoaded = false;
+        plugin.kind = PluginKind.PENDING;
         join(unsafe, "new");
         run(Duration.ofSeconds(10), unsafe, "new");
 
-        isLoaded = true;
-        isDown = false;
+        plugin.kind = PluginKind.BASE_CLASS;
+        plugin.recover();
 
         assertThat(run(Duration.ofSeconds(10), unsafe, "new").errorMessage()).contains("cache");
     }
@@ -126,7 +96,7 @@ class StoreOutageTest extends DeploymentFixture {
     @Test
     void a_store_that_never_loads_does_not_keep_an_application_down() {
         leave("old");
-        isLoaded = false;
+        plugin.kind = PluginKind.PENDING;
         join(CACHING, "new");
         run(Duration.ofSeconds(30), CACHING, "new");
 
@@ -135,12 +105,11 @@ class StoreOutageTest extends DeploymentFixture {
 
     @Test
     void a_store_that_hangs_lets_no_instance_in() {
-        isDown = false;
-        hangs = true;
-        send(CACHING.join("new"));
-        assertThat(connection.send(CACHING.description("new"), 0)).isNotDone();
+        send(NEXT.join("new"));
+        plugin.read = Optional.of(new CompletableFuture<>());
+        assertThat(connection.send(NEXT.description("new"), 0)).isNotDone();
 
-        run(Duration.ofMinutes(1), CACHING, "new");
+        run(Duration.ofMinutes(1), NEXT, "new");
 
         assertThat(coordinator.members).containsExactly("old");
     }
@@ -153,16 +122,14 @@ class StoreOutageTest extends DeploymentFixture {
         assertThat(beat("new").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void a_short_outage_lets_no_unsafe_version_with_the_same_topics_in(boolean plugin) {
-        isPlugin = plugin;
+    @Test
+    void a_short_outage_lets_no_unsafe_version_with_the_same_topics_in() {
         AppVersion unsafe = CACHING.withLocalStores("renamed");
         join(unsafe, "new");
         run(Duration.ofSeconds(10), unsafe, "new");
         assertThat(coordinator.members).containsExactly("old");
 
-        isDown = false;
+        plugin.recover();
 
         assertThat(run(Duration.ofSeconds(4), unsafe, "new").errorMessage()).contains("cache");
         assertThat(coordinator.members).containsExactly("old");
@@ -176,15 +143,15 @@ class StoreOutageTest extends DeploymentFixture {
         assertThat(run(Duration.ofMinutes(1), CHANGED, "new").errorMessage()).isNull();
         assertThat(coordinator.members).isEmpty();
 
-        isDown = false;
+        plugin.recover();
         run(Duration.ofMinutes(1), CHANGED, "new");
         assertThat(coordinator.members).containsExactly("new");
     }
 
     @Test
     void a_copy_that_lacks_the_running_version_lets_no_unsafe_version_in() {
-        isDown = false;
-        results = Map.of("history", Optional.of(new MemoryTopologyStore(HeapShare.unlimited())));
+        plugin.recover();
+        TestAdapters.addLaggingCopy(store);
 
         join(CACHING.withLocalStores("renamed"), "new");
 
@@ -194,30 +161,78 @@ class StoreOutageTest extends DeploymentFixture {
 
     @Test
     void no_version_is_rejected_because_of_the_first_description_that_a_plugin_has_kept() {
-        isDown = false;
-        results = Map.of("decidesPushes", true, "refreshes", false);
+        plugin.recover();
+        plugin.kind = PluginKind.KIP_1331;
+        start(NEXT, "next");
+        leave("old");
 
-        join(CACHING.withLocalStores("renamed"), "new");
+        start(CACHING.withLocalStores("index"), "new");
 
-        assertThat(coordinator.members).contains("new");
+        assertThat(deployments.unreviewed()).isOne();
     }
 
     @Test
-    void no_instance_waits_for_a_description_that_would_not_be_compared() {
-        isDown = false;
-        results = Map.of("decidesPushes", true, "refreshes", false);
-        join(CHANGED, "new");
-        leave("old");
-        coordinator.afterJoin = () -> coordinator.members.add("at-another-proxy");
+    void the_first_description_that_a_plugin_has_kept_protects_its_version_while_that_runs() {
+        plugin.recover();
+        plugin.kind = PluginKind.KIP_1331;
 
-        assertThat(beat("new").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
+        join(CACHING.withLocalStores("renamed"), "new");
+
+        assertThat(beat("new").errorMessage()).contains("cache");
+    }
+
+    @Test
+    void a_plugin_that_keeps_the_first_description_need_not_be_able_to_read_it() {
+        plugin.kind = PluginKind.KIP_1331;
+
+        start(NEXT, "new");
+
+        assertThat(deployments.unreviewed()).isOne();
+    }
+
+    @Test
+    void an_instance_of_a_running_version_joins_without_the_store() {
+        plugin.read = Optional.of(new CompletableFuture<>());
+
+        start(CACHING, "new");
+
+        assertThat(deployments.unreviewed()).isZero();
+    }
+
+    @Test
+    void with_allow_other_topics_are_deployed_without_the_store() {
+        allow(TopologyChanges.ALLOW);
+        leave("old");
+
+        join(CHANGED, "new");
+        run(Duration.ofSeconds(10), CHANGED, "new");
+
+        assertThat(coordinator.members).containsExactly("new");
+        assertThat(deployments.unreviewed()).isOne();
+    }
+
+    @Test
+    void with_allow_the_timeout_applies_during_an_outage() {
+        allow(TopologyChanges.ALLOW);
+
+        join(CHANGED, "new");
+
+        assertThat(run(TIMEOUT.plusMinutes(1), CHANGED, "new").errorMessage()).contains("still running");
+    }
+
+    @Test
+    void an_old_client_that_waits_for_the_store_is_shown() {
+        sendAsOldClient(CHANGED.join("new"));
+
+        assertThat(deployments.find(AppVersion.APPLICATION).flatMap(Deployment::waitsFor))
+                .contains(WaitReason.DESCRIPTION_STORE);
     }
 
     @Test
     void an_outage_does_not_count_towards_the_timeout_of_a_deployment() {
         join(CHANGED, "new");
         run(TIMEOUT.plusMinutes(1), CHANGED, "new");
-        isDown = false;
+        plugin.recover();
 
         assertThat(run(Duration.ofMinutes(1), CHANGED, "new").errorMessage()).isNull();
     }

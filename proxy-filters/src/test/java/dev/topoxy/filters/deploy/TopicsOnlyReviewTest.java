@@ -61,7 +61,7 @@ class TopicsOnlyReviewTest extends DeploymentFixture {
     }
 
     private void deployFirstWhileSecondWaits() {
-        join(AppVersion.of(GENERATED), "old");
+        start(AppVersion.of(GENERATED), "old");
         join(FIRST, "first");
         join(SECOND, "second");
         beat("second");

@@ -14,7 +14,7 @@ public enum DescriptionState {
     PARTIAL("its clients are older than 4.4 and cannot send descriptions");
 
     /** The start of the reason for {@link #STORED} if the stored description is not the latest. */
-    public static final String LATEST_REJECTED = "an earlier description is stored, and the latest one was rejected: ";
+    static final String LATEST_REJECTED = "an earlier description is stored, and the latest one was rejected: ";
 
     private final String text;
 
@@ -42,7 +42,7 @@ public enum DescriptionState {
             return "the broker's own plugin has stored its description, so Topoxy has not requested it";
         }
         if (this == NOT_REQUESTED && view.filter(StreamsGroupView::pluginFails).isPresent()) {
-            return "the plugin fails in requiresTopologyPush, so no member is asked: see the proxy log";
+            return "the plugin fails or hangs in requiresTopologyPush, so no member is asked: see the proxy log";
         }
         if (this == NOT_REQUESTED && view.isEmpty()) {
             return "no instance has been seen running through Topoxy since its history was stored";

@@ -42,7 +42,11 @@ final class DescriptionStates {
         Optional<GroupSummary> summary = catalog.summary(id);
         ObservedTopologyState seen = catalog.topologyState(id);
         Optional<String> rejection = catalog.rejection(id);
-        if (view.isEmpty() && summary.isEmpty() && seen.topology().isEmpty() && rejection.isEmpty()) {
+        if (view.isEmpty()
+                && summary.isEmpty()
+                && seen.topology().isEmpty()
+                && rejection.isEmpty()
+                && catalog.deployment(id).isEmpty()) {
             return Optional.empty();
         }
         Optional<Origin> origin = origin(id);
@@ -52,9 +56,7 @@ final class DescriptionStates {
                 state,
                 rejection
                         .map(why -> state == DescriptionState.STORED ? DescriptionState.LATEST_REJECTED + why : why)
-                        .orElseGet(() -> state == DescriptionState.NOT_REQUESTED && catalog.hasOutage()
-                                ? "the description store or plugin is unavailable: see the proxy log"
-                                : state.reason(origin, seen, view)),
+                        .orElseGet(() -> reason(id, state, seen, view)),
                 rejection.isPresent() || (state == DescriptionState.NOT_REQUESTED && cannotRequest(view)),
                 summary.filter(any -> origin.equals(Optional.of(Origin.PUSHED)))
                         .map(kept -> kept.id().toString())
@@ -68,6 +70,19 @@ final class DescriptionStates {
                                 || !origin.equals(Optional.of(Origin.PUSHED))
                         ? seen.topology()
                         : Optional.empty()));
+    }
+
+    private String reason(
+            String id, DescriptionState state, ObservedTopologyState seen, Optional<StreamsGroupView> view) {
+        if (state == DescriptionState.NOT_REQUESTED && catalog.hasOutage()) {
+            return "the description store or plugin is unavailable: see the proxy log";
+        }
+        if (state == DescriptionState.NOT_REQUESTED
+                && view.isEmpty()
+                && catalog.summary(id).isEmpty()) {
+            return "no instance has joined the group through this proxy yet";
+        }
+        return state.reason(origin(id), seen, view);
     }
 
     private boolean cannotRequest(Optional<StreamsGroupView> view) {

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
@@ -33,9 +34,12 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
  */
 public final class GroupCatalog {
 
+    private static final int MAX_CONFLICTS = 10;
+
     private final String cluster;
     private final Optional<TopologyHistory> history;
     private final Function<String, Optional<Deployment>> deployments;
+    private final Supplier<List<Deployment>> allDeployments;
     private final Function<String, TopologyChanges> allowedChanges;
     private final DescriptionReader reader;
     private final TopologyVersions versions;
@@ -49,6 +53,7 @@ public final class GroupCatalog {
             Optional<TopologyHistory> history,
             TopologyVersions versions,
             Function<String, Optional<Deployment>> deployments,
+            Supplier<List<Deployment>> allDeployments,
             Function<String, TopologyChanges> allowedChanges,
             TopologySummaryCache cache,
             InstantSource clock) {
@@ -56,6 +61,7 @@ public final class GroupCatalog {
         this.cluster = cluster;
         this.history = history;
         this.deployments = deployments;
+        this.allDeployments = allDeployments;
         this.allowedChanges = allowedChanges;
         this.reader = new DescriptionReader(cluster, cache);
         this.states = new DescriptionStates(this, clock);
@@ -66,6 +72,7 @@ public final class GroupCatalog {
         this.cluster = all.cluster;
         this.history = all.history;
         this.deployments = all.deployments;
+        this.allDeployments = all.allDeployments;
         this.allowedChanges = all.allowedChanges;
         this.reader = all.reader;
         this.versions = all.versions;
@@ -135,13 +142,17 @@ public final class GroupCatalog {
                 .filter(id -> summary(id).isPresent()
                         || view(id).isPresent()
                         || hasPartialTopology(id)
-                        || rejection(id).isPresent())
+                        || rejection(id).isPresent()
+                        || deployment(id).isPresent())
                 .toList();
     }
 
     /** Returns the ids of all groups, including plain consumers, sorted. Does not block. */
     public List<String> allIds() {
-        Stream<String> seen = versions.running().groupIds().stream().filter(this::shows);
+        Stream<String> seen = Stream.concat(
+                        versions.running().groupIds().stream(),
+                        allDeployments.get().stream().map(Deployment::groupId))
+                .filter(this::shows);
         return Stream.concat(stored().stream(), seen).distinct().sorted().toList();
     }
 
@@ -347,8 +358,22 @@ public final class GroupCatalog {
         return versions.current(summary).filter(current -> current.origin() != Origin.OBSERVED);
     }
 
+    /** Returns a sentence that says why the description store or plugin is unavailable, if it is. */
+    public Optional<String> outage() {
+        return history.flatMap(TopologyHistory::outage);
+    }
+
+    /** Returns a message for each of the first few groups that are not shown because several teams claim them. */
+    public List<String> conflicts() {
+        return history.map(TopologyHistory::conflicts).orElse(Map.of()).entrySet().stream()
+                .filter(conflict -> shows(conflict.getKey()))
+                .map(Map.Entry::getValue)
+                .limit(MAX_CONFLICTS)
+                .toList();
+    }
+
     boolean hasOutage() {
-        return history.flatMap(TopologyHistory::outage).isPresent();
+        return outage().isPresent();
     }
 
     private void requireLoaded() {

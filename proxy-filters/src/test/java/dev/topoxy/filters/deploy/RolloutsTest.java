@@ -1,0 +1,216 @@
+package dev.topoxy.filters.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.filters.deploy.SimulatedFleet.Pod;
+import dev.topoxy.filters.description.RefreshMode;
+import dev.topoxy.filters.description.plugin.PluginKind;
+import dev.topoxy.filters.testkit.TestClient;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Plays rollouts that go wrong, and counts what they cost the store or plugin. Each pod has a new sidecar. */
+@Tag("long")
+class RolloutsTest {
+
+    private static final AppVersion V1 = SimulatedFleet.VERSIONS.get(0);
+    private static final AppVersion V2 = SimulatedFleet.VERSIONS.get(1);
+    private static final int MINUTE = 60;
+    private static final int HOUR = 3_600;
+
+    @SuppressWarnings("NullAway.Init") // Depends on the parameters of the test.
+    private SimulatedFleet fleet;
+
+    static Stream<Arguments> allSetups() {
+        return Stream.of(PluginKind.BUILT_IN, PluginKind.BASE_CLASS, PluginKind.KIP_1331, PluginKind.KAFKA_4_4)
+                .flatMap(kind -> Stream.of(
+                        Arguments.of(kind, TopologyChanges.REJECT), Arguments.of(kind, TopologyChanges.ALLOW_SAFE)));
+    }
+
+    static Stream<Arguments> setupsThatFollowVersions() {
+        return allSetups().filter(setup -> ((PluginKind) setup.get()[0]).followsVersions(RefreshMode.AUTO));
+    }
+
+    private Pod startV1(PluginKind kind, TopologyChanges changes) {
+        fleet = new SimulatedFleet(kind, changes, 0);
+        return fleet.run(V1);
+    }
+
+    private void assertDescribed(AppVersion version, int afterSeconds) {
+        fleet.pass(afterSeconds);
+        assertThat(fleet.answers()).containsOnly(Optional.of(version));
+    }
+
+    @ParameterizedTest
+    @MethodSource("allSetups")
+    void an_aborted_canary_is_not_described_any_more(PluginKind kind, TopologyChanges changes) {
+        startV1(kind, changes);
+        Pod canary = fleet.run(V2);
+        fleet.pass(10 * MINUTE);
+
+        canary.stop();
+
+        assertDescribed(V1, 30);
+    }
+
+    @ParameterizedTest
+    @MethodSource("setupsThatFollowVersions")
+    void an_old_pod_that_starts_after_the_last_new_one_does_not_leave_its_description_behind(
+            PluginKind kind, TopologyChanges changes) {
+        Pod old = startV1(kind, changes);
+        fleet.run(V2);
+        Pod late = fleet.run(V1);
+
+        old.stop();
+        late.stop();
+
+        assertDescribed(V2, 30);
+    }
+
+    @ParameterizedTest
+    @MethodSource("allSetups")
+    void the_previous_version_starts_in_the_empty_group_right_after_its_canary_was_aborted(
+            PluginKind kind, TopologyChanges changes) {
+        Pod old = startV1(kind, changes);
+        Pod canary = fleet.run(V2);
+        fleet.pass(10 * MINUTE);
+        canary.stop();
+        old.stop();
+
+        fleet.run(V1);
+
+        assertDescribed(V1, 0);
+    }
+
+    @ParameterizedTest
+    @MethodSource("allSetups")
+    void two_versions_that_run_side_by_side_cause_no_writes_and_few_reads(PluginKind kind, TopologyChanges changes) {
+        startV1(kind, changes);
+        fleet.run(V2);
+        fleet.pass(2 * MINUTE);
+        fleet.database.changes.clear();
+        fleet.coordinator.afterJoin = () -> {
+            throw new AssertionError("a rebalance");
+        };
+
+        for (int i = 0; i < 2 * HOUR / (5 * MINUTE); i++) {
+            fleet.database.reads = 0;
+            fleet.pass(5 * MINUTE);
+            assertThat(fleet.database.reads).isLessThanOrEqualTo(fleet.pods.size());
+        }
+
+        assertThat(fleet.database.changes).isEmpty();
+        assertThat(fleet.runningVersions()).containsOnly(V1, V2);
+    }
+
+    @ParameterizedTest
+    @MethodSource("setupsThatFollowVersions")
+    void a_rollout_of_fifty_pods_stores_one_version(PluginKind kind, TopologyChanges changes) {
+        rollOut(kind, changes, 50, V2);
+
+        assertDescribed(V2, 30);
+        if (kind == PluginKind.BUILT_IN) {
+            assertThat(fleet.database.versions()).isEqualTo(2);
+        } else {
+            assertThat(fleet.database.changes).containsExactly("write");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"REJECT", "ALLOW_SAFE"})
+    void a_plugin_for_kafka_gets_no_write_in_a_rollout_with_the_same_topics(TopologyChanges changes) {
+        rollOut(PluginKind.KAFKA_4_4, changes, 3, V2);
+
+        assertDescribed(V1, 10 * MINUTE);
+        assertThat(fleet.database.changes).isEmpty();
+    }
+
+    private void rollOut(PluginKind kind, TopologyChanges changes, int pods, AppVersion next) {
+        startV1(kind, changes);
+        IntStream.range(1, pods).forEach(any -> fleet.start(V1));
+        fleet.pass(10);
+        fleet.database.changes.clear();
+        for (Pod old : List.copyOf(fleet.pods)) {
+            fleet.start(next);
+            fleet.pass(5);
+            old.stop();
+        }
+        assertThat(fleet.coordinator.members).hasSize(pods);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"KIP_1331", "KAFKA_4_4"})
+    void a_handover_deletes_the_description_of_the_old_topics_before_the_new_one_is_written(PluginKind kind) {
+        Pod old = startV1(kind, TopologyChanges.ALLOW_SAFE);
+        fleet.start(AppVersion.of("totals", "returns"));
+        fleet.start(AppVersion.of("totals", "returns"));
+        fleet.pass(MINUTE);
+        fleet.database.changes.clear();
+
+        old.stop();
+        fleet.pass(2 * MINUTE);
+
+        assertThat(fleet.coordinator.members).hasSize(2);
+        assertThat(fleet.database.changes).containsExactly("delete", "write");
+    }
+
+    @ParameterizedTest
+    @MethodSource("allSetups")
+    void a_description_that_is_lost_again_and_again_is_replaced_without_a_restart(
+            PluginKind kind, TopologyChanges changes) {
+        startV1(kind, changes);
+        for (int i = 0; i < 5; i++) {
+            fleet.pass(10 * MINUTE);
+
+            fleet.database.lose();
+
+            assertDescribed(V1, 5 * MINUTE + 10);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"BASE_CLASS", "KIP_1331", "KAFKA_4_4"})
+    void a_slow_deletion_at_another_proxy_does_not_leave_the_next_group_without_a_description(PluginKind kind) {
+        startV1(kind, TopologyChanges.REJECT).stop();
+        fleet.coordinator.topology = Optional.empty();
+        fleet.database.nextDeletionSeconds = 8;
+        CompletableFuture<Void> deleted = fleet.database.connect().delete(TestClient.ALICE, AppVersion.APPLICATION);
+
+        fleet.run(V2);
+
+        assertThat(deleted).isCompleted();
+        assertDescribed(V2, 20);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"BASE_CLASS", "KAFKA_4_4"})
+    void a_damaged_description_keeps_no_running_version_out_and_is_replaced(PluginKind kind) {
+        startV1(kind, TopologyChanges.ALLOW_SAFE);
+        fleet.database.isDamaged = true;
+
+        fleet.run(V1);
+
+        assertDescribed(V1, 50);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5, 10})
+    void a_canary_that_leaves_just_before_the_sidecar_of_the_old_pod_restarts_is_noticed(int secondsBeforeRestart) {
+        Pod old = startV1(PluginKind.BASE_CLASS, TopologyChanges.REJECT);
+        fleet.run(V2).stop();
+        fleet.pass(secondsBeforeRestart);
+
+        old.restartSidecar();
+
+        assertDescribed(V1, 30);
+    }
+}
