@@ -74,8 +74,9 @@ final class TokenCredentials implements Credentials {
             LoginManager login =
                     LoginManager.acquireLoginManager(context, mechanism, OAuthBearerRefreshingLogin.class, configs);
             return new TokenCredentials(mechanism, login, callbacks);
-        } catch (LoginException | KafkaException | IllegalArgumentException e) {
-            throw new UpstreamException(name + ": cannot get a token " + source + ": " + e.getMessage(), e);
+        } catch (LoginException | KafkaException | IllegalArgumentException | LinkageError e) {
+            String reason = LinkageErrors.explain(e).orElse(String.valueOf(e.getMessage()));
+            throw new UpstreamException(name + ": cannot get a token " + source + ": " + reason, e);
         }
     }
 

@@ -1,7 +1,17 @@
-package dev.topoxy.app.config;
+package dev.topoxy.app.config.connection;
 
-import dev.topoxy.app.config.ConfigNode.Scalar;
+import dev.topoxy.app.config.schema.ConfigKey;
+import dev.topoxy.app.config.schema.SectionReader;
+import dev.topoxy.app.config.schema.Suggestion;
+import dev.topoxy.app.config.schema.ValueType;
+import dev.topoxy.app.config.schema.ValueTypes;
+import dev.topoxy.app.config.syntax.ConfigNode;
+import dev.topoxy.app.config.syntax.ConfigNode.Scalar;
+import dev.topoxy.app.config.syntax.Origin;
+import dev.topoxy.app.config.syntax.PropertiesFile;
+import dev.topoxy.core.broker.LinkageErrors;
 import dev.topoxy.core.tls.BrokerTlsSettings;
+import dev.topoxy.filters.support.KafkaAccess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -14,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -61,9 +70,10 @@ final class ClientProperties {
     private final SectionReader upstream;
     private final Map<String, Scalar> values = new LinkedHashMap<>();
 
-    ClientProperties(SectionReader upstream) {
+    /** Reads the file and the section. The config providers that the file declares may be among the plugins. */
+    ClientProperties(SectionReader upstream, KafkaAccess.Plugins plugins) {
         this.upstream = upstream;
-        upstream.file(UpstreamSection.COMMAND_CONFIG).ifPresent(this::addFile);
+        upstream.file(UpstreamSection.COMMAND_CONFIG).ifPresent(file -> addFile(file, plugins));
         if (upstream.get(UpstreamSection.CLIENT_PROPERTIES).isPresent()
                 && upstream.node(UpstreamSection.CLIENT_PROPERTIES.name()).orElse(null)
                         instanceof ConfigNode.Mapping mapping) {
@@ -104,7 +114,7 @@ final class ClientProperties {
                 || (key.startsWith("sasl.") && !key.startsWith("sasl.sasl."));
     }
 
-    private void addFile(Path file) {
+    private void addFile(Path file, KafkaAccess.Plugins plugins) {
         Map<String, Scalar> all = new LinkedHashMap<>();
         try {
             for (Map.Entry<String, Scalar> entry : PropertiesFile.read(file)) {
@@ -120,7 +130,7 @@ final class ClientProperties {
                             "replaces the value at " + earlier.origin() + ": remove one");
                 }
             }
-            resolveVariables(all);
+            resolveVariables(all, plugins);
         } catch (IOException e) {
             upstream.error(UpstreamSection.COMMAND_CONFIG, String.valueOf(e.getMessage()));
             return;
@@ -150,19 +160,26 @@ final class ClientProperties {
     }
 
     /** Replaces variables such as <code>${env:PASSWORD}</code>, if the file declares their providers. */
-    private static void resolveVariables(Map<String, Scalar> all) throws IOException {
+    private static void resolveVariables(Map<String, Scalar> all, KafkaAccess.Plugins plugins) throws IOException {
         if (!all.containsKey(AbstractConfig.CONFIG_PROVIDERS_CONFIG)) {
             return;
         }
         Map<String, String> texts = new HashMap<>();
         all.forEach((key, value) -> texts.put(key, value.text()));
+        Map<String, String> providers = new HashMap<>(texts);
+        providers.keySet().removeIf(key -> !key.startsWith(AbstractConfig.CONFIG_PROVIDERS_CONFIG));
         try {
-            Map<String, Object> resolved = new AbstractConfig(new ConfigDef(), texts, false).originals();
+            Map<String, Object> resolved = new KafkaAccess("", Optional.empty(), Optional.empty(), plugins)
+                    .withPlugins(providers, () -> new AbstractConfig(new ConfigDef(), texts, false).originals());
             all.replaceAll((key, value) -> new Scalar(value.origin(), String.valueOf(resolved.get(key))));
-        } catch (KafkaException e) {
+        } catch (RuntimeException e) {
+            // A provider may throw anything.
             throw new IOException(
-                    "config.providers cannot be used (" + e.getMessage()
-                            + "): use Kafka's providers for files, directories or environment variables",
+                    "config.providers: "
+                            + LinkageErrors.explain(e)
+                                    .orElse("cannot be used (" + e.getMessage()
+                                            + "): check their settings, and put the jars"
+                                            + " of all custom providers into one sub-directory of plugins.directory"),
                     e);
         }
     }

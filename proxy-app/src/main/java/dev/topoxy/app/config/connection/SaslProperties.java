@@ -1,4 +1,4 @@
-package dev.topoxy.app.config;
+package dev.topoxy.app.config.connection;
 
 import static org.apache.kafka.common.config.SaslConfigs.GSSAPI_MECHANISM;
 import static org.apache.kafka.common.config.SaslConfigs.SASL_JAAS_CONFIG;
@@ -7,6 +7,7 @@ import static org.apache.kafka.common.config.SaslConfigs.SASL_MECHANISM;
 import static org.apache.kafka.common.config.SaslConfigs.SASL_OAUTHBEARER_JWT_RETRIEVER_CLASS;
 import static org.apache.kafka.common.config.SaslConfigs.SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL;
 
+import dev.topoxy.core.broker.LinkageErrors;
 import dev.topoxy.core.broker.LoginSettings;
 import dev.topoxy.core.tls.Secret;
 import dev.topoxy.filters.support.ClientLogin;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.KafkaException;
@@ -138,16 +140,7 @@ final class SaslProperties {
                             Map.of(),
                             settings -> new ClientSecurityValidator(new AdminClientConfig(settings)).problem());
         } catch (KafkaException e) {
-            String message = String.valueOf(e.getMessage());
-            String key = values.keySet().stream()
-                    .filter(message::contains)
-                    .findFirst()
-                    .orElse(SASL_MECHANISM);
-            return invalid(
-                    key,
-                    key.endsWith(".class")
-                            ? "class " + values.get(key) + " cannot be loaded: put its jar into plugins.directory"
-                            : message);
+            return invalid(e);
         }
         if (problem.isPresent()
                 && TYPOGRAPHIC
@@ -202,6 +195,25 @@ final class SaslProperties {
                         .configurationEntries()
                         .get(0)
                         .getOptions();
+    }
+
+    /** Reports Kafka's exception at the setting that it is about. */
+    private <T> Optional<T> invalid(KafkaException failure) {
+        String message = String.valueOf(failure.getMessage());
+        if (LinkageErrors.explain(failure).isPresent()) {
+            return invalid(firstKey(key -> key.endsWith(".class") && message.contains(values.get(key))), message);
+        }
+        String key = firstKey(message::contains);
+        return invalid(
+                key,
+                key.endsWith(".class")
+                        ? "class " + values.get(key) + " cannot be loaded: put its jar into plugins.directory, or"
+                                + " into one sub-directory with the libraries that it needs"
+                        : message);
+    }
+
+    private String firstKey(Predicate<String> condition) {
+        return values.keySet().stream().filter(condition).findFirst().orElse(SASL_MECHANISM);
     }
 
     private <T> Optional<T> invalid(String key, String message) {

@@ -1,5 +1,9 @@
-package dev.topoxy.app.config;
+package dev.topoxy.app.config.connection;
 
+import dev.topoxy.app.config.schema.SectionReader;
+import dev.topoxy.app.config.syntax.ConfigErrors;
+import dev.topoxy.app.config.syntax.ConfigNode;
+import dev.topoxy.app.config.syntax.Origin;
 import dev.topoxy.filters.support.ClientLogin;
 import dev.topoxy.filters.support.KafkaAccess;
 import java.nio.file.Files;
@@ -30,10 +34,9 @@ record LoginFile(Path file, KafkaAccess.Plugins plugins) implements Supplier<Opt
         }
         Origin origin = Origin.of(file.toString());
         var setting = new ConfigNode.Entry(origin, new ConfigNode.Scalar(origin, file.toString()));
-        SectionReader upstream = SectionReader.of(new ConfigNode.Empty(origin), Path.of(""), false, new ConfigErrors())
-                .readAs(
-                        UpstreamSection.SECTION,
-                        new ConfigNode.Mapping(origin, Map.of(UpstreamSection.COMMAND_CONFIG.name(), setting)));
-        return new SaslProperties(new ClientProperties(upstream)).read(plugins);
+        var written = new ConfigNode.Mapping(origin, Map.of(UpstreamSection.COMMAND_CONFIG.name(), setting));
+        SectionReader upstream =
+                SectionReader.of(UpstreamSection.SECTION, written, Path.of(""), false, new ConfigErrors());
+        return new SaslProperties(new ClientProperties(upstream, plugins)).read(plugins);
     }
 }
