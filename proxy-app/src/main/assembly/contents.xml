@@ -52,10 +52,17 @@
             <directory>${project.basedir}/../proxy-plugin-api/target</directory>
             <outputDirectory>maven/dev/topoxy/proxy-plugin-api/${project.version}</outputDirectory>
             <includes>
-                <include>proxy-plugin-api-${project.version}.*</include>
+                <include>proxy-plugin-api-${project.version}.pom</include>
                 <include>proxy-plugin-api-${project.version}-*sources.jar</include>
                 <include>proxy-plugin-api-${project.version}-javadoc.jar</include>
                 <include>proxy-plugin-api-${project.version}-tests.jar</include>
+            </includes>
+        </fileSet>
+        <fileSet>
+            <directory>${project.basedir}/../proxy-plugin-api/target/standalone</directory>
+            <outputDirectory>maven/dev/topoxy/proxy-plugin-api/${project.version}</outputDirectory>
+            <includes>
+                <include>proxy-plugin-api-${project.version}.jar</include>
             </includes>
         </fileSet>
         <fileSet>
@@ -76,18 +83,8 @@
                 <include>helm/topoxy/**</include>
             </includes>
             <excludes>
-                <exclude>examples/plugin/target/**</exclude>
-                <exclude>helm/topoxy/files/**</exclude>
+                <exclude>examples/*/target/**</exclude>
             </excludes>
-        </fileSet>
-        <!-- In a clone these are symbolic links, about which Helm warns. -->
-        <fileSet>
-            <directory>${project.basedir}/../docs/monitoring</directory>
-            <outputDirectory>helm/topoxy/files</outputDirectory>
-            <includes>
-                <include>grafana-dashboard.json</include>
-                <include>prometheus-alerts.yaml</include>
-            </includes>
         </fileSet>
         <fileSet>
             <directory>${project.basedir}/../docker</directory>

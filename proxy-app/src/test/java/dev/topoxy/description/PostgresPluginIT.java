@@ -1,0 +1,247 @@
+package dev.topoxy.description;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.topoxy.app.cli.Command;
+import dev.topoxy.docs.Example;
+import dev.topoxy.docs.ExampleKind;
+import dev.topoxy.testkit.ClusterSpec;
+import dev.topoxy.testkit.FreePorts;
+import dev.topoxy.testkit.KafkaArtifacts;
+import dev.topoxy.testkit.KafkaCluster;
+import dev.topoxy.testkit.NativeTopology;
+import dev.topoxy.testkit.ProxyProcess;
+import dev.topoxy.testkit.SharedBrokers;
+import dev.topoxy.testkit.StreamsApp;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.streams.StreamsBuilder;
+import org.apache.kafka.streams.kstream.Consumed;
+import org.apache.kafka.streams.kstream.Named;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Builds the PostgreSQL plugin from the archive as docs/plugins.md says, and gives its database a bad day. Topoxy and the
+ * plugin have their default timeouts and backoffs.
+ */
+@Tag("long")
+@EnabledIf(value = "dev.topoxy.description.Postgres#isInstalled", disabledReason = "Needs PostgreSQL: set POSTGRES_BIN")
+class PostgresPluginIT {
+
+    private static final String PROJECT = "examples/postgres-plugin";
+    private static final Duration RECOVERY = Duration.ofMinutes(2);
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+    @TempDir
+    static Path directory;
+
+    private static Postgres database;
+    private static UnpackedArchive archive;
+    private static Path password;
+    private static KafkaCluster cluster;
+
+    private final AtomicInteger processed = new AtomicInteger();
+    private final List<Sidecar> sidecars = new ArrayList<>();
+    private final List<StreamsApp> instances = new ArrayList<>();
+
+    private record Sidecar(ProxyProcess process, String admin) {
+
+        String get(String path) throws IOException, InterruptedException {
+            var request =
+                    HttpRequest.newBuilder(URI.create("http://" + admin + path)).build();
+            return HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body();
+        }
+    }
+
+    /** The build runs the contract test against the database. */
+    @BeforeAll
+    static void buildAndInstallThePlugin() throws IOException {
+        database = new Postgres();
+        archive = UnpackedArchive.in(directory);
+        password = Files.writeString(directory.resolve("password"), Postgres.PASSWORD + "\n");
+        List<String> commands = ExampleKind.POSTGRES_PLUGIN.texts();
+        assertThat(commands).hasSize(3);
+
+        assertThat(commands.get(0)).matches("psql .* -f " + PROJECT + "/schema.sql");
+        database.sql(Files.readString(archive.home().resolve(PROJECT + "/schema.sql")));
+        assertThat(commands.get(1)).isEqualTo("mvn -f " + PROJECT + " package");
+        archive.build(PROJECT, "package", "-Dpostgres.url=" + database.url(), "-Dpostgres.password.file=" + password);
+        archive.run(commands.get(2), 0);
+        cluster = SharedBrokers.of(ClusterSpec.of(KafkaArtifacts.V4_3).withFastHeartbeats());
+    }
+
+    @AfterAll
+    static void stopDatabase() throws IOException {
+        database.close();
+    }
+
+    @AfterEach
+    void stopPods() {
+        instances.forEach(StreamsApp::close);
+        sidecars.forEach(sidecar -> sidecar.process.close());
+    }
+
+    @Test
+    void the_plugin_passes_the_contract_test_and_check_and_is_what_the_guide_shows() throws IOException {
+        Path project = archive.home().resolve(PROJECT);
+        assertThat(project.resolve("target/surefire-reports/TEST-com.example.PostgresPluginTest.xml"))
+                .content()
+                .contains("a_description_outlives_its_proxy", "errors=\"0\" skipped=\"0\" failures=\"0\"");
+
+        Files.writeString(archive.home().resolve("topoxy.yaml"), configuration(""));
+        assertThat(archive.run("bin/topoxy check --config topoxy.yaml", 0)).doesNotContain("incomplete", "missing");
+
+        String source = Files.readString(project.resolve("src/main/java/com/example/PostgresPlugin.java"));
+        assertThat(ExampleKind.PLUGIN_LISTING.texts())
+                .isNotEmpty()
+                .allSatisfy(listing -> assertThat(source).containsIgnoringWhitespaces(listing));
+    }
+
+    @Test
+    void records_flow_during_each_fault_and_the_running_version_is_served_after_it() throws Throwable {
+        String group = "bad-day";
+        database.stop();
+        // The second sidecar has only the Java modules of the image.
+        String modules = Files.readString(archive.home().resolve("docker/options/modules"))
+                .strip();
+        startSidecar("one", "", Map.of());
+        startSidecar("two", "", Map.of("TOPOXY_JVM_OPTS", "-XX:TieredStopAtLevel=1 --limit-modules=" + modules));
+        cluster.createTopics(2, StreamsApp.Setup.of("", group).topics().orders());
+
+        deployDuringOutage(group, "after-a-late-start", "Connection refused", database::start);
+
+        database.stop();
+        deployDuringOutage(group, "after-a-restart", "Connection refused", database::start);
+
+        database.freeze();
+        deployDuringOutage(group, "after-a-freeze", "timed out|did not respond", database::thaw);
+
+        database.changePassword("another");
+        deployDuringOutage(
+                group,
+                "after-a-wrong-password",
+                "password authentication failed",
+                () -> database.changePassword(Postgres.PASSWORD));
+    }
+
+    /** Replaces both instances by a version with the same topics, so that only a new push can describe it. */
+    private void deployDuringOutage(String group, String version, String cause, Executable repair) throws Throwable {
+        instances.forEach(StreamsApp::close);
+        instances.clear();
+        sidecars.forEach(sidecar -> instances.add(start(sidecar, group, version)));
+
+        Sidecar youngest = sidecars.get(1);
+        await().atMost(RECOVERY).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
+            assertThat(youngest.get("/readyz"))
+                    .contains("degraded")
+                    .containsPattern(cause)
+                    .doesNotContain(Postgres.PASSWORD);
+            assertThat(youngest.get("/metrics")).contains("topoxy_store_available{cluster=\"main\"} 0");
+            assertThat(Command.named("groups")
+                            .orElseThrow()
+                            .run(List.of("--admin", "http://" + youngest.admin), Map.of()))
+                    .containsPattern(cause);
+        });
+        assertThat(youngest.process.jvm().log())
+                .content()
+                .containsPattern(cause)
+                .doesNotContain(Postgres.PASSWORD);
+        assertRecordsFlow();
+
+        repair.execute();
+        await().atMost(RECOVERY).pollInterval(Duration.ofSeconds(2)).untilAsserted(() -> {
+            for (Sidecar sidecar : sidecars) {
+                assertThat(sidecar.get("/api/v1/clusters/main/groups/" + group + "/topology.txt"))
+                        .contains(version);
+                assertThat(sidecar.get("/metrics")).contains("topoxy_store_available{cluster=\"main\"} 1");
+            }
+        });
+        assertThat(NativeTopology.awaitAvailable(sidecars.get(0).process.bootstrap(), group)
+                        .topologyDescription()
+                        .toString())
+                .contains(version);
+        assertRecordsFlow();
+    }
+
+    private void assertRecordsFlow() {
+        int before = processed.get();
+        instances.get(0).produce(20);
+        await().atMost(RECOVERY).until(() -> processed.get() >= before + 20);
+        assertThat(instances)
+                .allSatisfy(instance -> assertThat(instance.failure()).isEmpty());
+    }
+
+    @Test
+    void the_sidecar_of_another_application_removes_a_retired_one_and_keeps_its_own() throws Exception {
+        String expiry = "        expiry.ms: 8000\n";
+        Sidecar own = startSidecar("retired", expiry, Map.of());
+        Sidecar other = startSidecar("staying", expiry, Map.of());
+        for (String group : List.of("retired", "staying")) {
+            cluster.createTopics(1, StreamsApp.Setup.of("", group).topics().orders());
+        }
+        database.sql("INSERT INTO topology_descriptions VALUES ('patient', 'id', '{}', now() + interval '1 day')");
+        instances.add(start(other, "staying", "only"));
+        try (StreamsApp retired = start(own, "retired", "only")) {
+            NativeTopology.awaitAvailable(own.process.bootstrap(), "retired");
+            NativeTopology.awaitAvailable(other.process.bootstrap(), "staying");
+        }
+        own.process.stop();
+
+        await().atMost(RECOVERY)
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(() -> assertThat(database.sql("SELECT group_id FROM topology_descriptions")
+                                .lines())
+                        .contains("staying", "patient")
+                        .doesNotContain("retired"));
+        assertThat(other.process.jvm().log()).content().doesNotContain("expired description of group 'staying'");
+    }
+
+    private StreamsApp start(Sidecar sidecar, String group, String version) {
+        return StreamsApp.start(StreamsApp.Setup.of(sidecar.process.bootstrap(), group)
+                .withTopology(topics -> {
+                    var builder = new StreamsBuilder();
+                    builder.stream(topics.orders(), Consumed.with(Serdes.String(), Serdes.String()))
+                            .foreach((customer, product) -> processed.incrementAndGet(), Named.as(version));
+                    return builder.build();
+                }));
+    }
+
+    private Sidecar startSidecar(String name, String pluginSettings, Map<String, String> environment)
+            throws IOException {
+        String admin = "127.0.0.1:" + FreePorts.one();
+        Map<String, String> variables = new HashMap<>(environment);
+        variables.put("TOPOXY_ADMIN_LISTEN", admin);
+        var sidecar =
+                new Sidecar(archive.startSidecar("postgres-" + name, configuration(pluginSettings), variables), admin);
+        sidecars.add(sidecar);
+        return sidecar;
+    }
+
+    private static String configuration(String pluginSettings) {
+        return Example.find("docs/plugins.md", "description.class: com.example.PostgresPlugin")
+                        .replace("broker1:9092", cluster.bootstrap())
+                        .replace("jdbc:postgresql://postgres.example.com:5432/topoxy", database.url())
+                        .replace("/etc/topoxy/plugin/password", password.toString())
+                + pluginSettings;
+    }
+}
