@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Counts what a sidecar with the {@code kafka} store and default settings asks of the brokers. */
 @Tag("long")
-@Tag("light")
 class IdleSidecarIT {
 
     private static final String OWN_CLIENTS = "topoxy";

@@ -40,7 +40,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a Kafka store whose broker is unavailable or rejects requests. */
 @Tag("long")
-@Tag("light")
 class KafkaStoreFailuresIT {
 
     private static final Uuid FIRST = new Uuid(1, 1);

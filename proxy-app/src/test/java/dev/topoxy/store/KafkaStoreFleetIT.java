@@ -93,6 +93,10 @@ class KafkaStoreFleetIT {
                 try {
                     while (pushed < PUSHES) {
                         if (pushed == until && !killed.get() && kill < KILLS) {
+                            // On a slow machine, the pushes and a restart together outlast the session timeout.
+                            for (ReconnectingMember member : members) {
+                                member.heartbeat();
+                            }
                             killer.start();
                         }
                         ReconnectingMember member = members.get(pushed % members.size());

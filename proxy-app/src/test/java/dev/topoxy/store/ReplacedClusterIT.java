@@ -31,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests proxies whose topics disappear, at a broker that creates missing topics for any client that lets it. */
 @Tag("long")
-@Tag("light")
 class ReplacedClusterIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);

@@ -8,8 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupDocumentJson;
-import dev.topoxy.filters.description.store.kafka.ProxiedCluster;
+import dev.topoxy.filters.description.store.HistoryStore;
+import dev.topoxy.filters.description.store.kafka.ClusterIdentity;
 import dev.topoxy.filters.support.KafkaAccess;
+import dev.topoxy.filters.testkit.LogLines;
 import dev.topoxy.monitor.share.transport.FleetTopic;
 import dev.topoxy.monitor.share.transport.FleetTransport;
 import dev.topoxy.testkit.BrokerSasl;
@@ -44,6 +46,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.event.Level;
 
 /** Tests the topics of a {@code kafka} store that other clusters and other releases use as well. */
 class SharedStoreIT {
@@ -160,6 +163,42 @@ class SharedStoreIT {
     }
 
     @Test
+    void a_short_expiry_only_deletes_the_groups_of_its_own_proxy_and_logs_that() throws Exception {
+        String topic = "shared-expiry";
+        try (StoreUnderTest owner = open(topic)) {
+            owner.push("theirs", FIRST, description("p", 3));
+            produce(topic, "topology:of-earlier-release", document("of-earlier-release", List.of(description("p", 3))));
+        }
+        try (LogLines log = new LogLines(HistoryStore.class, Level.INFO);
+                StoreUnderTest hasty = open(topic, "expiry.ms", "1000")) {
+            for (String group : List.of("own", "own-after-more-sweeps")) {
+                hasty.push(group, FIRST, description("p", 3));
+                Awaitility.await().atMost(TIMEOUT).until(() -> !hasty.knows(group));
+            }
+
+            assertThat(hasty.get("theirs", FIRST)).isPresent();
+            assertThat(hasty.get("of-earlier-release", FIRST)).isPresent();
+            assertThat(log.warnings())
+                    .anyMatch(line -> line.matches(".*Deleted .* group .own., .*expiry.ms is 1000.*"));
+        }
+    }
+
+    @Test
+    void a_heartbeat_gives_a_group_the_settings_of_its_proxy_and_any_proxy_then_expires_it() throws Exception {
+        String topic = "shared-adopted";
+        try (StoreUnderTest other = open(topic, "expiry.ms", "4000")) {
+            produce(topic, "topology:g", document("g", List.of(description("p", 3))));
+            try (StoreUnderTest owner = open(topic, "expiry.ms", "8000")) {
+                Awaitility.await().atMost(TIMEOUT).until(() -> owner.isLoaded() && owner.knows("g"));
+                assertThat(owner.requestsPush("g", FIRST)).isFalse();
+                Awaitility.await().atMost(TIMEOUT).until(() -> compacted(topic).containsKey("seen:g"));
+            }
+
+            Awaitility.await().atMost(TIMEOUT).until(() -> !other.knows("g"));
+        }
+    }
+
+    @Test
     void a_record_of_the_largest_size_that_a_release_allowed_is_served_whole_and_stays() throws Exception {
         String topic = "shared-large";
         List<StreamsGroupTopologyDescription> history = new ArrayList<>();
@@ -200,7 +239,7 @@ class SharedStoreIT {
     }
 
     private FleetTransport fleet(String clusterId, Set<String> received) {
-        var proxied = new ProxiedCluster(KafkaAccess.plain(""));
+        var proxied = new ClusterIdentity(KafkaAccess.plain(""));
         proxied.learnId(clusterId);
         Map<String, String> config = Map.of("fleet.topic", "shared-fleet", "bootstrap.servers", cluster.bootstrap());
         return FleetTopic.open(config, proxied, false, Duration.ofSeconds(10), (group, message) -> received.add(group))

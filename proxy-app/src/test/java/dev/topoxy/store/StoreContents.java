@@ -47,6 +47,22 @@ public final class StoreContents {
                         .toList());
     }
 
+    /** Stores ten versions with 60 nodes for each group. */
+    public static void fillHistories(HistoryStore store, List<String> groups) {
+        for (int version = 1; version <= 10; version++) {
+            var id = new Uuid(version, 1);
+            var description = StoreUnderTest.description("processor-" + version + "-", 59);
+            for (int first = 0; first < groups.size(); first += MAX_PENDING) {
+                groups.stream()
+                        .skip(first)
+                        .limit(MAX_PENDING)
+                        .map(group -> store.add(StoreUnderTest.CLIENT, group, id, description))
+                        .toList()
+                        .forEach(CompletableFuture::join);
+            }
+        }
+    }
+
     /** Stores a description with 50 nodes for each group. */
     public static void fill(HistoryStore store, List<String> groups) {
         List<CompletableFuture<Void>> pushes = new ArrayList<>();

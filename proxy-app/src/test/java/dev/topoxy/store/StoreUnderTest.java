@@ -7,6 +7,7 @@ import dev.topoxy.filters.description.store.RejectedVersion;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
 import dev.topoxy.filters.support.KafkaAccess;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -58,7 +59,6 @@ final class StoreUnderTest implements AutoCloseable {
     static String[] patient(String... settings) {
         Stream<String> timeouts = Map.of(
                         "start.timeout.ms", "60000",
-                        "admin.default.api.timeout.ms", "25000",
                         "producer.max.block.ms", "25000",
                         "producer.delivery.timeout.ms", "25000")
                 .entrySet()
@@ -69,11 +69,16 @@ final class StoreUnderTest implements AutoCloseable {
 
     /** Opens a store with another heap share. */
     static StoreUnderTest open(HeapShare share, String bootstrap, String topic, String... settings) {
+        return open(share, KafkaAccess.plain(bootstrap), topic, settings);
+    }
+
+    /** Opens a store with a login. */
+    static StoreUnderTest open(HeapShare share, KafkaAccess cluster, String topic, String... settings) {
         Map<String, String> all = new HashMap<>(Map.of("topic", topic));
         for (int i = 0; i < settings.length; i += 2) {
             all.put(settings[i], settings[i + 1]);
         }
-        KafkaTopologyStore store = new KafkaTopologyStore(KafkaAccess.plain(bootstrap), share);
+        KafkaTopologyStore store = new KafkaTopologyStore(cluster, share);
         try {
             store.configure(all);
             return new StoreUnderTest(store);
@@ -103,6 +108,10 @@ final class StoreUnderTest implements AutoCloseable {
     boolean requestsPush(String group, Uuid id) {
         store.seen(group, id);
         return store.lacks(group, id);
+    }
+
+    void writeTimeline(String group) throws IOException {
+        store.timelines().orElseThrow().write(group, new byte[] {1});
     }
 
     int versions(String group) {
@@ -148,6 +157,10 @@ final class StoreUnderTest implements AutoCloseable {
 
     boolean knows(String group) {
         return store.summary(group).isPresent();
+    }
+
+    Map<String, String> conflicts() {
+        return store.conflicts();
     }
 
     TopologyHistory.Lag lag() {

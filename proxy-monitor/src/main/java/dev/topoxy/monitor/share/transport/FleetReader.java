@@ -3,8 +3,12 @@ package dev.topoxy.monitor.share.transport;
 import dev.topoxy.filters.description.store.kafka.EndOffsets;
 import dev.topoxy.filters.description.store.kafka.RecordLookup;
 import dev.topoxy.filters.description.store.kafka.SharedTopicReader;
+import dev.topoxy.filters.description.store.kafka.TeamDiscovery;
+import dev.topoxy.filters.description.store.kafka.TeamTopics;
 import dev.topoxy.filters.description.store.kafka.TopicRecord;
 import dev.topoxy.filters.description.store.kafka.TopicSettings;
+import dev.topoxy.filters.description.store.kafka.batch.BoundedConsumer;
+import dev.topoxy.filters.description.store.kafka.batch.UnreadableRecord;
 import dev.topoxy.filters.support.FeatureLoggers;
 import java.time.Duration;
 import java.util.List;
@@ -16,11 +20,13 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
 
@@ -44,6 +50,8 @@ final class FleetReader implements SharedTopicReader {
     private static final int SIDECAR_FETCH_MIN_BYTES = 64 * 1024;
 
     private final String topic;
+    private final TeamTopics teams;
+    private final TeamDiscovery discovery;
     private final FleetLayout layout;
     private final FleetTransport.Receiver receiver;
     private final Consumer<TopicRecord> sink;
@@ -81,6 +89,7 @@ final class FleetReader implements SharedTopicReader {
         this.isOwn = isOwn;
         this.outage = outage;
         this.topic = settings.topic();
+        this.teams = settings.teams();
         this.layout = layout;
         this.receiver = receiver;
         this.sink = sink;
@@ -88,9 +97,10 @@ final class FleetReader implements SharedTopicReader {
         if (!receiver.subscription().isAll()) {
             client.putIfAbsent(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, SIDECAR_FETCH_MIN_BYTES);
         }
-        consumer = settings.access().create(client, KafkaConsumer::new);
-        endOffsets = new EndOffsets(consumer, topic);
+        consumer = settings.access().create(client, BoundedConsumer::create);
+        endOffsets = new EndOffsets(consumer, topic::equals);
         lookup = new RecordLookup(settings);
+        discovery = new TeamDiscovery(settings, lookup);
     }
 
     @Override
@@ -105,7 +115,12 @@ final class FleetReader implements SharedTopicReader {
             checkedNanos = System.nanoTime();
             checkProgress();
         }
-        consumer.poll(POLL).forEach(this::read);
+        try {
+            consumer.poll(POLL).forEach(this::read);
+        } catch (TopicAuthorizationException e) {
+            discovery.skip(e);
+            assign();
+        }
         return true;
     }
 
@@ -124,8 +139,10 @@ final class FleetReader implements SharedTopicReader {
                         ? IntStream.of(count - 1)
                         : next.groupIds().stream().mapToInt(layout::indexOf)
                 : IntStream.range(0, count);
-        Set<TopicPartition> partitions =
-                numbers.mapToObj(number -> new TopicPartition(topic, number)).collect(Collectors.toSet());
+        Set<TopicPartition> partitions = Stream.concat(
+                        numbers.mapToObj(number -> new TopicPartition(topic, number)),
+                        discovery.partitions().stream().filter(each -> each.partition() == FleetLayout.MESSAGES))
+                .collect(Collectors.toSet());
         Set<TopicPartition> before = consumer.assignment();
         if (!partitions.equals(before)) {
             List<TopicPartition> added =
@@ -146,8 +163,9 @@ final class FleetReader implements SharedTopicReader {
 
     /** Confirms to the receiver that messages arrive, if all records that existed at the last check have been read. */
     private void checkProgress() {
-        Set<TopicPartition> partitions = consumer.assignment();
-        boolean keepsUp = partitions.stream().allMatch(each -> consumer.position(each) >= ends.getOrDefault(each, 0L));
+        boolean keepsUp = consumer.assignment().stream()
+                .filter(each -> each.topic().equals(topic))
+                .allMatch(each -> consumer.position(each) >= ends.getOrDefault(each, 0L));
         // A poll would not fail if the brokers cannot be reached.
         ends = endOffsets.current(PROGRESS_TIMEOUT);
         if (keepsUp) {
@@ -156,18 +174,23 @@ final class FleetReader implements SharedTopicReader {
     }
 
     private void read(ConsumerRecord<String, byte[]> record) {
-        outage.read(record.partition());
+        boolean isOfOwnTopic = record.topic().equals(topic);
+        if (isOfOwnTopic) {
+            outage.read(record.partition());
+        }
+        Optional<UnreadableRecord> unreadable = UnreadableRecord.of(record);
+        unreadable.ifPresent(UnreadableRecord::warn);
         String groupId = record.key();
-        if (groupId == null) {
+        if (groupId == null || unreadable.isPresent()) {
             return;
         }
         if (!subscription.includes(groupId)) {
             adviseOnce(groupId);
             return;
         }
-        OptionalLong target = FleetLayout.target(record);
+        OptionalLong target = isOfOwnTopic ? FleetLayout.target(record) : OptionalLong.empty();
         if (target.isEmpty()) {
-            sink.accept(TopicRecord.of(record));
+            sink.accept(teams.record(record));
         } else if (isOwn.test(target.getAsLong())) {
             receiver.skippedOwn();
         } else if (target.getAsLong() < directFrom) {
@@ -178,6 +201,7 @@ final class FleetReader implements SharedTopicReader {
 
     private void adviseOnce(String foreignGroupId) {
         if (!hasAdvised
+                && !teams.isOfOneTeam()
                 && consumer.partitionsFor(topic).size() == 1
                 && !foreignGroupId.isEmpty()
                 && !subscription.groupIds().isEmpty()) {

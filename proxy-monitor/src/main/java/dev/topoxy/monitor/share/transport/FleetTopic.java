@@ -1,8 +1,10 @@
 package dev.topoxy.monitor.share.transport;
 
 import dev.topoxy.core.log.RateLimitedLog;
-import dev.topoxy.filters.description.store.kafka.ProxiedCluster;
+import dev.topoxy.filters.description.store.kafka.ClusterIdentity;
 import dev.topoxy.filters.description.store.kafka.SharedTopic;
+import dev.topoxy.filters.description.store.kafka.TeamClaims;
+import dev.topoxy.filters.description.store.kafka.TeamTopics;
 import dev.topoxy.filters.description.store.kafka.TopicRecord;
 import dev.topoxy.filters.description.store.kafka.TopicSettings;
 import dev.topoxy.filters.description.store.kafka.TopicSetup;
@@ -17,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries messages between the proxies that keep their topology descriptions in the same Kafka topic. The messages go
@@ -25,6 +28,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  * <p>Each message is about one group. A proxy receives a message if it is subscribed to that group when the message is
  * sent. Messages that are labeled with another cluster are skipped. A proxy may also receive its own messages. Only one
  * thread may send.
+ *
+ * <p>A viewer of all teams also receives the messages in their topics, and sends to the topic of a group's team.
  */
 public final class FleetTopic implements FleetTransport {
 
@@ -33,8 +38,10 @@ public final class FleetTopic implements FleetTransport {
 
     private static final Duration MAX_FETCH_WAIT = Duration.ofSeconds(4);
 
-    private final ProxiedCluster cluster;
+    private final ClusterIdentity cluster;
     private final Receiver receiver;
+    private final TeamTopics teams;
+    private final Optional<TeamClaims> claims;
     private final FleetLayout layout = new FleetLayout(System::nanoTime);
     private final SharedTopic topic;
     private final FleetOutage outage;
@@ -48,7 +55,14 @@ public final class FleetTopic implements FleetTransport {
     /** Offsets of the messages of the last flush. */
     private final Set<Long> indexed = ConcurrentHashMap.newKeySet();
 
-    private FleetTopic(TopicSettings settings, ProxiedCluster cluster, Duration interval, Receiver receiver) {
+    private FleetTopic(
+            TopicSettings settings,
+            ClusterIdentity cluster,
+            Optional<TeamClaims> claims,
+            Duration interval,
+            Receiver receiver) {
+        this.teams = settings.teams();
+        this.claims = claims;
         this.cluster = cluster;
         this.receiver = receiver;
         outage = new FleetOutage(
@@ -73,12 +87,23 @@ public final class FleetTopic implements FleetTransport {
      */
     public static Optional<FleetTransport> open(
             Map<String, ?> storeConfig,
-            ProxiedCluster cluster,
+            ClusterIdentity cluster,
+            boolean forSidecars,
+            Duration interval,
+            Receiver receiver) {
+        return open(storeConfig, cluster, Optional.empty(), forSidecars, interval, receiver);
+    }
+
+    /** Like the other {@code open}, for a store that may read the topics of all teams. */
+    public static Optional<FleetTransport> open(
+            Map<String, ?> storeConfig,
+            ClusterIdentity cluster,
+            Optional<TeamClaims> claims,
             boolean forSidecars,
             Duration interval,
             Receiver receiver) {
         return TopicSettings.fleet(storeConfig, cluster.access(), forSidecars)
-                .map(settings -> new FleetTopic(settings, cluster, interval, receiver));
+                .map(settings -> new FleetTopic(settings, cluster, claims, interval, receiver));
     }
 
     /**
@@ -90,7 +115,12 @@ public final class FleetTopic implements FleetTransport {
     }
 
     private void pass(TopicRecord record) {
-        if (!cluster.isForeign(record)) {
+        String team = teams.teamOf(record.partition());
+        // A message without a group speaks for the clients of all groups, which no team may do.
+        boolean isBelieved = record.key().isEmpty()
+                ? team.equals(TeamTopics.NO_TEAM)
+                : claims.map(known -> known.accepts(team, record.key())).orElse(true);
+        if (isBelieved && !cluster.isForeign(record)) {
             record.value().ifPresent(message -> receiver.receive(record.key(), message));
         }
     }
@@ -107,6 +137,13 @@ public final class FleetTopic implements FleetTransport {
         if (!topic.ready().isDone()) {
             return false;
         }
+        Optional<String> team = claims.isPresent() ? claims.get().teamOf(groupId) : Optional.of(TeamTopics.NO_TEAM);
+        if (!team.equals(Optional.of(TeamTopics.NO_TEAM))) {
+            team.map(teams::topicOf)
+                    .filter(teams::isReadable)
+                    .ifPresent(ofTeam -> sendToTeam(ofTeam, groupId, message));
+            return true;
+        }
         hasSent = true;
         CompletableFuture<TopicRecord> sent =
                 write(cluster.label(new ProducerRecord<>(topic.name(), FleetLayout.MESSAGES, groupId, message)));
@@ -114,6 +151,12 @@ public final class FleetTopic implements FleetTransport {
             unindexed.add(sent.thenApply(TopicRecord::withoutValue));
         }
         return !sent.isCompletedExceptionally();
+    }
+
+    /** A team's topic needs no index, and its failure is no outage for the others. */
+    private void sendToTeam(String ofTeam, String groupId, byte[] message) {
+        topic.send(cluster.label(new ProducerRecord<>(ofTeam, FleetLayout.MESSAGES, groupId, message)))
+                .whenComplete((written, failure) -> warnIfFailed(failure));
     }
 
     /**
@@ -162,14 +205,16 @@ public final class FleetTopic implements FleetTransport {
     }
 
     private CompletableFuture<TopicRecord> write(ProducerRecord<String, byte[]> record) {
-        return writeQuietly(record).whenComplete((written, failure) -> {
-            if (failure != null) {
-                log.warn(
-                        failure.getClass().getName(),
-                        "Could not share the members and metrics of a group with other proxies. Trying again: {}",
-                        failure.toString());
-            }
-        });
+        return writeQuietly(record).whenComplete((written, failure) -> warnIfFailed(failure));
+    }
+
+    private static void warnIfFailed(@Nullable Throwable failure) {
+        if (failure != null) {
+            log.warn(
+                    failure.getClass().getName(),
+                    "Could not share the members and metrics of a group with other proxies. Trying again: {}",
+                    failure.toString());
+        }
     }
 
     private CompletableFuture<TopicRecord> writeQuietly(ProducerRecord<String, byte[]> record) {

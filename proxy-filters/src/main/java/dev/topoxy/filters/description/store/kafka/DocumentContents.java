@@ -7,6 +7,8 @@ import dev.topoxy.filters.support.CoordinatorHeapParts;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,8 @@ final class DocumentContents implements AutoCloseable {
     /** Merged documents that no record contains yet. */
     private final BoundedMap<DocumentPosition, PackedJson> unwritten;
 
+    private final AtomicLong unaskedBytesLeft = new AtomicLong(Long.MAX_VALUE);
+
     DocumentContents(HeapShare share, TopicDocuments.Records records) {
         this.share = share;
         this.records = records;
@@ -36,11 +40,33 @@ final class DocumentContents implements AutoCloseable {
     /**
      * Opens the document at a position. Returns empty if the record is no longer in the topic. Blocks if the document
      * must be read from the topic.
+     *
+     * @param whenFetched gets the document if it had to be read from the topic
      */
-    Optional<InputStream> open(DocumentPosition found) {
-        return Optional.ofNullable((found.complete() ? copies : unwritten).get(found))
-                .map(PackedJson::open)
-                .or(() -> records.read(found.partition(), found.offset()).map(ByteArrayInputStream::new));
+    Optional<InputStream> open(DocumentPosition found, Consumer<byte[]> whenFetched) {
+        PackedJson kept = (found.complete() ? copies : unwritten).get(found);
+        if (kept != null) {
+            return Optional.of(kept.open());
+        }
+        Optional<byte[]> fetched = records.read(found.partition(), found.offset());
+        fetched.ifPresent(whenFetched);
+        return fetched.map(ByteArrayInputStream::new);
+    }
+
+    /** Limits the total size of the documents that {@link #copyUnasked} caches. */
+    void limitUnasked(long bytes) {
+        unaskedBytesLeft.set(bytes);
+    }
+
+    /** Like {@link #copy}, for a document that nobody has asked for yet. */
+    void copyUnasked(DocumentPosition document, byte[] json) {
+        if (unaskedBytesLeft.addAndGet(-json.length) >= 0) {
+            copy(document, json);
+        }
+    }
+
+    boolean isInMemory(DocumentPosition document) {
+        return (document.complete() ? copies : unwritten).get(document) != null;
     }
 
     /**
@@ -60,8 +86,8 @@ final class DocumentContents implements AutoCloseable {
     }
 
     /** Keeps a merged document. Returns false if there is no memory for it. */
-    boolean tryKeepUnwritten(DocumentPosition document, byte[] json) {
-        return unwritten.tryPut(document, PackedJson.of(json));
+    boolean tryKeepUnwritten(DocumentPosition document, PackedJson json) {
+        return unwritten.tryPut(document, json);
     }
 
     void release(@Nullable DocumentPosition document) {

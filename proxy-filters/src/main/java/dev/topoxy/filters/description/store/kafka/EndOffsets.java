@@ -2,9 +2,13 @@ package dev.topoxy.filters.description.store.kafka;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.PartitionInfo;
@@ -21,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class EndOffsets {
 
     private final Consumer<?, ?> consumer;
-    private final String topic;
+    private final Predicate<String> isWatched;
 
     /**
      * The response count of each broker connection at the previous call of {@code current}. The key is Kafka's name for
@@ -29,9 +33,10 @@ public final class EndOffsets {
      */
     private Map<String, Object> responses = Map.of();
 
-    public EndOffsets(Consumer<?, ?> consumer, String topic) {
+    /** Creates an instance for the assigned partitions of the topics that the predicate selects. */
+    public EndOffsets(Consumer<?, ?> consumer, Predicate<String> isWatched) {
         this.consumer = consumer;
-        this.topic = topic;
+        this.isWatched = isWatched;
     }
 
     /**
@@ -44,14 +49,22 @@ public final class EndOffsets {
         Map<String, Object> before = responses;
         responses = countResponses();
         Map<TopicPartition, Long> ends = new HashMap<>();
-        for (PartitionInfo info : consumer.partitionsFor(topic, timeout)) {
-            var partition = new TopicPartition(topic, info.partition());
-            if (consumer.assignment().contains(partition) && hasResponded(info.leader(), before)) {
+        Set<TopicPartition> watched = consumer.assignment().stream()
+                .filter(partition -> isWatched.test(partition.topic()))
+                .collect(Collectors.toSet());
+        List<PartitionInfo> leaders = watched.stream()
+                .map(TopicPartition::topic)
+                .distinct()
+                .flatMap(topic -> consumer.partitionsFor(topic, timeout).stream())
+                .toList();
+        for (PartitionInfo info : leaders) {
+            var partition = new TopicPartition(info.topic(), info.partition());
+            if (watched.contains(partition) && hasResponded(info.leader(), before)) {
                 OptionalLong lag = consumer.currentLag(partition);
                 lag.ifPresent(records -> ends.put(partition, consumer.position(partition, timeout) + records));
             }
         }
-        return ends.keySet().equals(consumer.assignment()) ? ends : consumer.endOffsets(consumer.assignment(), timeout);
+        return ends.keySet().equals(watched) ? ends : consumer.endOffsets(watched, timeout);
     }
 
     private boolean hasResponded(@Nullable Node leader, Map<String, Object> before) {

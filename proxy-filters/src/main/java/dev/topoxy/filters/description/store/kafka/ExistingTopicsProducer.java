@@ -3,6 +3,8 @@ package dev.topoxy.filters.description.store.kafka;
 import java.lang.reflect.InvocationTargetException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.KafkaClient;
@@ -12,6 +14,7 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.internals.ProducerInterceptors;
 import org.apache.kafka.clients.producer.internals.ProducerMetadata;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.internals.ClusterResourceListeners;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.serialization.Serializer;
@@ -36,9 +39,13 @@ final class ExistingTopicsProducer {
 
     /**
      * Creates a producer that behaves like {@code new KafkaProducer<>(settings)}, except that it never creates topics.
+     *
+     * @param whenRejected called on the producer's network thread whenever a broker rejects its login, also if the
+     *     producer is idle. Must not block.
      */
     @SuppressWarnings("unchecked")
-    static <K, V> Producer<K, V> create(Map<String, Object> settings) {
+    static <K, V> Producer<K, V> create(
+            Map<String, Object> settings, BiConsumer<Producer<K, V>, AuthenticationException> whenRejected) {
         var config = new ProducerConfig(settings);
         var metadata = new ExistingTopics(config);
         ClientUtils.maybeBootstrapMetadataSynchronously(
@@ -55,7 +62,10 @@ final class ExistingTopicsProducer {
                     Time.class);
             constructor.setAccessible(true);
             // For each null argument, the producer creates the object from its settings.
-            return constructor.newInstance(config, null, null, metadata, null, null, new ApiVersions(), Time.SYSTEM);
+            Producer<K, V> producer =
+                    constructor.newInstance(config, null, null, metadata, null, null, new ApiVersions(), Time.SYSTEM);
+            metadata.whenRejected = failure -> whenRejected.accept(producer, failure);
+            return producer;
         } catch (InvocationTargetException e) {
             throw e.getCause() instanceof KafkaException failure ? failure : new KafkaException(e.getCause());
         } catch (ReflectiveOperationException e) {
@@ -65,6 +75,8 @@ final class ExistingTopicsProducer {
 
     private static final class ExistingTopics extends ProducerMetadata {
 
+        private volatile Consumer<AuthenticationException> whenRejected = failure -> {};
+
         ExistingTopics(ProducerConfig config) {
             super(
                     config.getLong(ProducerConfig.RETRY_BACKOFF_MS_CONFIG),
@@ -73,6 +85,14 @@ final class ExistingTopicsProducer {
                     config.getLong(ProducerConfig.METADATA_MAX_IDLE_CONFIG),
                     new LogContext("[Producer clientId=" + config.getString(ProducerConfig.CLIENT_ID_CONFIG) + "] "),
                     new ClusterResourceListeners());
+        }
+
+        @Override
+        public synchronized void fatalError(KafkaException failure) {
+            super.fatalError(failure);
+            if (failure instanceof AuthenticationException rejection) {
+                whenRejected.accept(rejection);
+            }
         }
 
         @Override

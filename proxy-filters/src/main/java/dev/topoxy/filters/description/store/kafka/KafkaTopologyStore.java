@@ -4,42 +4,35 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.core.server.UpstreamSettings;
-import dev.topoxy.filters.description.store.DescriptionStoreException;
 import dev.topoxy.filters.description.store.GroupDocument;
-import dev.topoxy.filters.description.store.GroupDocumentJson;
 import dev.topoxy.filters.description.store.GroupRecords;
 import dev.topoxy.filters.description.store.HistoryStore;
+import dev.topoxy.filters.description.store.Lease;
 import dev.topoxy.filters.description.store.OperationBacklog;
 import dev.topoxy.filters.description.store.StoreConfigKeys;
 import dev.topoxy.filters.description.store.StoreFullException;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.support.CoordinatorHeapParts;
 import dev.topoxy.filters.support.KafkaAccess;
-import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigException;
-import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,29 +46,26 @@ import org.slf4j.LoggerFactory;
  * memory is free, and otherwise fetched on demand. Calls wait until the topic has been read.
  *
  * <p>{@link TopicDocuments} merges concurrent writes, and {@link KeyOwnership} separates clusters that share the topic.
+ * A viewer can also read the topics of all teams, which {@link TeamClaims} keeps apart.
  */
 public final class KafkaTopologyStore extends HistoryStore implements TopicDocuments.Store {
 
     private static final long MIN_WRITE_DELAY_MS = 200;
     private static final long MAX_WRITE_DELAY_MS = 2_000;
 
-    /**
-     * The store counts as up to date if it had read the whole topic within this time. The time must be longer than the
-     * interval at which the lag is measured.
-     */
-    private static final Duration UP_TO_DATE = Duration.ofSeconds(10);
-
     private static final Logger log = LoggerFactory.getLogger(KafkaTopologyStore.class);
 
-    private final ProxiedCluster cluster;
+    private final ClusterIdentity cluster;
     private final OperationBacklog writes;
     private final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofMinutes(1));
 
     private volatile @Nullable SharedTopic topic;
     private volatile @Nullable TopicDocuments documents;
     private volatile @Nullable KeyOwnership ownership;
+    private volatile @Nullable DocumentWriter writer;
     private volatile @Nullable TopicGroupRecords timelines;
     private volatile @Nullable TopicGroupRecords checkpoints;
+    private volatile Optional<TeamClaims> claims = Optional.empty();
     private volatile boolean awaitsTopic = true;
     private volatile boolean closed;
 
@@ -92,7 +82,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
     public KafkaTopologyStore(KafkaAccess cluster, HeapShare share) {
         super(share, InstantSource.system());
         this.writes = new OperationBacklog(share.capacity());
-        this.cluster = new ProxiedCluster(cluster);
+        this.cluster = new ClusterIdentity(cluster);
     }
 
     /** Returns the configuration keys of this store. The parameter is the same as for the constructor. */
@@ -100,17 +90,35 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
         return TopicSettings.keys(cluster);
     }
 
-    /** The names of the topics that a description store uses, and the bootstrap servers of their cluster. */
-    public record Topics(String bootstrapServers, List<String> names) {}
+    /**
+     * The topics that a description store uses, and the bootstrap servers of their cluster.
+     *
+     * @param teamPrefixes how the names of the teams' topics start, if the store reads them all
+     * @param isOfOneTeam whether the topics are those of one team
+     */
+    public record Topics(String bootstrapServers, List<String> names, List<String> teamPrefixes, boolean isOfOneTeam) {}
 
     /** Returns the topics that a store with these settings uses. */
     public static Topics topics(Map<String, ?> configs, KafkaAccess cluster) {
         TopicSettings store = TopicSettings.of(configs, cluster);
+        List<TeamTopics> topics = Stream.concat(Stream.of(store), TopicSettings.fleet(configs, cluster, false).stream())
+                .map(TopicSettings::teams)
+                .toList();
         return new Topics(
                 String.valueOf(store.admin().get(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG)),
-                Stream.concat(Stream.of(store), TopicSettings.fleet(configs, cluster, false).stream())
-                        .map(TopicSettings::topic)
-                        .toList());
+                topics.stream().map(TeamTopics::own).toList(),
+                topics.stream()
+                        .filter(TeamTopics::readsAll)
+                        .map(TeamTopics::prefix)
+                        .toList(),
+                store.teams().isOfOneTeam());
+    }
+
+    /** Returns the settings of a store with another value of {@code team}. */
+    public static Map<String, String> ofTeam(Map<String, String> configs, String team) {
+        Map<String, String> changed = new HashMap<>(configs);
+        changed.put(TopicSettings.TEAM, team);
+        return changed;
     }
 
     /**
@@ -125,6 +133,8 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
      * Makes {@link #configure} return at once, and postpones the Kafka clients of this store and of its fleet topic
      * until the signal completes. Until the topic has been read, the store counts as loading. Without this call,
      * {@code configure} waits up to {@code start.timeout.ms} for the topic, and fails if the brokers refuse it.
+     *
+     * <p>This is how a sidecar starts. It needs few of the groups, so the store also caches documents on demand.
      */
     public void connectAfter(CompletionStage<?> signal) {
         awaitsTopic = false;
@@ -139,7 +149,10 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
         var keys = new KeyOwnership(cluster, settings.isInProxiedCluster());
         ownership = keys;
         var lookup = new RecordLookup(settings);
-        var contents = new TopicDocuments(settings.topic(), history(), share(), lookup, keys, this);
+        var contents = new TopicDocuments(settings.topic(), share(), lookup, keys, this);
+        if (!awaitsTopic) {
+            contents.cacheOnDemand();
+        }
         documents = contents;
         var timelinePlaces = new TopicGroupRecords(
                 "timeline", cluster, this::topic, lookup, share().part(CoordinatorHeapParts.TIMELINE_INDEX));
@@ -147,7 +160,12 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
         var checkpointPlaces = new TopicGroupRecords(
                 "checkpoint", cluster, this::topic, lookup, share().part(CoordinatorHeapParts.CHECKPOINT_INDEX));
         checkpoints = checkpointPlaces;
-        var opened = new SharedTopic(settings, cluster, timelinePlaces.before(checkpointPlaces.before(contents)));
+        TopicSink sink = timelinePlaces.before(checkpointPlaces.before(contents));
+        if (settings.teams().readsAll()) {
+            claims = Optional.of(new TeamClaims(settings.teams(), cluster, share(), lookup::follow, sink));
+        }
+        var opened = new SharedTopic(settings, cluster, claims.isPresent() ? claims.get() : sink);
+        writer = new DocumentWriter(opened, contents, keys, cluster, writes, this::nextLease);
         topic = opened;
         try {
             if (awaitsTopic) {
@@ -162,8 +180,18 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
      * Returns the proxied cluster. If the topic is in a different cluster, the store does not read the topic until it
      * knows the id of the proxied cluster.
      */
-    public ProxiedCluster cluster() {
+    public ClusterIdentity cluster() {
         return cluster;
+    }
+
+    /** Returns which team each group belongs to, if this store reads the topics of all teams. */
+    public Optional<TeamClaims> claims() {
+        return claims;
+    }
+
+    @Override
+    public Map<String, String> conflicts() {
+        return claims.map(TeamClaims::conflicts).orElse(Map.of());
     }
 
     @Override
@@ -189,6 +217,10 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
 
     private SharedTopic topic() {
         return Objects.requireNonNull(topic, "not configured");
+    }
+
+    private DocumentWriter writer() {
+        return Objects.requireNonNull(writer, "not configured");
     }
 
     TopicDocuments documents() {
@@ -262,94 +294,24 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
 
     @Override
     protected CompletableFuture<Void> put(GroupDocument document) {
-        return put(
-                document,
-                tooLarge -> tooLarge.versions().size() > 1
-                        || !tooLarge.rejected().isEmpty()
-                        || !tooLarge.observed().isEmpty());
+        return writer().put(
+                        document,
+                        tooLarge -> tooLarge.versions().size() > 1
+                                || !tooLarge.rejected().isEmpty()
+                                || !tooLarge.observed().isEmpty());
     }
 
     @Override
     protected CompletableFuture<Void> putRejected(GroupDocument document) {
-        return put(document, tooLarge -> tooLarge.rejected().size() > 1);
+        return writer().put(document, tooLarge -> tooLarge.rejected().size() > 1);
     }
 
     @Override
     protected CompletableFuture<Void> putObserved(GroupDocument document) {
-        return put(
-                document,
-                tooLarge -> tooLarge.rejected().isEmpty() && tooLarge.observed().length() > 1);
-    }
-
-    private CompletableFuture<Void> put(GroupDocument document, Predicate<GroupDocument> mayShorten) {
-        String groupId = document.groupId();
-        Optional<RecordKey> writable = documents().keys().keyToWrite(groupId);
-        if (writable.isEmpty()) {
-            return CompletableFuture.failedFuture(unreadable(groupId));
-        }
-        RecordKey key = writable.get();
-        Optional<DocumentPosition> before = documents().find(groupId).filter(known -> known.isAt(key));
-        long after = before.map(known -> known.after(document)).orElse(DocumentPosition.AFTER_NONE);
-        return writeFitting(key, document, after, mayShorten)
-                .thenCompose(record -> before.isEmpty() || before.get().partition() == record.partition()
-                        ? CompletableFuture.completedFuture(null)
-                        : clear(key, Optional.of(before.get().partition())));
-    }
-
-    private DescriptionStoreException unreadable(String groupId) {
-        return new DescriptionStoreException(
-                documents().keys().isNewer(groupId)
-                        ? "A newer version of Topoxy has stored the descriptions of this group in topic "
-                                + topic().name() + ". They are kept unchanged. Upgrade this proxy."
-                        : "The record of this group in topic " + topic().name()
-                                + " is damaged. Write a tombstone for the key "
-                                + LogText.quoted(ownership().qualified(groupId).text()) + ".");
-    }
-
-    private CompletableFuture<Void> clear(RecordKey key, Optional<Integer> partition) {
-        return topic().write(new ProducerRecord<>(topic().name(), partition.orElse(null), key.text(), null))
-                .thenAccept(cleared -> {});
-    }
-
-    /** Writes the document. If the document is too large for the topic, retries with fewer versions. */
-    private CompletableFuture<TopicRecord> writeFitting(
-            RecordKey key, GroupDocument document, long after, Predicate<GroupDocument> mayShorten) {
-        return writes.run(document.jsonBytes() + document.observed().jsonBytes(), () -> write(key, document, after))
-                .exceptionallyCompose(failure -> {
-                    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-                    if (!(cause instanceof RecordTooLargeException)) {
-                        return CompletableFuture.failedFuture(failure);
-                    }
-                    return mayShorten.test(document)
-                            ? writeFitting(key, document.shortened(), after, mayShorten)
-                                    .whenComplete((written, again) -> warnAboutShortening(document.groupId(), written))
-                            : tooLarge(GroupDocumentJson.write(document).length);
-                });
-    }
-
-    private CompletableFuture<TopicRecord> write(RecordKey key, GroupDocument document, long after) {
-        var record = new ProducerRecord<>(topic().name(), key.text(), GroupDocumentJson.write(document));
-        TopicRecord.addAfter(record, after);
-        return topic().write(cluster.label(record));
-    }
-
-    private void warnAboutShortening(String groupId, @Nullable TopicRecord record) {
-        if (record != null) {
-            warnings.warn(
-                    groupId,
-                    "The history of group {} is larger than topic {} allows. Removed the oldest descriptions. Raise"
-                            + " max.message.bytes of the topic, or lower history in plugin.config.",
-                    LogText.quoted(groupId),
-                    topic().name());
-        }
-    }
-
-    private CompletableFuture<TopicRecord> tooLarge(int bytes) {
-        return topic().maxMessageBytes()
-                .thenCompose(limit -> CompletableFuture.failedFuture(
-                        new TopologyDescriptionTooLargeException("The topology description takes " + bytes
-                                + " bytes in the store, more than " + TopicConfig.MAX_MESSAGE_BYTES_CONFIG + " ("
-                                + limit + ") of topic " + topic().name() + " allows.")));
+        return writer().put(
+                        document,
+                        tooLarge -> tooLarge.rejected().isEmpty()
+                                && tooLarge.observed().length() > 1);
     }
 
     /**
@@ -364,26 +326,26 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
     @Override
     protected CompletableFuture<Void> delete(String groupId) {
         if (documents().keys().isNewer(groupId)) {
-            return CompletableFuture.failedFuture(unreadable(groupId));
+            return CompletableFuture.failedFuture(writer().unreadable(groupId));
         }
         Optional<Integer> partition = documents().find(groupId).map(DocumentPosition::partition);
-        Instant expiry = Instant.now().minusMillis(settings().expiryMs());
-        boolean hasExpired = summary(groupId)
-                .filter(group -> group.lastSeen().isBefore(expiry))
+        boolean hasExpired = lease(groupId)
+                .filter(lease -> lease.hasEnded(Instant.now(), ownRetention()))
                 .isPresent();
         List<RecordKey> keys = documents().keys().keysToDelete(groupId, hasExpired);
         if (keys.isEmpty()) {
             documents().abandon(groupId);
         }
         return CompletableFuture.allOf(keys.stream()
-                .map(key -> clear(key, partition).thenCompose(cleared -> clear(key.seen(), partition)))
+                .map(key ->
+                        writer().clear(key, partition).thenCompose(cleared -> writer().clear(key.seen(), partition)))
                 .toArray(CompletableFuture<?>[]::new));
     }
 
     @Override
     protected CompletableFuture<Optional<GroupDocument>> fetch(String groupId, int versions) {
         if (documents().keys().isNewer(groupId)) {
-            return CompletableFuture.failedFuture(unreadable(groupId));
+            return CompletableFuture.failedFuture(writer().unreadable(groupId));
         }
         if (documents().keys().isOmitted(groupId)) {
             return CompletableFuture.failedFuture(new StoreFullException("Topic " + topic().name()
@@ -396,26 +358,29 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
         }
     }
 
-    /**
-     * Writes the time at which the group was last seen as a separate record. Rewriting the document instead could
-     * overwrite a document that another proxy has just written.
-     */
     @Override
     protected CompletableFuture<Void> touch(String groupId, Instant seen) {
-        Optional<DocumentPosition> found = documents().find(groupId);
-        if (found.isEmpty()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        byte[] value = seen.toString().getBytes(StandardCharsets.UTF_8);
-        RecordKey key = documents().keys().keyOf(groupId, found.get()).seen();
-        var record = new ProducerRecord<>(topic().name(), found.get().partition(), key.text(), value);
-        return topic().write(ownership().isUnclaimed(groupId) ? record : cluster.label(record))
-                .thenAccept(written -> {});
+        return writer().touch(groupId, seen, ownRetention());
+    }
+
+    @Override
+    protected boolean isShared() {
+        return true;
+    }
+
+    @Override
+    protected Optional<Lease> lease(String groupId) {
+        return documents().lease(groupId);
+    }
+
+    @Override
+    protected CompletableFuture<Instant> storeTime() {
+        return topic().brokerTime();
     }
 
     @Override
     public boolean isUpToDate() {
-        return topic().lag().complete().compareTo(UP_TO_DATE) < 0;
+        return topic().isUpToDate();
     }
 
     @Override
@@ -445,6 +410,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
         if (contents != null) {
             contents.close();
         }
+        claims.ifPresent(TeamClaims::clear);
         Optional.ofNullable(timelines).ifPresent(TopicGroupRecords::clear);
         Optional.ofNullable(checkpoints).ifPresent(TopicGroupRecords::clear);
     }

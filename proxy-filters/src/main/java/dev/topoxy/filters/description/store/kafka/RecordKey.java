@@ -1,6 +1,7 @@
 package dev.topoxy.filters.description.store.kafka;
 
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The key of a record in the topic of the {@code kafka} description store. A plain key, such as
@@ -36,6 +37,20 @@ record RecordKey(Kind kind, Optional<String> clusterId, String groupId) {
     /** Returns the qualified key of a group's document. */
     static RecordKey qualified(String clusterId, String groupId) {
         return new RecordKey(Kind.TOPOLOGY, Optional.of(clusterId), groupId);
+    }
+
+    /** Returns whether the text is the key of a group's document, in any cluster. */
+    static boolean isOfDocument(String text) {
+        return isOf(Kind.TOPOLOGY, text);
+    }
+
+    /** Returns whether the text is the key of a group's document, or of the record that says when it was last seen. */
+    static boolean isOfHistory(String text) {
+        return Stream.of(Kind.values()).anyMatch(kind -> isOf(kind, text));
+    }
+
+    private static boolean isOf(Kind kind, String text) {
+        return text.startsWith(kind.word + ":") || text.startsWith(kind.word + "@");
     }
 
     boolean isQualified() {

@@ -1,5 +1,7 @@
 package dev.topoxy.filters.description.store.kafka;
 
+import dev.topoxy.filters.description.store.kafka.batch.BoundedConsumer;
+import dev.topoxy.filters.description.store.kafka.batch.UnreadableRecord;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -14,6 +16,7 @@ import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.InterruptException;
@@ -33,6 +36,7 @@ public final class RecordLookup implements TopicDocuments.Records {
     private final TopicSettings settings;
     private final ReentrantLock lock = new ReentrantLock(true);
     private @Nullable KafkaConsumer<String, byte[]> consumer;
+    private int generation;
     private boolean closed;
 
     public RecordLookup(TopicSettings settings) {
@@ -55,7 +59,7 @@ public final class RecordLookup implements TopicDocuments.Records {
     private Optional<TopicRecord> lookUp(int partition, long offset, boolean dropsFetch) {
         return withConsumer(from -> {
             try {
-                return read(from, new TopicPartition(settings.topic(), partition), offset);
+                return read(from, settings.teams().partition(partition), offset);
             } finally {
                 if (dropsFetch) {
                     from.unsubscribe();
@@ -72,6 +76,11 @@ public final class RecordLookup implements TopicDocuments.Records {
         return withConsumer(from -> from.endOffsets(partitions));
     }
 
+    /** Returns all topics that the user may describe. */
+    Map<String, List<PartitionInfo>> listTopics() {
+        return withConsumer(KafkaConsumer::listTopics);
+    }
+
     private <T> T withConsumer(Function<KafkaConsumer<String, byte[]>, T> action) {
         try {
             if (!lock.tryLock(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -81,13 +90,23 @@ public final class RecordLookup implements TopicDocuments.Records {
             throw new InterruptException(e);
         }
         try {
-            return action.apply(consumer());
-        } catch (AuthenticationException e) {
-            // Replace the consumer, because only a new consumer reads renewed key files.
-            closeConsumer();
-            throw e;
+            return withCurrentLogin(action);
         } finally {
             lock.unlock();
+        }
+    }
+
+    /** Replaces a consumer whose login is rejected, because only a new consumer reads renewed credentials. */
+    private <T> T withCurrentLogin(Function<KafkaConsumer<String, byte[]>, T> action) {
+        boolean isNew = consumer == null;
+        try {
+            return action.apply(consumer());
+        } catch (AuthenticationException e) {
+            closeConsumer();
+            if (isNew) {
+                throw e;
+            }
+            return withCurrentLogin(action);
         }
     }
 
@@ -98,8 +117,10 @@ public final class RecordLookup implements TopicDocuments.Records {
             from.seek(partition, offset);
             while (System.nanoTime() - start < TIMEOUT.toNanos()) {
                 for (ConsumerRecord<String, byte[]> record : from.poll(POLL)) {
-                    return record.offset() == offset && record.key() != null
-                            ? Optional.of(TopicRecord.of(record))
+                    Optional<UnreadableRecord> unreadable = UnreadableRecord.of(record);
+                    unreadable.ifPresent(UnreadableRecord::warn);
+                    return record.offset() == offset && record.key() != null && unreadable.isEmpty()
+                            ? Optional.of(settings.teams().record(record))
                             : Optional.empty();
                 }
             }
@@ -117,6 +138,11 @@ public final class RecordLookup implements TopicDocuments.Records {
         if (closed) {
             throw new IllegalStateException("closed");
         }
+        int now = settings.access().generation();
+        if (generation != now) {
+            closeConsumer();
+            generation = now;
+        }
         if (consumer == null) {
             Map<String, Object> lookup = new HashMap<>(settings.consumer());
             lookup.computeIfPresent(ConsumerConfig.CLIENT_ID_CONFIG, (name, id) -> id + "-lookup");
@@ -124,7 +150,7 @@ public final class RecordLookup implements TopicDocuments.Records {
             // exactly one batch.
             lookup.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, 1);
             lookup.put(ConsumerConfig.METADATA_MAX_AGE_CONFIG, TopicSettings.QUIET_METADATA_AGE_MS);
-            consumer = settings.access().create(lookup, KafkaConsumer::new);
+            consumer = settings.access().create(lookup, BoundedConsumer::create);
         }
         return consumer;
     }

@@ -3,7 +3,10 @@ package dev.topoxy.filters.description.store.kafka;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.description.store.DescriptionStoreException;
 import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.description.store.kafka.batch.UnreadableRecord;
 import dev.topoxy.filters.support.Backoff;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -29,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A Kafka topic through which proxies share data: either the topic for topology descriptions, or the topic for group
  * members and metrics. A dedicated thread creates the topic if necessary, reads it, and passes each record to a
- * {@link Sink}. The thread retries after every failure until {@link #close}. Thread-safe.
+ * {@link TopicSink}. The thread retries after every failure until {@link #close}. Thread-safe.
  *
  * <p>Only that thread creates the topic. A write never makes a broker create the topic with default settings.
  *
@@ -55,11 +58,20 @@ public final class SharedTopic implements AutoCloseable {
     /** How often to check whether a compacted topic was replaced by a new topic with the same name. */
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /**
+     * The reader counts as up to date if it had read the whole topic within this time. The time must be longer than the
+     * interval at which the lag is measured.
+     */
+    private static final Duration UP_TO_DATE = Duration.ofSeconds(10);
+
+    /** The key of the tombstones that {@link #brokerTime} writes. All releases ignore it. */
+    private static final String CLOCK = "clock";
+
     private static final Logger log = LoggerFactory.getLogger(SharedTopic.class);
 
     private final TopicSettings settings;
-    private final ProxiedCluster cluster;
-    private final Sink sink;
+    private final ClusterIdentity cluster;
+    private final TopicSink sink;
     private final Supplier<SharedTopicReader> readers;
     private final TopicSetup setup;
     private final TopicWriter writer;
@@ -86,36 +98,8 @@ public final class SharedTopic implements AutoCloseable {
      */
     private record Origin(Uuid topicId, String clusterId) {}
 
-    /** Receives the records of the topic. */
-    public interface Sink {
-
-        /**
-         * Handles a record. Records of a partition arrive in order. Normally called on the reader thread. A record that
-         * this proxy wrote, but could not read back in time, is passed on another thread.
-         *
-         * @throws KafkaException if the record must be read again later
-         */
-        void read(TopicRecord record);
-
-        /** Handles a record that was read before. Later records with the same key may have been read since. */
-        default void readAgain(TopicRecord record) {}
-
-        /** Called when the reader has caught up with the records that existed when it started. */
-        default void readAll() {}
-
-        /** Returns whether to read the topic again from its beginning. If true, the caller must do so. */
-        default boolean shouldReread() {
-            return false;
-        }
-
-        /**
-         * Called when the records read so far have become invalid. The records that still exist are then read again.
-         */
-        default void startOver() {}
-    }
-
     /** Starts reading the whole topic as soon as the id of the cluster is known. */
-    public SharedTopic(TopicSettings settings, ProxiedCluster cluster, Sink sink) {
+    public SharedTopic(TopicSettings settings, ClusterIdentity cluster, TopicSink sink) {
         this(settings, cluster, sink, records -> new TopicReader(settings, records));
     }
 
@@ -126,8 +110,8 @@ public final class SharedTopic implements AutoCloseable {
      */
     public SharedTopic(
             TopicSettings settings,
-            ProxiedCluster cluster,
-            Sink sink,
+            ClusterIdentity cluster,
+            TopicSink sink,
             Function<Consumer<TopicRecord>, SharedTopicReader> readers) {
         this.readers = () -> readers.apply(this::pass);
         this.cluster = cluster;
@@ -187,7 +171,7 @@ public final class SharedTopic implements AutoCloseable {
             // the record.
             return CompletableFuture.failedFuture(DescriptionStoreException.unavailable());
         }
-        return writer.write(record)
+        return writer.write(sink.route(record))
                 .whenComplete((written, failure) -> {
                     if (failure != null && !(failure instanceof RecordTooLargeException)) {
                         failed = true;
@@ -238,6 +222,26 @@ public final class SharedTopic implements AutoCloseable {
         return lag.current();
     }
 
+    /** Returns whether all records of the topic had been read a few seconds ago. */
+    boolean isUpToDate() {
+        return lag().complete().compareTo(UP_TO_DATE) < 0;
+    }
+
+    /**
+     * Returns the time that the broker gives a new record. Compare it with the timestamps of other records before
+     * deleting them, because this proxy's clock may be wrong.
+     *
+     * @return a future that fails like {@link #write}, and also if later records may not have been read
+     */
+    CompletableFuture<Instant> brokerTime() {
+        return write(new ProducerRecord<>(name(), CLOCK, null)).thenApply(written -> {
+            if (!isUpToDate()) {
+                throw new DescriptionStoreException("Topic " + name() + " has records that were not read yet.");
+            }
+            return Instant.ofEpochMilli(written.timestampMs());
+        });
+    }
+
     private void run() {
         var retries = new RetrySchedule(SETUP_BACKOFF, System::nanoTime);
         var refusals = new RetrySchedule(UNUSABLE_BACKOFF, System::nanoTime);
@@ -245,6 +249,7 @@ public final class SharedTopic implements AutoCloseable {
         boolean truncated = false;
         while (!isClosed()) {
             try (setup) {
+                int generation = settings.access().generation();
                 Uuid id = setup.ensure();
                 if (before.filter(known -> known.topicId.equals(id)).isEmpty()) {
                     setup.proxiedClusterId().ifPresent(cluster::learnId);
@@ -258,7 +263,7 @@ public final class SharedTopic implements AutoCloseable {
                 }
                 truncated = false;
                 before = Optional.of(origin);
-                follow(origin);
+                follow(origin, generation);
             } catch (TopicUnusableException e) {
                 refusal = Optional.ofNullable(e.getMessage());
                 usable.completeExceptionally(e);
@@ -319,13 +324,13 @@ public final class SharedTopic implements AutoCloseable {
 
     /**
      * Reads records until this object is closed, or until the topic id or the id of the proxied cluster differs from
-     * {@code origin}.
+     * {@code origin}, or until the clients must be replaced because their generation has ended.
      *
      * @throws OffsetOutOfRangeException if the topic has lost records
      * @throws AuthenticationException if the login or the TLS handshake failed. The caller must create a new client,
      *     because only a new client reads renewed key files.
      */
-    private void follow(Origin origin) throws InterruptedException {
+    private void follow(Origin origin, int generation) throws InterruptedException {
         long start = System.nanoTime();
         long checkedAt = start;
         var checks = new RetrySchedule(SETUP_BACKOFF, System::nanoTime);
@@ -334,7 +339,9 @@ public final class SharedTopic implements AutoCloseable {
         releaseAdminUnlessWatching();
         try (SharedTopicReader opened = readers.get()) {
             reader = opened;
-            while (!isClosed() && cluster.id().equals(origin.clusterId)) {
+            while (!isClosed()
+                    && cluster.id().equals(origin.clusterId)
+                    && settings.access().generation() == generation) {
                 if ((failed && checks.isDue()) || (isWatching() && System.nanoTime() - checkedAt > CHECK_NANOS)) {
                     boolean afterFailure = failed;
                     failed = false;
@@ -407,10 +414,21 @@ public final class SharedTopic implements AutoCloseable {
     }
 
     private void pass(TopicRecord record) {
-        if (positions.isRead(record.partition(), record.offset())) {
-            sink.readAgain(record);
-        } else {
-            sink.read(record);
+        try {
+            if (positions.isRead(record.partition(), record.offset())) {
+                sink.readAgain(record);
+            } else {
+                sink.read(record);
+            }
+        } catch (KafkaException retriable) {
+            throw retriable;
+        } catch (RuntimeException e) {
+            if (isClosed()) {
+                throw e;
+            }
+            // The record would fail again, and no later record would ever be read.
+            new UnreadableRecord(name(), record.partition(), record.offset(), Optional.of(record.key()), e.toString())
+                    .warn();
         }
         positions.read(record.partition(), record.offset());
     }

@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 public interface SharedTopicReader extends AutoCloseable {
 
     /**
-     * Passes the next record to the sink. Waits up to one second if no record is available. Can be called again after a
+     * Passes the next records to the sink. Waits up to one second if no record is available. Can be called again after a
      * failure.
      *
      * @return whether the reader has caught up with the records that it had to read when it started

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.KafkaException;
 
@@ -13,9 +14,23 @@ import org.apache.kafka.common.KafkaException;
  * {@code topoxy doctor} shows these results. There are two topics: one for topology descriptions, and the "fleet"
  * topic, through which proxies share group members and metrics.
  *
- * @param text the finding as text. For an unusable topic, the text has the form "problem: fix".
+ * @param text what was found
+ * @param fix how to make the topic usable; empty if it is usable
+ * @param flaws what is wrong with a topic that is usable nevertheless
  */
-public record TopicCheck(boolean isFleetTopic, boolean isUsable, String text) {
+public record TopicCheck(boolean isFleetTopic, String text, Optional<String> fix, List<Flaw> flaws) {
+
+    /** A problem and its fix. The problem is not certain if the check could not be finished. */
+    public record Flaw(boolean isCertain, String problem, String fix) {
+
+        static Flaw certain(String problem, String fix) {
+            return new Flaw(true, problem, fix);
+        }
+
+        static Flaw possible(String problem, String fix) {
+            return new Flaw(false, problem, fix);
+        }
+    }
 
     /**
      * Checks the topics of a store with these settings. Blocks, and changes nothing in the cluster.
@@ -37,17 +52,24 @@ public record TopicCheck(boolean isFleetTopic, boolean isUsable, String text) {
     private static TopicCheck of(TopicSettings topic) throws InterruptedException {
         boolean isFleetTopic = topic.purpose() == TopicSettings.Purpose.FLEET;
         try (var setup = new TopicSetup(topic)) {
-            return new TopicCheck(isFleetTopic, true, setup.dryRun());
+            String text = setup.dryRun();
+            List<Flaw> flaws = new ArrayList<>(setup.flaw().stream().toList());
+            // Proxies never read the old records of the fleet topic.
+            if (!isFleetTopic && setup.hasFoundTopic()) {
+                TopicScan.of(topic).ifPresent(flaws::add);
+            }
+            return new TopicCheck(isFleetTopic, text, Optional.empty(), flaws);
         } catch (TopicUnusableException e) {
-            return new TopicCheck(isFleetTopic, false, String.valueOf(e.getMessage()));
+            return new TopicCheck(isFleetTopic, e.problem(), Optional.of(e.fix()), List.of());
         } catch (ExecutionException | KafkaException e) {
             // Report only the exception's class, because Kafka's messages may quote a malformed login with its
             // password.
             String kind = Objects.requireNonNullElse(e.getCause(), e).getClass().getSimpleName();
             return new TopicCheck(
                     isFleetTopic,
-                    false,
-                    "topic " + topic.topic() + " cannot be checked (" + kind + "): check plugin.config");
+                    "topic " + topic.topic() + " cannot be checked (" + kind + ")",
+                    Optional.of("check plugin.config"),
+                    List.of());
         }
     }
 }

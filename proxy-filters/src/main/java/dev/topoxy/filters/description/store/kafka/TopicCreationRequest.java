@@ -20,10 +20,18 @@ import org.apache.kafka.common.config.TopicConfig;
  */
 record TopicCreationRequest(Map<String, String> configs, Optional<Short> replicas, int partitions) {
 
-    static final String UNCOMPRESSED = "uncompressed";
-
     /** The only replication factor that Confluent Cloud accepts. */
     private static final short USUAL_REPLICAS = 3;
+
+    /** Uses the broker's clock, because expiry depends on the age of records, and the clocks of proxies differ. */
+    static final Map<String, String> BROKER_TIME = Map.of(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG, "LogAppendTime");
+
+    /**
+     * Compacts records after ten minutes, because every starting proxy reads all that are left. By default, a broker would
+     * wait for a week or a gigabyte. Either setting ends the active segment, and some services only accept one of them.
+     */
+    static final Map<String, String> EARLY_COMPACTION =
+            Map.of(TopicConfig.SEGMENT_MS_CONFIG, "600000", TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG, "600000");
 
     /**
      * The topic configs that may be left out, because the topic still works without them. The configs that are refused
@@ -32,6 +40,7 @@ record TopicCreationRequest(Map<String, String> configs, Optional<Short> replica
     private static final List<String> DISPENSABLE = List.of(
             TopicConfig.COMPRESSION_TYPE_CONFIG,
             TopicConfig.SEGMENT_MS_CONFIG,
+            TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG,
             TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
             TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG,
             TopicConfig.RETENTION_MS_CONFIG);
@@ -43,19 +52,20 @@ record TopicCreationRequest(Map<String, String> configs, Optional<Short> replica
                 settings.purpose().cleanupPolicy(),
                 TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
                 Integer.toString(settings.maxMessageBytes()),
-                // A compressed record could expand to far more than max.message.bytes in the heap of every proxy.
+                // Earlier releases only have the codec gzip, and unpack it without a limit.
                 TopicConfig.COMPRESSION_TYPE_CONFIG,
-                UNCOMPRESSED,
-                // Use the broker's clock, because expiry depends on the age of records, and the clocks of proxies
-                // differ.
-                TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG,
-                "LogAppendTime"));
-        settings.purpose().retention().ifPresent(retention -> {
-            String ms = Long.toString(retention.toMillis());
-            configs.put(TopicConfig.RETENTION_MS_CONFIG, ms);
-            // Brokers only delete whole segments.
-            configs.put(TopicConfig.SEGMENT_MS_CONFIG, ms);
-        });
+                "uncompressed"));
+        configs.putAll(BROKER_TIME);
+        settings.purpose()
+                .retention()
+                .ifPresentOrElse(
+                        retention -> {
+                            String ms = Long.toString(retention.toMillis());
+                            configs.put(TopicConfig.RETENTION_MS_CONFIG, ms);
+                            // Brokers only delete whole segments.
+                            configs.put(TopicConfig.SEGMENT_MS_CONFIG, ms);
+                        },
+                        () -> configs.putAll(EARLY_COMPACTION));
         return new TopicCreationRequest(
                 configs,
                 Optional.of(settings.replicationFactor()).filter(replicas -> replicas > 0),

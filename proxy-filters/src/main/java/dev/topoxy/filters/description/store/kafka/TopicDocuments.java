@@ -9,6 +9,10 @@ import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupDocumentJson;
 import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.description.store.HistoryLimits;
+import dev.topoxy.filters.description.store.HistoryStore;
+import dev.topoxy.filters.description.store.Lease;
+import dev.topoxy.filters.description.store.PackedJson;
+import dev.topoxy.filters.description.store.kafka.batch.BatchReader;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
@@ -42,15 +46,18 @@ import org.slf4j.LoggerFactory;
  * <p>A record that is damaged, has a newer format or does not fit into memory stays in the topic. Its key is marked, so
  * that this proxy does not overwrite it.
  */
-final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
+final class TopicDocuments implements TopicSink, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(TopicDocuments.class);
 
     /** Maximum length of a group id in the Kafka protocol. */
     private static final int MAX_ID_CHARS = Short.MAX_VALUE;
 
+    /** Enough for the documents of one team, see {@link #cacheOnDemand}. */
+    private static final long SMALL_TOPIC_BYTES = 1 << 20;
+
     private final String topic;
-    private final HistoryLimits limits;
+    private final HistoryLimits limits = new HistoryLimits(HistoryStore.MAX_HISTORY);
     private final DocumentContents contents;
     private final DocumentKeys keys;
     private final KeyOwnership ownership;
@@ -61,6 +68,9 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
      * description store's bounded index.
      */
     private final ConcurrentHashMap<String, DocumentPosition> held = new ConcurrentHashMap<>();
+
+    /** The lease of each group in {@code held}, from the latest record about the group. */
+    private final ConcurrentHashMap<String, Lease> leases = new ConcurrentHashMap<>();
 
     private final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofMinutes(1));
 
@@ -103,20 +113,38 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
      * Creates an empty collection.
      *
      * @param topic the name of the topic, for messages
-     * @param history the maximum number of versions in a merged document
      * @param records reads documents from the topic; is closed together with this object
      */
-    TopicDocuments(String topic, int history, HeapShare share, Records records, KeyOwnership ownership, Store store) {
+    TopicDocuments(String topic, HeapShare share, Records records, KeyOwnership ownership, Store store) {
         this.topic = topic;
-        this.limits = new HistoryLimits(history);
         this.contents = new DocumentContents(share, records);
         this.keys = new DocumentKeys(ownership, this::find);
         this.ownership = ownership;
         this.store = store;
     }
 
+    /**
+     * Caches only the first megabyte of documents, and then those that this proxy reads or writes. Compressing the
+     * documents of all other teams would only delay the start of a sidecar.
+     */
+    void cacheOnDemand() {
+        contents.limitUnasked(SMALL_TOPIC_BYTES);
+    }
+
+    /** Caches the value of a record, if that is still the group's current document. */
+    synchronized void cache(String groupId, int partition, long offset, byte[] json) {
+        find(groupId)
+                .filter(current -> current.partition() == partition && current.offset() == offset)
+                .filter(current -> !contents.isInMemory(current))
+                .ifPresent(current -> contents.copy(current, json));
+    }
+
     Optional<DocumentPosition> find(String groupId) {
         return Optional.ofNullable(held.get(groupId));
+    }
+
+    Optional<Lease> lease(String groupId) {
+        return Optional.ofNullable(leases.get(groupId));
     }
 
     DocumentKeys keys() {
@@ -143,7 +171,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
     Optional<GroupDocument> document(String groupId, int versions) {
         for (DocumentPosition found = held.get(groupId); found != null; found = held.get(groupId)) {
             try {
-                Optional<InputStream> json = contents.open(found);
+                Optional<InputStream> json = openAndCache(groupId, found);
                 if (json.isPresent()) {
                     return GroupDocumentJson.read(json.get(), versions);
                 }
@@ -156,6 +184,10 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
             }
         }
         return Optional.empty();
+    }
+
+    private Optional<InputStream> openAndCache(String groupId, DocumentPosition document) {
+        return contents.open(document, json -> cache(groupId, document.partition(), document.offset(), json));
     }
 
     /**
@@ -179,6 +211,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
 
     private void drop(String groupId, DocumentPosition document) {
         if (held.remove(groupId, document)) {
+            leases.remove(groupId);
             ownership.removeUnclaimed(groupId);
             contents.release(document);
         }
@@ -186,6 +219,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
 
     private void remove(String groupId) {
         contents.release(held.remove(groupId));
+        leases.remove(groupId);
         ownership.removeUnclaimed(groupId);
         store.unregister(groupId);
     }
@@ -225,6 +259,11 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
                         + " request missing topology descriptions from running applications.",
                 topic);
         clear();
+    }
+
+    @Override
+    public synchronized void forget(String groupId) {
+        remove(groupId);
     }
 
     private synchronized void clear() {
@@ -278,6 +317,8 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
             // A tombstone in another partition only deletes a record from before the number of partitions changed.
             before.filter(document -> document.partition() == record.partition())
                     .ifPresent(deleted -> remove(groupId));
+        } else if (record.isUnreadable()) {
+            ownership.markDamaged(key, record.partition());
         } else if (!key.isQualified() && (isForeign || isShadowed)) {
             ownership.markTaken(groupId, record.partition());
             before.ifPresent(replaced -> remove(groupId));
@@ -291,7 +332,9 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
             if (key.groupId().length() > MAX_ID_CHARS) {
                 throw new DamagedDocumentException("the group id is too long");
             }
-            Optional<GroupSummary> summary = GroupDocumentJson.readSummary(json);
+            Optional<GroupSummary> ofHeader =
+                    record.summary().flatMap(header -> SummaryHeader.read(header, key.groupId(), json));
+            Optional<GroupSummary> summary = ofHeader.isPresent() ? ofHeader : GroupDocumentJson.readSummary(json);
             if (summary.isEmpty()) {
                 ownership.markNewer(key, record.partition());
                 remove(key.groupId());
@@ -323,15 +366,21 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
         } else {
             ownership.markUnclaimed(groupId);
         }
+        leases.put(groupId, record.lease());
         // If the writer of this record had not read the current document, the record may lack that document's versions.
         if (before.isPresent() && before.get().isUnknownTo(record)) {
-            Optional<GroupDocument> merged = merged(before.get(), json);
+            Optional<GroupDocument> merged =
+                    merged(before.get(), json, record.lease().history());
             if (merged.isPresent() && holdMerged(merged.get(), key, record)) {
                 return;
             }
         }
         DocumentPosition document = DocumentPosition.of(summary.digest(), key, record, true);
-        contents.copy(document, json);
+        if (before.filter(contents::isInMemory).isPresent()) {
+            contents.copy(document, json);
+        } else {
+            contents.copyUnasked(document, json);
+        }
         // Add the position before adding the group to the index. Otherwise a concurrent read could find no document,
         // and remove the group from the index.
         DocumentPosition previous = held.put(groupId, document);
@@ -348,11 +397,12 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
         }
     }
 
-    /** Keeps a merged document that no record contains yet. Returns false if there is no memory for it. */
+    /** Keeps a merged document that no record contains yet. Returns false if it is too large for the memory. */
     private boolean holdMerged(GroupDocument merged, RecordKey key, TopicRecord record) {
         GroupSummary summary = merged.summary();
         DocumentPosition document = DocumentPosition.of(summary.digest(), key, record, false);
-        if (!contents.tryKeepUnwritten(document, GroupDocumentJson.write(merged))) {
+        PackedJson json = GroupDocumentJson.pack(merged);
+        if (json.jsonBytes() > BatchReader.MAX_RECORD_BYTES || !contents.tryKeepUnwritten(document, json)) {
             return false;
         }
         contents.release(held.put(summary.groupId(), document));
@@ -361,9 +411,14 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
         return true;
     }
 
-    /** Merges two documents. Returns empty if the earlier document is gone, or adds nothing to the later document. */
-    private Optional<GroupDocument> merged(DocumentPosition earlier, byte[] later) throws DamagedDocumentException {
-        Optional<InputStream> json = contents.open(earlier);
+    /**
+     * Merges two documents. Returns empty if the earlier document is gone, or adds nothing to the later document.
+     *
+     * @param history the number of versions that the group's owner keeps
+     */
+    private Optional<GroupDocument> merged(DocumentPosition earlier, byte[] later, int history)
+            throws DamagedDocumentException {
+        Optional<InputStream> json = contents.open(earlier, aboutToBeReplaced -> {});
         if (json.isEmpty()) {
             return Optional.empty();
         }
@@ -372,7 +427,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
             Optional<GroupDocument> newer = GroupDocumentJson.read(later);
             return older.isEmpty() || newer.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(limits.merge(newer.get(), older.get()))
+                    : Optional.of(limits.keeping(history).merge(newer.get(), older.get()))
                             .filter(merged -> !merged.versions()
                                             .equals(newer.get().versions())
                                     || !merged.rejected().equals(newer.get().rejected())
@@ -402,6 +457,9 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
             abandon(groupId);
             return;
         }
+        if (!isForeign && !document.supersedes(record)) {
+            leases.put(groupId, record.lease());
+        }
         try {
             store.updateLastSeen(groupId, Instant.parse(new String(value, StandardCharsets.UTF_8)));
         } catch (DateTimeException e) {
@@ -412,8 +470,9 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
     private void damaged(RecordKey key, int partition, long offset, DamagedDocumentException problem) {
         ownership.markDamaged(key, partition);
         warnings.warn(
-                "damaged",
-                "Ignored a damaged record in topic {}, partition {}, offset {}: {}",
+                partition + "@" + offset,
+                "Ignored a damaged record of group {} in topic {}, partition {}, offset {}: {}",
+                LogText.quoted(key.groupId()),
                 topic,
                 partition,
                 offset,

@@ -2,16 +2,22 @@ package dev.topoxy.filters.description.store.kafka;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.log.LogText;
 import dev.topoxy.filters.description.store.GroupRecords;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Stores one record for each group in the topic of the {@code kafka} description store, next to the topology
@@ -23,10 +29,12 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  */
 final class TopicGroupRecords implements GroupRecords {
 
+    private static final Logger log = LoggerFactory.getLogger(TopicGroupRecords.class);
+
     private record Place(int partition, long offset, long timestampMs) {}
 
     private final String kind;
-    private final ProxiedCluster cluster;
+    private final ClusterIdentity cluster;
     private final Supplier<SharedTopic> topic;
     private final TopicDocuments.Records records;
     private final BoundedMap<String, Place> places;
@@ -38,7 +46,7 @@ final class TopicGroupRecords implements GroupRecords {
      */
     TopicGroupRecords(
             String kind,
-            ProxiedCluster cluster,
+            ClusterIdentity cluster,
             Supplier<SharedTopic> topic,
             TopicDocuments.Records records,
             HeapShare share) {
@@ -57,8 +65,8 @@ final class TopicGroupRecords implements GroupRecords {
      * Returns a sink that remembers the partition and offset of each record of this kind, and passes all records on to
      * {@code next}.
      */
-    SharedTopic.Sink before(SharedTopic.Sink next) {
-        return new SharedTopic.Sink() {
+    TopicSink before(TopicSink next) {
+        return new TopicSink() {
             @Override
             public void read(TopicRecord record) {
                 note(record);
@@ -84,6 +92,12 @@ final class TopicGroupRecords implements GroupRecords {
             public void startOver() {
                 places.clear();
                 next.startOver();
+            }
+
+            @Override
+            public void forget(String groupId) {
+                places.remove(groupId);
+                next.forget(groupId);
             }
         };
     }
@@ -138,19 +152,37 @@ final class TopicGroupRecords implements GroupRecords {
         return write(new ProducerRecord<>(topic.get().name(), prefix() + groupId, value));
     }
 
+    /** Removes a record only if it also has the required age by the broker's clock. */
     @Override
     public void removeBefore(Instant time) throws IOException {
-        for (Map.Entry<String, Place> old : places.entries()) {
-            Place place = old.getValue();
-            if (place.timestampMs < time.toEpochMilli() && place.equals(places.get(old.getKey()))) {
-                write(new ProducerRecord<>(topic.get().name(), place.partition, prefix() + old.getKey(), null));
+        List<Map.Entry<String, Place>> old = places.entries().stream()
+                .filter(each -> each.getValue().timestampMs < time.toEpochMilli())
+                .toList();
+        if (old.isEmpty()) {
+            return;
+        }
+        Duration age = Duration.between(time, Instant.now());
+        long limitMs = await(topic.get().brokerTime()).minus(age).toEpochMilli();
+        for (Map.Entry<String, Place> each : old) {
+            Place place = each.getValue();
+            if (place.timestampMs < limitMs && place.equals(places.get(each.getKey()))) {
+                write(new ProducerRecord<>(topic.get().name(), place.partition, prefix() + each.getKey(), null));
+                log.info(
+                        "Deleted the {} of group {}, because it was last written at {}.",
+                        kind,
+                        LogText.quoted(each.getKey()),
+                        Instant.ofEpochMilli(place.timestampMs));
             }
         }
     }
 
     private long write(ProducerRecord<String, byte[]> record) throws IOException {
+        return await(topic.get().write(record)).offset();
+    }
+
+    private static <T> T await(Future<T> result) throws IOException {
         try {
-            return topic.get().write(record).get().offset();
+            return result.get();
         } catch (ExecutionException e) {
             throw new IOException(e.getCause());
         } catch (InterruptedException e) {

@@ -34,6 +34,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * use the topic. The settings are parsed from {@code plugin.config}.
  *
  * @param purpose what the topic contains
+ * @param teams the topic's name, and the topics of the teams that a viewer reads besides
  * @param partitions the number of partitions if the topic is created
  * @param replicationFactor the replication factor if the topic is created; -1 for the broker's default
  * @param maxMessageBytes {@code max.message.bytes} if the topic is created
@@ -44,7 +45,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
  */
 public record TopicSettings(
         Purpose purpose,
-        String topic,
+        TeamTopics teams,
         int partitions,
         short replicationFactor,
         int maxMessageBytes,
@@ -57,6 +58,7 @@ public record TopicSettings(
         Map<String, Object> consumer) {
 
     static final String TOPIC = "topic";
+    static final String TEAM = "team";
     static final String FLEET_TOPIC = "fleet.topic";
     static final String FLEET_PARTITIONS = "fleet.partitions";
     static final String PARTITIONS = "partitions";
@@ -84,6 +86,12 @@ public record TopicSettings(
     public static final int PARTITIONS_FOR_SIDECARS = 50;
 
     private static final int FLEET_LINGER_MS = 25;
+
+    /**
+     * A request that times out closes its connection. A sidecar that is short of CPU would then spend what it has on
+     * handshakes and logins, so this is far more than a broker needs.
+     */
+    private static final int PATIENT_REQUEST_MS = 15_000;
 
     /** The {@code metadata.max.age.ms} of clients that need not notice new partitions soon. */
     static final int QUIET_METADATA_AGE_MS = 180_000;
@@ -155,12 +163,18 @@ public record TopicSettings(
                     Importance.MEDIUM,
                     "Name of the topic through which proxies share live metrics and members. Empty to disable this.")
             .define(
+                    TEAM,
+                    ConfigDef.Type.STRING,
+                    TeamTopics.NO_TEAM,
+                    Importance.MEDIUM,
+                    "Name of a team with topics of its own. For a viewer, * reads the topics of all teams.")
+            .define(
                     FLEET_PARTITIONS,
                     ConfigDef.Type.INT,
                     0,
                     Range.atLeast(0),
                     Importance.LOW,
-                    "Number of partitions of a new fleet topic. 0 means 1 for a gateway, and otherwise "
+                    "Number of partitions of a new fleet topic. 0 means 1 for a gateway or a team, and otherwise "
                             + PARTITIONS_FOR_SIDECARS + ".")
             .define(
                     PARTITIONS,
@@ -208,6 +222,11 @@ public record TopicSettings(
         consumer = Map.copyOf(consumer);
     }
 
+    /** Returns the name of the topic that the store creates. */
+    public String topic() {
+        return teams.own();
+    }
+
     /** Returns the configuration keys. Their validation does not connect to anything. */
     static StoreConfigKeys keys(KafkaAccess cluster) {
         Supplier<ConfigDef> admin = AdminClientConfig::configDef;
@@ -242,6 +261,11 @@ public record TopicSettings(
         if (replicas != -1 && replicas < 1) {
             throw new ConfigException(REPLICATION_FACTOR, replicas, "must be -1 or at least 1");
         }
+        String team = config.getString(TEAM);
+        if (!List.of(TeamTopics.NO_TEAM, TeamTopics.ALL).contains(team)
+                && !TeamTopics.NAME.matcher(team).matches()) {
+            throw new ConfigException(TEAM, team, "must be * or up to 63 letters, digits, '-' and '_'");
+        }
         Map<String, Object> common = new HashMap<>();
         common.put(BOOTSTRAP_SERVERS, servers);
         // The client id must be unique, because Kafka registers each client id in the JVM and several clusters may have
@@ -256,12 +280,10 @@ public record TopicSettings(
         common.put(CommonClientConfigs.METADATA_MAX_AGE_CONFIG, QUIET_METADATA_AGE_MS);
         common.put(CommonClientConfigs.CONNECTIONS_MAX_IDLE_MS_CONFIG, 220_000);
         common.put(CommonClientConfigs.ENABLE_METRICS_PUSH_CONFIG, false);
-        common.put(CommonClientConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, 2_000);
-        common.put(CommonClientConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG, 5_000);
         Map<String, Object> admin = adminSettings(config, common);
         var settings = new TopicSettings(
                 Purpose.DESCRIPTIONS,
-                config.getString(TOPIC),
+                new TeamTopics(config.getString(TOPIC), team),
                 config.getInt(PARTITIONS),
                 replicas,
                 config.getInt(MAX_MESSAGE_BYTES),
@@ -301,8 +323,8 @@ public record TopicSettings(
         }
         return Optional.of(new TopicSettings(
                 Purpose.FLEET,
-                name,
-                partitions > 0 ? partitions : forSidecars ? PARTITIONS_FOR_SIDECARS : 1,
+                new TeamTopics(name, config.getString(TEAM)),
+                partitions > 0 ? partitions : forSidecars && !store.teams.isOfOneTeam() ? PARTITIONS_FOR_SIDECARS : 1,
                 store.replicationFactor,
                 store.maxMessageBytes,
                 store.startTimeoutMs,
@@ -385,9 +407,8 @@ public record TopicSettings(
 
     private static Map<String, Object> adminSettings(AbstractConfig config, Map<String, Object> common) {
         Map<String, Object> settings = new HashMap<>(common);
-        settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, 3_000);
         addUserSettings(settings, config, ADMIN);
-        allowTwoRequests(settings, AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, 6_000);
+        addTimeouts(settings, PATIENT_REQUEST_MS, AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, 30_000);
         return settings;
     }
 
@@ -396,7 +417,6 @@ public record TopicSettings(
         // The producer's timeouts add up to less than the default plugin.timeout.ms. Kafka clients therefore receive
         // the broker's error, not a plugin timeout.
         settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 3_000);
-        settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 2_500);
         settings.put(ProducerConfig.LINGER_MS_CONFIG, 0);
         // Set high limits, so that only the topic's max.message.bytes limits the size of descriptions.
         settings.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, 64 * 1024 * 1024);
@@ -405,7 +425,7 @@ public record TopicSettings(
         // readers merge it like a concurrent write.
         settings.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, false);
         addUserSettings(settings, config, PRODUCER);
-        allowTwoRequests(settings, ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, 5_000);
+        addTimeouts(settings, 6_000, ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, 6_000);
         settings.put(ProducerConfig.ACKS_CONFIG, "all");
         // Otherwise a retry could put an older record after a newer record.
         settings.put(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, 1);
@@ -416,7 +436,6 @@ public record TopicSettings(
 
     private static Map<String, Object> consumerSettings(AbstractConfig config, Map<String, Object> common) {
         Map<String, Object> settings = new HashMap<>(common);
-        settings.put(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, 3_000);
         settings.put(ConsumerConfig.METADATA_MAX_AGE_CONFIG, 30_000);
         // The consumer keeps a whole fetch in memory, and the heap may be small. A larger record arrives alone in its
         // fetch.
@@ -425,7 +444,8 @@ public record TopicSettings(
         // This setting has no effect without a consumer group, but Kafka warns if it exceeds connections.max.idle.ms.
         settings.put(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, 60_000);
         addUserSettings(settings, config, CONSUMER);
-        allowTwoRequests(settings, ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, 6_000);
+        // A call that times out keeps the connection, and is repeated. A long call would hold up the other partitions.
+        addTimeouts(settings, PATIENT_REQUEST_MS, ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, 10_000);
         // Otherwise the consumer fetches more while the last records are still being processed.
         settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 1);
         // Otherwise the consumer would continue silently after the topic has lost records.
@@ -439,11 +459,21 @@ public record TopicSettings(
     }
 
     /**
-     * Sets the default timeout of a whole call to two request timeouts, but at least {@code minMs}. Kafka rejects a
-     * call timeout that is shorter than the request timeout.
+     * Adds the timeouts of a request and of a whole call, unless the user has set them. Kafka may reject a call timeout
+     * that is shorter than a request and its linger time, so each default adapts to what the user has set.
      */
-    private static void allowTwoRequests(Map<String, Object> settings, String timeout, int minMs) {
-        settings.putIfAbsent(timeout, toInt(Math.max(minMs, 2 * millis(settings, REQUEST_TIMEOUT))));
+    private static void addTimeouts(Map<String, Object> settings, int requestMs, String callTimeout, int callMs) {
+        long lingerMs = settings.containsKey(ProducerConfig.LINGER_MS_CONFIG)
+                ? millis(settings, ProducerConfig.LINGER_MS_CONFIG)
+                : 0;
+        if (settings.containsKey(REQUEST_TIMEOUT)) {
+            settings.putIfAbsent(callTimeout, toInt(Math.max(callMs, 2 * millis(settings, REQUEST_TIMEOUT))));
+        } else if (settings.containsKey(callTimeout)) {
+            settings.put(REQUEST_TIMEOUT, toInt(Math.min(requestMs, millis(settings, callTimeout) - lingerMs)));
+        } else {
+            settings.put(REQUEST_TIMEOUT, requestMs);
+            settings.put(callTimeout, toInt(callMs + lingerMs));
+        }
     }
 
     private static void addUserSettings(Map<String, Object> settings, AbstractConfig config, String prefix) {

@@ -61,6 +61,9 @@ public final class TopicSetup implements AutoCloseable {
 
     private final TopicSettings settings;
     private @Nullable Admin admin;
+    private boolean hasFoundTopic;
+    private Optional<TopicCheck.Flaw> flaw = Optional.empty();
+    private boolean hasWarned;
 
     private record Created(CreateTopicsResult result, int partitions, List<String> givenUp) {
         String compromise() {
@@ -92,6 +95,10 @@ public final class TopicSetup implements AutoCloseable {
      */
     Uuid ensure() throws TopicUnusableException, ExecutionException, InterruptedException {
         Optional<Uuid> existing = findUsable();
+        if (flaw.isPresent() && !hasWarned) {
+            hasWarned = true;
+            log.warn("The {}. To fix that, {}", flaw.get().problem(), flaw.get().fix());
+        }
         return existing.isPresent() ? existing.get() : create();
     }
 
@@ -128,6 +135,16 @@ public final class TopicSetup implements AutoCloseable {
             }
             throw e;
         }
+    }
+
+    /** Returns whether the topic already existed at the last {@link #ensure} or {@link #dryRun}. */
+    boolean hasFoundTopic() {
+        return hasFoundTopic;
+    }
+
+    /** Returns what the last {@link #ensure} or {@link #dryRun} has found wrong with the settings of a usable topic. */
+    Optional<TopicCheck.Flaw> flaw() {
+        return flaw;
     }
 
     /** Returns whether the topic exists and has the given id. Blocks like {@link #ensure}. */
@@ -171,16 +188,18 @@ public final class TopicSetup implements AutoCloseable {
     private Optional<Uuid> findUsable() throws TopicUnusableException, ExecutionException, InterruptedException {
         try {
             Optional<TopicDescription> existing = describe();
-            if (existing.isPresent()) {
+            hasFoundTopic = existing.isPresent();
+            flaw = Optional.empty();
+            if (hasFoundTopic) {
                 checkAllowed(existing.get());
-                checkCleanup();
+                checkConfig();
             }
             return existing.map(TopicDescription::topicId);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof AuthenticationException refused) {
                 throw new TopicUnusableException(
-                        "the cluster of " + name() + " rejected the login (" + refused.getMessage()
-                                + "): check the credentials in upstream, or the settings that start with client. in"
+                        "the cluster of " + name() + " rejected the login (" + refused.getMessage() + ")",
+                        "check the credentials in upstream, or the settings that start with client. in"
                                 + " plugin.config",
                         refused);
             }
@@ -202,7 +221,8 @@ public final class TopicSetup implements AutoCloseable {
             }
             if (e.getCause() instanceof AuthorizationException) {
                 throw new TopicUnusableException(
-                        name() + " is not accessible to the proxy's user: grant it Describe, DescribeConfigs, Read and"
+                        name() + " is not accessible to the proxy's user",
+                        "grant it Describe, DescribeConfigs, Read and"
                                 + " Write on the topic, and Create if the topic does not exist",
                         e.getCause());
             }
@@ -221,20 +241,20 @@ public final class TopicSetup implements AutoCloseable {
         List<AclOperation> missing = new ArrayList<>(List.of(AclOperation.READ, AclOperation.WRITE));
         missing.removeAll(allowed);
         if (!missing.isEmpty()) {
-            throw new TopicUnusableException(name() + " exists, but the proxy's user lacks " + missing
-                    + " on it: grant it Describe, DescribeConfigs, Read and Write");
+            throw new TopicUnusableException(
+                    name() + " exists, but the proxy's user lacks " + missing + " on it",
+                    "grant it Describe, DescribeConfigs, Read and Write");
         }
     }
 
-    private void checkCleanup() throws TopicUnusableException, ExecutionException, InterruptedException {
+    private void checkConfig() throws TopicUnusableException, ExecutionException, InterruptedException {
         var resource = new ConfigResource(ConfigResource.Type.TOPIC, settings.topic());
         String policy;
-        String compression;
         try {
             Config config =
                     admin().describeConfigs(List.of(resource)).all().get().get(resource);
             policy = value(config, TopicConfig.CLEANUP_POLICY_CONFIG);
-            compression = value(config, TopicConfig.COMPRESSION_TYPE_CONFIG);
+            flaw = TopicAdvice.review(settings, name -> value(config, name));
         } catch (ExecutionException e) {
             if (e.getCause() instanceof AuthorizationException) {
                 log.info(
@@ -249,19 +269,10 @@ public final class TopicSetup implements AutoCloseable {
         }
         String needed = settings.purpose().cleanupPolicy();
         if (!List.of(policy.split("\\s*,\\s*", -1)).contains(needed)) {
-            throw new TopicUnusableException(name() + " has " + TopicConfig.CLEANUP_POLICY_CONFIG + "=" + policy
-                    + ", but needs " + needed
-                    + ": change it if nobody else needs its records, or choose another topic with "
-                    + settings.purpose().setting());
-        }
-        if (!compression.equals(TopicCreationRequest.UNCOMPRESSED)) {
-            log.warn(
-                    "The {} has {}={}. A small compressed record can exhaust the heap of the proxy. Set it to {}"
-                            + " if the cluster allows that, and let only proxies write to the topic.",
-                    name(),
-                    TopicConfig.COMPRESSION_TYPE_CONFIG,
-                    compression,
-                    TopicCreationRequest.UNCOMPRESSED);
+            throw new TopicUnusableException(
+                    name() + " has " + TopicConfig.CLEANUP_POLICY_CONFIG + "=" + policy + ", but needs " + needed,
+                    "change it if nobody else needs its records, or choose another topic with "
+                            + settings.purpose().setting());
         }
     }
 
@@ -302,10 +313,8 @@ public final class TopicSetup implements AutoCloseable {
                 Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
                 if (cause instanceof AuthorizationException) {
                     throw new TopicUnusableException(
-                            name()
-                                    + " does not exist and the proxy's user may not create it: grant it Create on the"
-                                    + " topic, or create the topic with cleanup.policy="
-                                    + settings.purpose().cleanupPolicy(),
+                            name() + " does not exist and the proxy's user may not create it",
+                            "grant it Create on the" + " topic, or run " + TopicAdvice.create(settings),
                             cause);
                 }
                 if (cause instanceof InvalidTopicException invalid) {
@@ -337,7 +346,8 @@ public final class TopicSetup implements AutoCloseable {
 
     private TopicUnusableException invalidName(InvalidTopicException cause) {
         return new TopicUnusableException(
-                name() + " has an invalid name (" + cause.getMessage() + "): set "
+                name() + " has an invalid name (" + cause.getMessage() + ")",
+                "set "
                         + settings.purpose().setting()
                         + " to up to 249 letters, digits, '.', '_' and '-'; some services need a letter first",
                 cause);
@@ -345,10 +355,10 @@ public final class TopicSetup implements AutoCloseable {
 
     private TopicUnusableException refused(Throwable cause) {
         return new TopicUnusableException(
-                name() + " does not exist and the cluster refuses to create it (" + cause.getMessage()
-                        + "): create it with cleanup.policy="
-                        + settings.purpose().cleanupPolicy()
-                        + ", or change its name, partitions or replication.factor",
+                name() + " does not exist and the cluster refuses to create it (" + cause.getMessage() + ")",
+                "change its name, partitions or replication.factor, or create it with cleanup.policy"
+                        + " and all other settings of this command that the cluster accepts, "
+                        + TopicAdvice.create(settings),
                 cause);
     }
 

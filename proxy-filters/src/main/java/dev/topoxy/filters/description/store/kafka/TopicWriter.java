@@ -8,6 +8,7 @@ import java.util.concurrent.Future;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The producer is replaced after an error that is neither retriable nor caused by the record size. A producer cannot
  * recover from some of these errors, such as a failed authentication. After a rejected login or a missing permission,
  * writes fail immediately until a backoff has passed.
+ *
+ * <p>An idle producer is closed too when its login is rejected. It would otherwise keep trying a password that has been
+ * replaced, and only a new producer reads the new one.
  */
 final class TopicWriter implements AutoCloseable {
 
@@ -29,6 +33,7 @@ final class TopicWriter implements AutoCloseable {
     private final RetrySchedule retries = new RetrySchedule(Backoff.of(250, 60_000, 0.2), System::nanoTime);
     private @Nullable RuntimeException rejection;
     private @Nullable Producer<String, byte[]> current;
+    private int generation;
     private boolean closed;
 
     TopicWriter(TopicSettings settings) {
@@ -47,7 +52,9 @@ final class TopicWriter implements AutoCloseable {
             Producer<String, byte[]> producer = producer();
             Future<RecordMetadata> unused = producer.send(record, (metadata, failure) -> {
                 if (failure == null) {
-                    written.complete(TopicRecord.of(record, metadata));
+                    var partition = new TopicPartition(metadata.topic(), metadata.partition());
+                    written.complete(TopicRecord.of(record, metadata)
+                            .inPartition(settings.teams().number(partition)));
                 } else {
                     written.completeExceptionally(failure);
                     replaceIfBroken(producer, failure);
@@ -63,20 +70,31 @@ final class TopicWriter implements AutoCloseable {
         if (!(failure instanceof RetriableException)
                 && !(failure instanceof RecordTooLargeException)
                 && forget(producer, failure)) {
-            // Close the producer on another thread, because a producer must not be closed on its callback thread.
-            CompletableFuture<Void> unused = CompletableFuture.runAsync(() -> producer.close(CLOSE_TIMEOUT));
+            closeInBackground(producer);
         }
+    }
+
+    /** Closing blocks, and is not allowed on the producer's callback thread. */
+    private static void closeInBackground(Producer<String, byte[]> producer) {
+        CompletableFuture<Void> unused = CompletableFuture.runAsync(() -> producer.close(CLOSE_TIMEOUT));
     }
 
     private synchronized Producer<String, byte[]> producer() {
         if (closed) {
             throw new IllegalStateException("closed");
         }
+        int now = settings.access().generation();
+        if (current != null && generation != now) {
+            closeInBackground(current);
+            current = null;
+        }
         if (current == null) {
+            generation = now;
             if (rejection != null && !retries.isDue()) {
                 throw rejection;
             }
-            current = settings.access().create(settings.producer(), ExistingTopicsProducer::create);
+            current = settings.access()
+                    .create(settings.producer(), all -> ExistingTopicsProducer.create(all, this::replaceIfBroken));
         }
         return current;
     }

@@ -12,7 +12,14 @@
  *   <li>{@code checkpoint@CLUSTER_ID:GROUP}: the state that Topoxy's application monitor restores after a restart.
  *   <li>{@code topology@CLUSTER_ID:GROUP} and {@code seen@CLUSTER_ID:GROUP}: used instead of the first two keys if
  *       {@code topology:GROUP} belongs to another cluster or has a damaged record.
+ *   <li>{@code clock}: a tombstone that a proxy writes to learn the broker's time, before it deletes anything.
  * </ul>
+ *
+ * <p>The header {@code summary} of a {@code topology} record repeats its ids and times, so that the JSON is only parsed
+ * when somebody asks for the group.
+ *
+ * <p>The timestamp and the header {@code retention} of a group's latest {@code topology} or {@code seen} record are its
+ * {@link dev.topoxy.filters.description.store.Lease}.
  *
  * <p>A client that sends a description gets its response once all in-sync replicas have the description. A proxy never
  * replaces or deletes a record that it cannot read. A starting proxy already relays traffic while it reads the topic.

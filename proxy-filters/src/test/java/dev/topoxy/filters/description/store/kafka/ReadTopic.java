@@ -27,7 +27,6 @@ final class ReadTopic implements TopicDocuments.Store {
     ReadTopic(boolean hasTopic) {
         documents = new TopicDocuments(
                 "t",
-                10,
                 HeapShare.ofBytes(1 << 20),
                 (partition, offset) -> records.get((int) offset).value(),
                 ownership(hasTopic),
@@ -35,7 +34,7 @@ final class ReadTopic implements TopicDocuments.Store {
     }
 
     static KeyOwnership ownership(boolean hasTopic) {
-        var cluster = new ProxiedCluster(KafkaAccess.plain("broker:9092"));
+        var cluster = new ClusterIdentity(KafkaAccess.plain("broker:9092"));
         cluster.learnId(HERE);
         return new KeyOwnership(cluster, hasTopic);
     }

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Timeout;
  */
 class TopicDocumentsFuzzTest {
 
-    private static final int HISTORY = 3;
     private static final byte END_OF_RECORD = 0x1e;
     private static final byte END_OF_KEY = 0x1f;
 
@@ -31,12 +30,7 @@ class TopicDocumentsFuzzTest {
     private final Set<String> everKnown = new TreeSet<>();
     private final HeapShare share = HeapShare.ofBytes(1 << 20);
     private final TopicDocuments held = new TopicDocuments(
-            "t",
-            HISTORY,
-            share,
-            (partition, offset) -> Optional.empty(),
-            ReadTopic.ownership(true),
-            new TopicDocuments.Store() {
+            "t", share, (partition, offset) -> Optional.empty(), ReadTopic.ownership(true), new TopicDocuments.Store() {
                 @Override
                 public boolean register(GroupSummary summary) {
                     known.add(summary.groupId());

@@ -10,10 +10,14 @@ import dev.topoxy.filters.description.store.GroupDocumentJson;
 import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.description.store.PackedJson;
 import dev.topoxy.filters.description.store.RejectedVersion;
+import dev.topoxy.filters.description.store.Retention;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.topology.DescriptionDigest;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,12 +37,13 @@ class TopicDocumentsTest {
     private final List<String> forgotten = new ArrayList<>();
     private final Map<Long, byte[]> topic = new HashMap<>();
     private int maxGroups = Integer.MAX_VALUE;
+    private int lookups;
     private boolean upToDate;
     private HeapShare share = HeapShare.ofBytes(1 << 20);
     private TopicDocuments held = documents();
 
     private TopicDocuments documents() {
-        return new TopicDocuments("t", 10, share, this::lookUp, ReadTopic.ownership(true), new TopicDocuments.Store() {
+        return new TopicDocuments("t", share, this::lookUp, ReadTopic.ownership(true), new TopicDocuments.Store() {
             @Override
             public boolean register(GroupSummary summary) {
                 return maxGroups-- > 0;
@@ -65,6 +70,7 @@ class TopicDocumentsTest {
     }
 
     private Optional<byte[]> lookUp(int partition, long offset) {
+        lookups++;
         return Optional.ofNullable(topic.get(offset));
     }
 
@@ -145,6 +151,31 @@ class TopicDocumentsTest {
     }
 
     @Test
+    void a_merge_keeps_as_many_versions_as_the_owner_of_the_group_wants() {
+        read(0, -1, document(version(2, "b"), version(1, "a")));
+        held.read(new TopicRecord(
+                "topology:g",
+                Optional.of(GroupDocumentJson.write(document(version(3, "c"), version(1, "a")))),
+                0,
+                1,
+                0,
+                OptionalLong.of(-1),
+                Optional.empty(),
+                Optional.of(new Retention(Duration.ofDays(1), 2)),
+                Optional.empty(),
+                false));
+        assertHistory("c", "b");
+    }
+
+    @Test
+    void a_merge_keeps_all_versions_if_the_settings_of_the_owner_are_unknown() {
+        for (int i = 1; i <= 12; i++) {
+            read(i, -1, document(version(i, "p" + i)));
+        }
+        assertThat(held.document("g", 100).orElseThrow().versions()).hasSize(12);
+    }
+
+    @Test
     void concurrent_first_versions_are_merged() {
         read(0, -1, document(version(1, "a")));
         read(1, -1, document(version(2, "b")));
@@ -191,6 +222,62 @@ class TopicDocumentsTest {
         read(1, 0, document(version(2, "b"), version(1, "a")));
         assertHistory("b", "a");
         assertThat(share.used()).isZero();
+    }
+
+    @Test
+    void a_sidecar_caches_the_documents_of_a_large_topic_once_they_are_asked_for() {
+        held.cacheOnDemand();
+        read(0, -1, new GroupDocument("other", NOW, List.of(version(1, "x".repeat(1 << 20)))));
+        read(1, -1, document(version(1, "a")));
+        assertThat(share.used()).isZero();
+
+        assertHistory("a");
+        read(2, 1, document(version(2, "b"), version(1, "a")));
+        assertHistory("b", "a");
+        assertThat(lookups).isOne();
+    }
+
+    @Test
+    void a_document_with_a_summary_in_its_header_is_only_parsed_when_it_is_asked_for() {
+        byte[] json = "{\"format\":1,and now no JSON".getBytes(StandardCharsets.UTF_8);
+        byte[] header = SummaryHeader.write(document(version(1, "a")).summary(), json);
+        held.read(new TopicRecord(
+                "topology:g",
+                Optional.of(json),
+                0,
+                0,
+                0,
+                OptionalLong.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(header),
+                false));
+
+        assertThat(held.find("g")).isPresent();
+        assertThat(held.document("g", 10)).isEmpty();
+        assertThat(held.find("g")).isEmpty();
+    }
+
+    @Test
+    void a_summary_in_a_header_equals_that_of_its_document_and_fits_no_other() throws Exception {
+        DescriptionVersion first = version(1, "a");
+        byte[] json = GroupDocumentJson.write(document(version(2, "b"), first));
+        GroupSummary pushed = GroupDocumentJson.readSummary(json).orElseThrow();
+        var observed = Optional.of(new GroupSummary.Observed(NOW.plusNanos(1), 3, NOW.plusSeconds(2), true));
+        var summary = new GroupSummary("g", NOW, first.id(), new Uuid(7, 8), first.digest(), NOW, 4, observed);
+        byte[] header = SummaryHeader.write(summary, json);
+
+        assertThat(document(version(2, "b"), first).summary()).isEqualTo(pushed);
+        assertThat(SummaryHeader.read(SummaryHeader.write(pushed, json), "g", json))
+                .contains(pushed);
+        assertThat(SummaryHeader.read(header, "g", json)).contains(summary);
+        assertThat(SummaryHeader.read(header, "other", json)).isEmpty();
+        assertThat(SummaryHeader.read(header, "g", GroupDocumentJson.write(document(first))))
+                .isEmpty();
+        assertThat(SummaryHeader.read(Arrays.copyOf(header, 30), "g", json)).isEmpty();
+        byte[] newer = "{\"format\":2,".getBytes(StandardCharsets.UTF_8);
+        assertThat(SummaryHeader.read(SummaryHeader.write(summary, newer), "g", newer))
+                .isEmpty();
     }
 
     @Test

@@ -48,6 +48,18 @@ class TopicSettingsTest {
     }
 
     @Test
+    void a_short_timeout_for_a_call_lowers_the_request_timeout_that_must_fit_into_it() {
+        var tight = Map.of(
+                "admin.default.api.timeout.ms", "4000",
+                "producer.delivery.timeout.ms", "3000",
+                "producer.linger.ms", "100");
+        TopicSettings settings = TopicSettings.of(tight, CLUSTER);
+
+        assertThat(settings.admin()).containsEntry("request.timeout.ms", 4_000);
+        assertThat(settings.producer()).containsEntry("request.timeout.ms", 2_900);
+    }
+
+    @Test
     void a_longer_request_timeout_raises_the_timeouts_that_must_not_be_below_it() {
         TopicSettings settings = TopicSettings.of(Map.of("client.request.timeout.ms", "30000"), CLUSTER);
 

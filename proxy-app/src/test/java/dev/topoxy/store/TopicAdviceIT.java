@@ -1,0 +1,135 @@
+package dev.topoxy.store;
+
+import static dev.topoxy.store.StoreUnderTest.patient;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.topoxy.app.cli.Command;
+import dev.topoxy.app.cli.CommandException;
+import dev.topoxy.filters.description.store.kafka.TopicSetup;
+import dev.topoxy.filters.testkit.LogLines;
+import dev.topoxy.testkit.KafkaArtifacts;
+import dev.topoxy.testkit.KafkaCluster;
+import dev.topoxy.testkit.NewTopics;
+import dev.topoxy.testkit.OperatorShell;
+import dev.topoxy.testkit.SharedBrokers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.config.ConfigResource;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the settings of the topic of a {@code kafka} store, and runs the commands that Topoxy prints for it. */
+@Tag("long")
+class TopicAdviceIT {
+
+    private static final Map<String, String> NEEDED = Map.of(
+            "cleanup.policy", "compact",
+            "segment.ms", "600000",
+            "max.compaction.lag.ms", "600000",
+            "message.timestamp.type", "LogAppendTime");
+
+    private final KafkaCluster cluster = SharedBrokers.of(KafkaArtifacts.V4_3);
+
+    @TempDir
+    Path directory;
+
+    private static ConditionFactory await() {
+        return Awaitility.await().atMost(Duration.ofSeconds(90)).ignoreExceptions();
+    }
+
+    @Test
+    void a_new_topic_is_compacted_after_an_hour() {
+        try (StoreUnderTest store = StoreUnderTest.open(cluster.bootstrap(), "advice-new", patient())) {
+            awaitNeededSettings("advice-new");
+        }
+    }
+
+    @Test
+    void the_command_of_doctor_and_of_one_warning_repairs_an_existing_topic() throws Exception {
+        String topic = "advice-existing";
+        try (Admin admin = cluster.admin()) {
+            NewTopics.create(
+                    admin, List.of(new NewTopic(topic, 1, (short) 1).configs(Map.of("cleanup.policy", "compact"))));
+        }
+        String command = command("kafka-configs.sh", "topic: " + topic);
+        try (LogLines log = new LogLines(TopicSetup.class);
+                StoreUnderTest store = StoreUnderTest.open(cluster.bootstrap(), topic, patient())) {
+            assertThat(log.warnings())
+                    .filteredOn(line -> line.contains(topic))
+                    .singleElement()
+                    .asString()
+                    .contains(command);
+        }
+
+        paste(command);
+
+        awaitNeededSettings(topic);
+        assertThat(doctor("topic: " + topic)).doesNotContain("kafka-configs.sh");
+    }
+
+    @Test
+    void the_command_for_a_topic_that_cannot_be_created_has_all_settings() throws Exception {
+        String command = command("kafka-topics.sh", "topic: advice-refused, replication.factor: 2");
+
+        paste(command.replace(" --replication-factor 2", " --replication-factor 1"));
+
+        awaitNeededSettings("advice-refused");
+    }
+
+    /** Returns the first call of a tool that doctor prints. */
+    private String command(String tool, String storeConfig) {
+        return await().until(
+                        () -> doctor(storeConfig)
+                                .lines()
+                                .filter(line -> line.contains(tool))
+                                .map(line -> line.substring(line.indexOf(tool)))
+                                .findFirst()
+                                .orElse(""),
+                        command -> !command.isEmpty());
+    }
+
+    private String doctor(String storeConfig) throws IOException {
+        Path config =
+                Files.writeString(directory.resolve("proxy.yaml"), """
+                clusters:
+                  - bootstrap.servers: %s
+                    topology.description:
+                      group.streams.topology.description.class: kafka
+                      plugin.config: {%s, fleet.topic: ""}
+                """.formatted(cluster.bootstrap(), storeConfig));
+        List<String> options = List.of("--config", config.toString());
+        try {
+            return Command.named("doctor").orElseThrow().run(options, Map.of());
+        } catch (CommandException e) {
+            return e.output() + e.getMessage();
+        }
+    }
+
+    private void paste(String command) throws IOException {
+        new OperatorShell(directory, Map.of("BOOTSTRAP_SERVERS", cluster.bootstrap())).paste(command);
+    }
+
+    private void awaitNeededSettings(String topic) {
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        try (Admin admin = cluster.admin()) {
+            await().untilAsserted(() -> assertThat(
+                            admin.describeConfigs(List.of(resource)).all().get().values().stream()
+                                    .flatMap(config -> config.entries().stream())
+                                    .filter(entry -> NEEDED.containsKey(entry.name()))
+                                    .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value)))
+                    .isEqualTo(NEEDED));
+        }
+    }
+}
