@@ -1,10 +1,10 @@
 package dev.topoxy.filters.description.store;
 
 import dev.topoxy.filters.topology.DescriptionDigest;
-import dev.topoxy.filters.topology.DescriptionJson;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.plugin.PushContext;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
+import dev.topoxy.plugin.internal.DescriptionJsonFormat;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param clientId the client id of that member
  * @param principal the principal of that member, as text
  * @param digest the {@link DescriptionDigest} that distinguishes the description from others
- * @param packed the compressed description, as written by {@link DescriptionJson}; an empty description if the origin
+ * @param packed the compressed description, as written by {@link DescriptionJsonFormat}; an empty description if the origin
  *     is {@code OBSERVED}
  * @param topics the {@link PartialTopology} of a version that was seen running without a push
  * @param unknown the JSON fields of this version that a later Topoxy release has written, and this release does not

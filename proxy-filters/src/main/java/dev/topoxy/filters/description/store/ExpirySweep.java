@@ -1,7 +1,6 @@
 package dev.topoxy.filters.description.store;
 
 import dev.topoxy.core.log.RateLimitedLog;
-import dev.topoxy.plugin.internal.StoreSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -14,21 +13,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * One pass over a description store that removes the groups from which no proxy has seen a heartbeat within the expiry
- * time. For each active group, the sweep stores the time of the last heartbeat. The stored time keeps other proxies,
- * and this proxy after a restart, from removing the group.
- *
- * <p>To save writes, the stored time may lag by an eighth of the expiry time, and the removal waits that much longer.
- * For example, with an expiry of 8 hours, an active group's time is stored at most once an hour, and a group is removed
- * when its stored time is over 9 hours old.
+ * One pass over a description store that renews the {@link Lease} of each group whose heartbeats this proxy has seen,
+ * and deletes the groups whose lease has ended.
  */
 final class ExpirySweep {
 
     private static final RateLimitedLog warnings =
             new RateLimitedLog(LoggerFactory.getLogger(ExpirySweep.class), Duration.ofMinutes(1));
-
-    /** The stored time of a group's last heartbeat may lag behind by the expiry time divided by this constant. */
-    private static final int LAG_DIVISOR = 8;
 
     private static final int MAX_CONCURRENT_CHANGES = 100;
     private static final int TIMEOUT_SECONDS = 10;
@@ -36,6 +27,7 @@ final class ExpirySweep {
     private final HistoryStore store;
     private final SummaryIndex index;
     private final InstantSource clock;
+    private @Nullable CompletableFuture<Instant> storeTime;
 
     ExpirySweep(HistoryStore store, SummaryIndex index, InstantSource clock) {
         this.store = store;
@@ -65,20 +57,26 @@ final class ExpirySweep {
         }
     }
 
-    /**
-     * Starts to store the time of the group's last heartbeat, or to remove the group. Returns empty if neither is due.
-     */
+    /** Starts to renew the group's lease, or to delete the group. Returns empty if neither is due. */
     private Optional<CompletableFuture<Void>> change(SummaryIndex.Entry group) {
-        StoreSettings settings = store.settings();
-        Duration expiry = Duration.ofMillis(settings.expiryMs());
-        Duration lag = expiry.dividedBy(LAG_DIVISOR);
-        Instant stored = group.summary().lastSeen();
         String groupId = group.summary().groupId();
-        if (!group.heartbeat().minus(lag).isBefore(stored)) {
-            return Optional.of(store.storeLastSeen(groupId, group.heartbeat()));
+        Retention own = store.ownRetention();
+        return store.lease(groupId).flatMap(lease -> {
+            if (lease.isOutdatedBy(group.heartbeat(), own)) {
+                return Optional.of(store.storeLastSeen(groupId, group.heartbeat()));
+            }
+            return lease.hasEnded(clock.instant(), own)
+                    ? Optional.of(storeTime().thenCompose(now -> store.expire(groupId, now)))
+                    : Optional.empty();
+        });
+    }
+
+    /** Asks the store for its time once in each sweep, and only if this proxy's clock says that a lease has ended. */
+    private CompletableFuture<Instant> storeTime() {
+        if (storeTime == null) {
+            storeTime = store.storeTime();
         }
-        boolean expired = stored.isBefore(clock.instant().minus(expiry).minus(lag));
-        return expired ? Optional.of(store.remove(groupId)) : Optional.empty();
+        return storeTime;
     }
 
     private static @Nullable Void warn(Throwable failure) {

@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -57,7 +59,15 @@ public final class GroupDocumentJson {
     private static final long MAX_HEAP_BYTES =
             Math.max(5 << 20, Runtime.getRuntime().maxMemory() / 16);
 
+    private static final byte[] BEGINNING =
+            ("{\"" + FORMAT + "\":" + NEWEST_FORMAT + ",").getBytes(StandardCharsets.UTF_8);
+
     private GroupDocumentJson() {}
+
+    /** Returns whether the JSON begins exactly like that of {@link #write}, without parsing it. */
+    public static boolean beginsWithNewestFormat(byte[] json) {
+        return Arrays.equals(BEGINNING, Arrays.copyOf(json, BEGINNING.length));
+    }
 
     /** Returns the document as JSON in UTF-8. */
     public static byte[] write(GroupDocument document) {
@@ -68,6 +78,11 @@ public final class GroupDocumentJson {
             throw new UncheckedIOException(e);
         }
         return bytes.toByteArray();
+    }
+
+    /** Returns the document as compressed JSON, without ever holding the uncompressed JSON in memory. */
+    public static PackedJson pack(GroupDocument document) {
+        return PackedJson.written(json -> write(document, json));
     }
 
     /** Writes the document in UTF-8. Does not close the stream. */
@@ -157,7 +172,7 @@ public final class GroupDocumentJson {
 
     static Optional<GroupDocument> read(InputStream in, int maxVersions, long maxHeapBytes)
             throws DamagedDocumentException {
-        try (JsonParser json = PackedJson.FACTORY.createParser(in)) {
+        try (JsonParser json = PackedJson.parser(in)) {
             return new GroupDocumentReader(json, maxVersions, maxHeapBytes).document();
         } catch (DescriptionStoreException e) {
             throw e;
@@ -176,7 +191,7 @@ public final class GroupDocumentJson {
      * The stream, the result and the exceptions are the same as for {@link #read(InputStream, int)}.
      */
     static Optional<GroupSummary> readSummary(InputStream in) throws DamagedDocumentException {
-        try (JsonParser json = PackedJson.FACTORY.createParser(in)) {
+        try (JsonParser json = PackedJson.parser(in)) {
             return GroupDocumentReader.summary(json, MAX_HEAP_BYTES);
         } catch (IOException | RuntimeException e) {
             throw damage(e);

@@ -60,6 +60,9 @@ final class GroupDocumentReader {
      */
     private static final int SUMMARY = 0;
 
+    /** The digest stays in the index of groups, whose entries are assumed to be small. */
+    private static final int MAX_DIGEST_CHARS = 256;
+
     private final JsonParser json;
     private final int maxVersions;
     private final long maxHeapBytes;
@@ -302,6 +305,9 @@ final class GroupDocumentReader {
         DescriptionVersion version(Origin origin) {
             if (origin == Origin.OBSERVED ? topics == null : description == null) {
                 throw new IllegalArgumentException(DESCRIPTION + " is missing");
+            }
+            if (text(DIGEST).length() > MAX_DIGEST_CHARS) {
+                throw new IllegalArgumentException(DIGEST + " is too long");
             }
             return new DescriptionVersion(
                     Uuid.fromString(text(ID)),

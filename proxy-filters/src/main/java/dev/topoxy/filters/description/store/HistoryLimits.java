@@ -17,12 +17,21 @@ public final class HistoryLimits {
     /** Maximum size of a history as JSON, in bytes. A single description may be larger. */
     static final long MAX_JSON_BYTES = 4 << 20;
 
-    private final RateLimitedLog log =
-            new RateLimitedLog(LoggerFactory.getLogger(HistoryLimits.class), Duration.ofMinutes(1), 100);
+    private final RateLimitedLog log;
     private final int maxVersions;
 
     public HistoryLimits(int maxVersions) {
+        this(maxVersions, new RateLimitedLog(LoggerFactory.getLogger(HistoryLimits.class), Duration.ofMinutes(1), 100));
+    }
+
+    private HistoryLimits(int maxVersions, RateLimitedLog log) {
         this.maxVersions = maxVersions;
+        this.log = log;
+    }
+
+    /** Returns the limits for a group whose owner keeps another number of versions. */
+    public HistoryLimits keeping(int versions) {
+        return new HistoryLimits(versions, log);
     }
 
     int maxVersions() {

@@ -58,10 +58,15 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
     /** Number of distinct descriptions to keep per group. Default: 10. */
     public static final String HISTORY = "history";
 
+    /** The highest value of {@link #HISTORY}. */
+    public static final int MAX_HISTORY = 1_000;
+
     static final int ALL_VERSIONS = Integer.MAX_VALUE;
 
     private static final int DEFAULT_HISTORY = 10;
-    private static final int MAX_HISTORY = 1_000;
+
+    /** The longest time between two checks of an active group's lease in a shared store. */
+    private static final long LEASE_CHECK_MS = 60_000;
 
     private static final int DOCUMENT_TIMEOUT_SECONDS = 10;
 
@@ -195,9 +200,41 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
         return false;
     }
 
-    /** Returns the number of distinct descriptions to keep per group. */
-    protected final int history() {
-        return limits.maxVersions();
+    /** Returns whether other proxies use this store too. They delete a group whose lease is not renewed in time. */
+    protected boolean isShared() {
+        return false;
+    }
+
+    /**
+     * Returns the lease of a stored group. A shared store must override this, and return the settings that were written
+     * with the group's last {@link #put} or {@link #touch}. Does not block.
+     */
+    protected Optional<Lease> lease(String groupId) {
+        return summary(groupId).map(group -> new Lease(group.lastSeen(), Optional.of(ownRetention())));
+    }
+
+    /**
+     * Returns the time on the clock that dates the leases. Fails if a lease may have been renewed without the knowledge
+     * of this proxy.
+     */
+    protected CompletableFuture<Instant> storeTime() {
+        return CompletableFuture.completedFuture(clock.instant());
+    }
+
+    /** Returns the settings of this proxy, which apply to the groups that it owns. */
+    protected final Retention ownRetention() {
+        return new Retention(Duration.ofMillis(settings.expiryMs()), limits.maxVersions());
+    }
+
+    /**
+     * Returns the lease that a write of the group's document starts. It has this proxy's settings if this proxy owns the
+     * group, or if the group is new. Otherwise it keeps the owner's settings.
+     */
+    protected final Lease nextLease(String groupId) {
+        boolean isOwner =
+                index.entry(groupId).filter(SummaryIndex.Entry::hasHeartbeat).isPresent();
+        Optional<Lease> ofOthers = isOwner ? Optional.empty() : lease(groupId);
+        return new Lease(clock.instant(), ofOthers.map(Lease::retention).orElseGet(() -> Optional.of(ownRetention())));
     }
 
     /** Returns the heap budget that the description stores of all clusters share. */
@@ -225,17 +262,34 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
 
     @Override
     public final void seen(String groupId) {
-        index.heartbeat(groupId, clock.millis());
+        long nowMs = clock.millis();
+        index.heartbeat(groupId, nowMs);
+        // A sidecar may not live until its first sweep, so the lease in a shared store cannot wait for one.
+        if (isShared() && isLoaded() && needsRenewal(groupId, nowMs)) {
+            renewSoon(groupId);
+        }
+    }
+
+    private boolean needsRenewal(String groupId, long nowMs) {
+        return index.entry(groupId)
+                .filter(entry -> entry.startLeaseCheck(nowMs, Math.min(LEASE_CHECK_MS, settings.sweepIntervalMs())))
+                .flatMap(entry -> lease(groupId))
+                .filter(lease -> !lease.satisfies(ownRetention(), Instant.ofEpochMilli(nowMs)))
+                .isPresent();
+    }
+
+    private void renewSoon(String groupId) {
+        sweeps.execute(() -> {
+            // If this write fails, a later heartbeat or sweep repeats it.
+            CompletableFuture<Void> unused = storeLastSeen(groupId, clock.instant());
+        });
     }
 
     /** Records a heartbeat of a member whose topology has this id. Does not block. */
     public final void seen(String groupId, Uuid baseId) {
         seen(groupId);
         if (claim(groupId, baseId)) {
-            sweeps.execute(() -> {
-                // If this write fails, the periodic expiry sweep stores the time later.
-                CompletableFuture<Void> unused = storeLastSeen(groupId, clock.instant());
-            });
+            renewSoon(groupId);
         }
     }
 
@@ -283,6 +337,8 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
     }
 
     private CompletableFuture<Void> write(String groupId, Optional<GroupDocument> before, DescriptionVersion version) {
+        // A push proves that the group runs here, as a heartbeat does.
+        index.heartbeat(groupId, version.storedAt().toEpochMilli());
         Optional<GroupSummary> known = summary(groupId);
         if (known.filter(newest -> newest.id().equals(version.id())
                         && newest.baseId().equals(version.baseId())
@@ -391,11 +447,35 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
 
     /** Removes all descriptions of a group, if there are any. */
     public final CompletableFuture<Void> remove(String groupId) {
-        return inTurn(groupId, groupId, () -> {
-            if (!mayHave(groupId)) {
-                return CompletableFuture.completedFuture(null);
+        return inTurn(
+                groupId,
+                groupId,
+                () -> mayHave(groupId)
+                        ? deleteBecause(groupId, "the group was deleted")
+                        : CompletableFuture.completedFuture(null));
+    }
+
+    /** Removes all descriptions of a group, if its lease has ended by the given {@link #storeTime}. */
+    final CompletableFuture<Void> expire(String groupId, Instant now) {
+        Retention own = ownRetention();
+        return inTurn(
+                groupId,
+                now,
+                () -> lease(groupId)
+                        .filter(lease -> lease.hasEnded(now, own))
+                        .map(lease -> deleteBecause(
+                                groupId,
+                                "it was last seen at about " + lease.renewedAt() + ", and its expiry.ms is "
+                                        + lease.expiry(own).toMillis()))
+                        .orElseGet(() -> CompletableFuture.completedFuture(null)));
+    }
+
+    private CompletableFuture<Void> deleteBecause(String groupId, String reason) {
+        return delete(groupId).thenRun(() -> {
+            if (!reportsLocalChanges()) {
+                unregister(groupId);
             }
-            return reportsLocalChanges() ? delete(groupId) : delete(groupId).thenRun(() -> unregister(groupId));
+            log.info("Deleted the topology descriptions of group {}, because {}.", LogText.quoted(groupId), reason);
         });
     }
 

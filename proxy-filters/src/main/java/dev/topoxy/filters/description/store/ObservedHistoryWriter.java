@@ -46,7 +46,8 @@ record ObservedHistoryWriter(HistoryStore store, HistoryLimits limits, InstantSo
         Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
         GroupDocument document =
                 before.orElseGet(() -> new GroupDocument(groupId, now, List.of(DescriptionVersion.PLACEHOLDER)));
+        HistoryLimits ofOwner = limits.keeping(store.nextLease(groupId).history());
         return store.putAndRegister(
-                limits.withObserved(document, changed.changed(now)).seen(now), store::putObserved);
+                ofOwner.withObserved(document, changed.changed(now)).seen(now), store::putObserved);
     }
 }

@@ -5,9 +5,9 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
-import dev.topoxy.filters.topology.DescriptionJson;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
+import dev.topoxy.plugin.internal.DescriptionJsonFormat;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,13 +52,24 @@ public final class PackedJson {
         this.jsonBytes = jsonBytes;
     }
 
+    /**
+     * Creates a parser for stored JSON. Each parser gets a factory of its own, because a factory keeps thousands of the
+     * field names that it has seen, however long they are.
+     */
+    static JsonParser parser(InputStream json) throws IOException {
+        return JsonFactory.builder()
+                .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+                .build()
+                .createParser(json);
+    }
+
     /** Packs existing JSON. */
     public static PackedJson of(byte[] json) {
         return pack(out -> out.write(json));
     }
 
     public static PackedJson of(StreamsGroupTopologyDescription description) {
-        return written(json -> DescriptionJson.write(description, json));
+        return written(json -> DescriptionJsonFormat.write(description, json));
     }
 
     static PackedJson of(PartialTopology topology) {
@@ -103,7 +114,7 @@ public final class PackedJson {
         });
         synchronized (UNPACKING) {
             try (InputStream json = open()) {
-                return DescriptionJson.read(json);
+                return DescriptionJsonFormat.read(json);
             } catch (IOException e) {
                 throw new DamagedDocumentException("not a topology description", e);
             }
@@ -112,7 +123,7 @@ public final class PackedJson {
 
     /** Unpacks a partial topology. Returns empty if the JSON is not a partial topology, or is too large. */
     Optional<PartialTopology> partialTopology() {
-        try (JsonParser json = FACTORY.createParser(open())) {
+        try (JsonParser json = parser(open())) {
             return sizeProblem().isPresent() ? Optional.empty() : Optional.of(PartialTopologyJson.read(json));
         } catch (IOException e) {
             return Optional.empty();
@@ -129,7 +140,7 @@ public final class PackedJson {
             return Optional.empty();
         }
         long bytes = 0;
-        try (JsonParser json = FACTORY.createParser(open())) {
+        try (JsonParser json = parser(open())) {
             for (JsonToken token = json.nextToken(); token != null && bytes <= maxHeapBytes; token = json.nextToken()) {
                 bytes += switch (token) {
                     case START_OBJECT -> OBJECT_BYTES;
@@ -153,7 +164,7 @@ public final class PackedJson {
 
     /** Writes the JSON to the generator as the generator's next value. */
     void copyTo(JsonGenerator out) throws IOException {
-        try (JsonParser json = FACTORY.createParser(open())) {
+        try (JsonParser json = parser(open())) {
             json.nextToken();
             copy(json, out);
         }

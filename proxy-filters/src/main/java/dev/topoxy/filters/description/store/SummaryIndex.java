@@ -20,6 +20,7 @@ final class SummaryIndex {
     static final class Entry {
         private volatile GroupSummary summary;
         private volatile long heartbeatMs = Long.MIN_VALUE;
+        private volatile long leaseCheckedMs;
 
         private Entry(GroupSummary summary) {
             this.summary = summary;
@@ -32,6 +33,19 @@ final class SummaryIndex {
         /** Returns the time of the last heartbeat at this proxy, or a time long ago if there was none. */
         Instant heartbeat() {
             return Instant.ofEpochMilli(heartbeatMs);
+        }
+
+        boolean hasHeartbeat() {
+            return heartbeatMs != Long.MIN_VALUE;
+        }
+
+        /** Returns whether to check the group's lease now, which is the case once in each interval. */
+        boolean startLeaseCheck(long nowMs, long intervalMs) {
+            boolean isDue = Math.abs(nowMs - leaseCheckedMs) >= intervalMs;
+            if (isDue) {
+                leaseCheckedMs = nowMs;
+            }
+            return isDue;
         }
     }
 

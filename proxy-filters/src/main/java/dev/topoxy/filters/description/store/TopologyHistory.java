@@ -2,6 +2,7 @@ package dev.topoxy.filters.description.store;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
@@ -41,6 +42,11 @@ public interface TopologyHistory {
      */
     default Optional<String> outage() {
         return Optional.empty();
+    }
+
+    /** Returns a message for each group that is not shown because several teams claim it, by group. Does not block. */
+    default Map<String, String> conflicts() {
+        return Map.of();
     }
 
     /** Returns false for a plugin, which only has the current description of each group. */

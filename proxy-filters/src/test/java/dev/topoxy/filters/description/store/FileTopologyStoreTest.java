@@ -304,12 +304,13 @@ class FileTopologyStoreTest {
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("directory")
                 .hasMessageContaining("cannot be used (Not a directory)");
-        assertThatThrownBy(() -> open(Path.of("/proc/topoxy")))
-                .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("directory: cannot be created: set another directory");
         assertThatThrownBy(() -> open(file))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("directory: is a file: set a directory");
+        assumeTrue(Files.isDirectory(Path.of("/proc/self")), "There is no /proc");
+        assertThatThrownBy(() -> open(Path.of("/proc/topoxy")))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("directory: cannot be created: set another directory");
         assertThatThrownBy(() -> new FileTopologyStore(SHARE).configure(Map.of()))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("directory");
@@ -361,6 +362,7 @@ class FileTopologyStoreTest {
     }
 
     @Test
+    @Tag("long")
     void a_push_fails_on_a_full_disk_without_losing_stored_descriptions() throws Exception {
         Path disk = Files.createDirectory(temporary.resolve("disk"));
         assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=64k", "tmpfs", disk.toString()), "cannot mount a tmpfs");

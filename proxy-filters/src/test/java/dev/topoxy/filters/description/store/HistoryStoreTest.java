@@ -38,6 +38,8 @@ class HistoryStoreTest {
         private boolean hasOmitted;
         private CompletableFuture<Void> ready = CompletableFuture.completedFuture(null);
         private CompletableFuture<Void> deletion = CompletableFuture.completedFuture(null);
+        private Optional<Instant> time = Optional.empty();
+        private Optional<Lease> leaseOfOthers = Optional.empty();
 
         private MapStore(ManualClock clock) {
             super(HeapShare.ofBytes(1 << 20), () -> Instant.ofEpochMilli(clock.getAsLong()));
@@ -46,6 +48,16 @@ class HistoryStoreTest {
         @Override
         protected CompletableFuture<Void> ready() {
             return ready;
+        }
+
+        @Override
+        protected CompletableFuture<Instant> storeTime() {
+            return time.map(CompletableFuture::completedFuture).orElseGet(super::storeTime);
+        }
+
+        @Override
+        protected Optional<Lease> lease(String groupId) {
+            return leaseOfOthers.or(() -> super.lease(groupId));
         }
 
         @Override
@@ -270,6 +282,36 @@ class HistoryStoreTest {
         store.sweep();
         assertThat(store.documents).isEmpty();
         assertThat(store.groups()).isEmpty();
+    }
+
+    @Test
+    void only_a_proxy_that_has_seen_a_heartbeat_shortens_the_observed_versions_to_its_own_history() {
+        store.configure(Map.of(HistoryStore.HISTORY, "1"));
+        Instant now = Instant.ofEpochMilli(clock.getAsLong());
+        GroupDocument elsewhere = of("g", BASE, "a", now);
+        store.documents.put("g", elsewhere);
+        store.register(elsewhere.summary());
+        store.leaseOfOthers = Optional.of(new Lease(now, Optional.of(new Retention(Duration.ofDays(7), 10))));
+        var two = new ObservedHistory(now, List.of(of("g", OTHER, "b", now).current(), elsewhere.current()), List.of());
+
+        assertThat(store.replaceObserved("g", ObservedHistory.NONE, two)).isTrue();
+        assertThat(document().observed().versions()).hasSize(2);
+
+        store.seen("g");
+        assertThat(store.replaceObserved("g", document().observed(), two)).isTrue();
+        assertThat(document().observed().versions()).hasSize(1);
+        store.close();
+    }
+
+    @Test
+    void a_proxy_whose_clock_is_ahead_of_the_store_deletes_nothing() {
+        push(BASE, BASE, "a").join();
+        store.time = Optional.of(Instant.ofEpochMilli(clock.getAsLong()));
+        clock.advance(30 * 24 * HOUR);
+
+        store.sweep();
+
+        assertThat(store.documents).containsKey("g");
     }
 
     @Test
