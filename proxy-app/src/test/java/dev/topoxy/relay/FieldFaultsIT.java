@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests for problems that were reported for other proxies and require a real broker. */
 @Tag("long")
-@Tag("light")
 class FieldFaultsIT {
 
     private static final int API_VERSIONS = 3;

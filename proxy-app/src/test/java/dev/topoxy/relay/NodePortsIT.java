@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests clients that know the ports of the nodes when the proxy restarts. */
 @Tag("long")
-@Tag("light")
 class NodePortsIT {
 
     @Test

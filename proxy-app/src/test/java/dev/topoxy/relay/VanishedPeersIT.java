@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests clients and brokers that become unreachable without closing their connections. */
 @Tag("long")
-@Tag("light")
 class VanishedPeersIT {
 
     private static final String BROKER = SharedBrokers.of(KafkaArtifacts.V4_3).bootstrap();

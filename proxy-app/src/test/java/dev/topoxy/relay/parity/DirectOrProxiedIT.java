@@ -18,6 +18,7 @@ import dev.topoxy.relay.parity.Stage.Producers;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -47,6 +48,9 @@ class DirectOrProxiedIT {
 
     /** The JDK enables it by default, and Netty does not. */
     private static final String RARE_CIPHER = "TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384";
+
+    /** How much longer a failover may take through the proxy. It needs about 12 seconds; the rest is for a busy machine. */
+    private static final Duration MAX_EXTRA_PAUSE = Duration.ofSeconds(25);
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private Setup setup;
@@ -83,6 +87,53 @@ class DirectOrProxiedIT {
                             return first;
                         })
                         .endsIn(Outcome.BOTH_CLUSTERS),
+                new Fault("the old cluster goes silent, its name is switched, and a new client starts", stage -> {
+                            failOver(stage);
+                            Producers next = stage.start();
+                            assertThat(stage.awaitFailover(next)).isLessThan(MAX_EXTRA_PAUSE);
+                            Stage.awaitThat("the store's topic in the new cluster", stage::isStoreInNewCluster);
+                            return next;
+                        })
+                        .withKafkaStore(),
+                new Fault("the old cluster goes silent, and its name is switched", stage -> {
+                            Producers running = failOver(stage);
+                            assertThat(stage.awaitFailover(running)).isLessThan(MAX_EXTRA_PAUSE);
+                            return running;
+                        })
+                        .endsIn(Outcome.BOTH_CLUSTERS),
+                new Fault(
+                                "the bootstrap address is switched to a cluster with the same id, and a client starts",
+                                stage -> {
+                                    Front bootstrap = stage.at(BOOTSTRAP, stage.oldCluster());
+                                    bothClusters(stage);
+                                    Producers first = stage.startAndAwait();
+                                    bootstrap.switchTo(stage.newCluster());
+                                    stage.startAndAwait();
+                                    return first;
+                                })
+                        .withSameClusterId()
+                        .reportedAs(OTHER_CLUSTER, "same cluster ID"),
+                new Fault("both clusters are bootstrap servers of a proxy with the kafka store", stage -> {
+                            stage.at(OLD, stage.oldCluster());
+                            // The store is already retrying. An attempt that has missed the first cluster must end.
+                            Thread.sleep(2_000);
+                            stage.at(NEW, stage.newCluster());
+                            stage.awaitStore();
+                            Producers first = stage.startAndAwait();
+                            assertThat(stage.isStoreInOldCluster()).isTrue();
+                            assertThat(stage.isStoreInNewCluster()).isFalse();
+                            return first;
+                        })
+                        .bootstrappedAt(OLD, NEW)
+                        .withKafkaStore(),
+                new Fault("each connection takes four seconds to start, as in a sidecar without CPU", stage -> {
+                            stage.at(OLD, Front.after(Duration.ofSeconds(4), stage.oldCluster()));
+                            Producers first = stage.start();
+                            stage.awaitStore();
+                            return first;
+                        })
+                        .allAt(OLD)
+                        .withKafkaStore(),
                 new Fault("the cluster is replaced at the same address", stage -> {
                             Front broker = stage.at(OLD, stage.oldCluster());
                             Producers first = stage.startAndAwait();
@@ -92,6 +143,16 @@ class DirectOrProxiedIT {
                         })
                         .allAt(OLD)
                         .alsoWithLibrdkafka()
+                        .endsIn(Outcome.BOTH_CLUSTERS),
+                new Fault("the cluster is replaced behind an ingress with TLS", stage -> {
+                            Front ingress = stage.tlsAt(OLD, socket -> {}, stage.oldCluster());
+                            Producers first = stage.startAndAwait();
+                            ingress.switchTo(stage.newCluster());
+                            ingress.cutConnections();
+                            return first;
+                        })
+                        .allAt(NAME)
+                        .withTls(Map.of())
                         .endsIn(Outcome.BOTH_CLUSTERS),
                 new Fault("all addresses are switched while the old cluster serves a client", stage -> {
                             Front broker = stage.at(OLD, stage.oldCluster());
@@ -182,6 +243,20 @@ class DirectOrProxiedIT {
     private static Front bothClusters(Stage stage) throws IOException {
         stage.at(NEW, stage.newCluster());
         return stage.at(OLD, stage.oldCluster());
+    }
+
+    /** Drops all packets to the old cluster, and points its name at the new one. Returns the running producers. */
+    private static Producers failOver(Stage stage) throws Exception {
+        Front bootstrap = stage.at(BOOTSTRAP, stage.oldCluster());
+        Front old = bothClusters(stage);
+        Producers running = stage.startAndAwait();
+        if (stage.fault.kafkaStore) {
+            stage.awaitStore();
+        }
+        bootstrap.freeze();
+        stage.at(BOOTSTRAP, stage.newCluster());
+        stage.dropPacketsAt(OLD, old);
+        return running;
     }
 
     private static Front.Behavior onlyFor(String serverName, Front.Behavior route) {

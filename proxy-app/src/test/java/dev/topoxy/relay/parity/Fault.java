@@ -60,6 +60,8 @@ final class Fault {
     String newAdvertises = NEW;
     List<String> bootstrapHosts = List.of(BOOTSTRAP);
     boolean twoNodes;
+    boolean sameClusterId;
+    boolean kafkaStore;
     Optional<Map<String, String>> tls = Optional.empty();
     Outcome directly = Outcome.ONE_CLUSTER;
     Outcome proxied = Outcome.ONE_CLUSTER;
@@ -96,6 +98,18 @@ final class Fault {
     /** Uses both nodes of the new cluster, at their own addresses, and the proxy's automatic ports. */
     Fault withTwoNodes() {
         twoNodes = true;
+        return this;
+    }
+
+    /** Makes the new cluster one that has the id of the old one. */
+    Fault withSameClusterId() {
+        sameClusterId = true;
+        return this;
+    }
+
+    /** Gives the proxy a {@code kafka} description store, with Kafka clients of its own. */
+    Fault withKafkaStore() {
+        kafkaStore = true;
         return this;
     }
 

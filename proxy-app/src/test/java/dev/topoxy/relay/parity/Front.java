@@ -1,16 +1,18 @@
 package dev.topoxy.relay.parity;
 
 import dev.topoxy.testkit.Acceptor;
+import dev.topoxy.testkit.ForwardedConnection;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 
 /** What a client meets at an address: a load balancer, an ingress, or something broken. */
 final class Front implements AutoCloseable {
@@ -26,6 +28,9 @@ final class Front implements AutoCloseable {
             client -> client.getInputStream().transferTo(OutputStream.nullOutputStream());
 
     private static final int MAX_BACKLOG = 8;
+
+    /** The connections of all fronts whose bytes are discarded. */
+    private static final Set<Socket> frozen = ConcurrentHashMap.newKeySet();
 
     private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
     private final Closeable listener;
@@ -65,15 +70,30 @@ final class Front implements AutoCloseable {
     /** Forwards to a port on the loopback address. */
     static Behavior forwardsTo(int port) {
         return client -> {
-            try (Socket server = new Socket(InetAddress.getLoopbackAddress(), port)) {
-                inBackground(() -> {
-                    try (client) {
-                        server.getInputStream().transferTo(client.getOutputStream());
-                    }
-                });
-                client.getInputStream().transferTo(server.getOutputStream());
+            ForwardedConnection.Bytes unlessFrozen = (bytes, count, to) -> {
+                if (!frozen.contains(client)) {
+                    to.write(bytes, 0, count);
+                }
+            };
+            try (var connection = new ForwardedConnection(client, port)) {
+                connection.forwardBytes(unlessFrozen, unlessFrozen);
+                connection.ended().join();
             }
         };
+    }
+
+    /** Serves each connection after a delay. */
+    static Behavior after(Duration delay, Behavior next) {
+        return client -> {
+            LockSupport.parkNanos(delay.toNanos());
+            next.serve(client);
+        };
+    }
+
+    /** Gives up the port, and discards the bytes of the open connections from now on. */
+    void freeze() throws IOException {
+        listener.close();
+        frozen.addAll(connections);
     }
 
     /** Changes what new connections meet, as a change of DNS does. */

@@ -30,10 +30,10 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.jspecify.annotations.Nullable;
 
-/** The processes that all faults share: two clusters, one proxy, and one process of producers for each library. */
+/** The processes that all faults share: three clusters, one proxy, and one process of producers for each library. */
 final class Setup {
 
-    /** Both clusters have this node. */
+    /** All clusters have this node. */
     static final int NODE = 1001;
 
     /** Only the new cluster has this node, which gets the same automatic port. */
@@ -49,6 +49,9 @@ final class Setup {
     private final Map<Library, ProducerProcess> producers = new EnumMap<>(Library.class);
     private @Nullable Cluster oldCluster;
     private @Nullable Cluster newCluster;
+
+    /** Has the id of the old cluster. */
+    private @Nullable Cluster twinCluster;
 
     Setup(Path directory) throws Exception {
         this.directory = directory;
@@ -66,9 +69,16 @@ final class Setup {
             fault.libraries.forEach(library -> stages.add(new Stage(this, stages.size(), fault, library)));
         }
         ClusterSpec spec = ClusterSpec.of(KafkaArtifacts.V4_3);
-        oldCluster = startCluster(spec.withNodes(NODE), stages, fault -> fault.oldAdvertises);
-        newCluster = startCluster(
-                spec.withNodes(NODE, SECOND_NODE).withOnlyController(NODE), stages, fault -> fault.newAdvertises);
+        List<Stage> withTwin =
+                stages.stream().filter(stage -> stage.fault.sameClusterId).toList();
+        List<Stage> others =
+                stages.stream().filter(stage -> !stage.fault.sameClusterId).toList();
+        oldCluster = keepWithAdmin(
+                KafkaCluster.start(withListeners(spec.withNodes(NODE), stages, fault -> fault.oldAdvertises)));
+        newCluster = keepWithAdmin(KafkaCluster.start(withListeners(
+                spec.withNodes(NODE, SECOND_NODE).withOnlyController(NODE), others, fault -> fault.newAdvertises)));
+        twinCluster = keepWithAdmin(oldCluster()
+                .startWithSameId(withListeners(spec.withNodes(NODE), withTwin, fault -> fault.newAdvertises)));
 
         Path hosts = Files.writeString(directory.resolve("hosts"), Fault.HOSTS_FILE);
         startProxy(stages, hosts);
@@ -79,14 +89,17 @@ final class Setup {
         return stages;
     }
 
-    private Cluster startCluster(ClusterSpec nodes, List<Stage> stages, Function<Fault, String> host) {
+    private static ClusterSpec withListeners(ClusterSpec nodes, List<Stage> stages, Function<Fault, String> host) {
         ClusterSpec spec =
                 nodes.withProperty("num.network.threads", "1").withProperty("broker.session.timeout.ms", "60000");
         for (Stage stage : stages) {
             spec = spec.withAdvertisedListener(stage.listener(), stage.address(host.apply(stage.fault)));
         }
-        KafkaCluster cluster = keep(KafkaCluster.start(spec));
-        return new Cluster(cluster, keep(cluster.admin()));
+        return spec;
+    }
+
+    private Cluster keepWithAdmin(KafkaCluster cluster) {
+        return new Cluster(keep(cluster), keep(cluster.admin()));
     }
 
     private void startProxy(List<Stage> stages, Path hosts) throws IOException {
@@ -112,8 +125,12 @@ final class Setup {
         return Objects.requireNonNull(oldCluster).brokers;
     }
 
-    KafkaCluster newCluster() {
-        return Objects.requireNonNull(newCluster).brokers;
+    KafkaCluster newCluster(Fault fault) {
+        return newClusterOf(fault).brokers;
+    }
+
+    private Cluster newClusterOf(Fault fault) {
+        return Objects.requireNonNull(fault.sameClusterId ? twinCluster : newCluster);
     }
 
     Certificates certificates() {
@@ -129,10 +146,13 @@ final class Setup {
     }
 
     /** Creates topics in both clusters, with partition 0 on the first node, and perhaps partition 1 on the second. */
-    void createTopics(List<String> names, boolean onTwoNodes) throws Exception {
+    void createTopics(List<String> names, Fault fault) throws Exception {
         Map<Integer, List<Integer>> onFirst = Map.of(0, List.of(NODE));
         create(oldCluster, names, onFirst);
-        create(newCluster, names, onTwoNodes ? Map.of(0, List.of(NODE), 1, List.of(SECOND_NODE)) : onFirst);
+        create(
+                newClusterOf(fault),
+                names,
+                fault.twoNodes ? Map.of(0, List.of(NODE), 1, List.of(SECOND_NODE)) : onFirst);
     }
 
     private static void create(@Nullable Cluster cluster, List<String> names, Map<Integer, List<Integer>> replicas)

@@ -11,15 +11,19 @@ import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLServerSocket;
 
 /**
@@ -74,7 +78,7 @@ final class Stage implements AutoCloseable {
 
     private String bootstrapServers() {
         return fault.twoNodes
-                ? setup.newCluster().bootstrap()
+                ? setup.newCluster(fault).bootstrap()
                 : fault.bootstrapHosts.stream().map(this::address).collect(Collectors.joining(","));
     }
 
@@ -98,8 +102,34 @@ final class Stage implements AutoCloseable {
             upstream += ", client.login: shared";
         }
         String ports = fault.twoNodes ? "" : ", brokers: {ports: {%d: %d}}".formatted(Setup.NODE, port);
-        return "{name: %s, bootstrap.servers: '%s', listen: '%s', monitor.applications: false, upstream: {%s}%s}"
-                .formatted(name, bootstrapServers(), proxyAddress(), upstream, ports);
+        String store = fault.kafkaStore
+                ? ", topology.description: {group.streams.topology.description.class: kafka, plugin.config: {topic: "
+                        + storeTopic() + ", replication.factor: 1, start.timeout.ms: 0}}"
+                : "";
+        return "{name: %s, bootstrap.servers: '%s', listen: '%s', monitor.applications: false, upstream: {%s}%s%s}"
+                .formatted(name, bootstrapServers(), proxyAddress(), upstream, ports, store);
+    }
+
+    private String storeTopic() {
+        return name + "-store";
+    }
+
+    boolean isStoreInOldCluster() {
+        return hasStoreTopic(setup.oldCluster());
+    }
+
+    boolean isStoreInNewCluster() {
+        return hasStoreTopic(setup.newCluster(fault));
+    }
+
+    private boolean hasStoreTopic(KafkaCluster cluster) {
+        return cluster.brokers().stream()
+                .anyMatch(broker -> Files.exists(broker.data().resolve(storeTopic() + "-0")));
+    }
+
+    /** Waits until the proxy has read the topic of its description store. */
+    void awaitStore() {
+        awaitThat("the store of " + name, () -> setup.metrics().sum("topoxy_store_available", name) > 0);
     }
 
     Front.Behavior oldCluster() {
@@ -107,18 +137,24 @@ final class Stage implements AutoCloseable {
     }
 
     Front.Behavior newCluster() {
-        return Front.forwardsTo(setup.newCluster().broker(Setup.NODE).port(listener()));
+        return Front.forwardsTo(setup.newCluster(fault).broker(Setup.NODE).port(listener()));
     }
 
     Front at(String host, Front.Behavior behavior) throws IOException {
         return add(Front.open(new ServerSocket(), new InetSocketAddress(host, port), behavior));
     }
 
-    /** Opens an ingress that ends TLS in front of the old cluster. */
-    void tlsAt(String host, Consumer<SSLServerSocket> settings, Front.Behavior behavior) throws Exception {
+    /** Opens an ingress that ends TLS in front of a cluster. */
+    Front tlsAt(String host, Consumer<SSLServerSocket> settings, Front.Behavior behavior) throws Exception {
         SSLServerSocket socket = setup.certificates().newServerSocket();
         settings.accept(socket);
-        add(Front.open(socket, new InetSocketAddress(host, port), behavior));
+        return add(Front.open(socket, new InetSocketAddress(host, port), behavior));
+    }
+
+    /** Makes an address behave as if all packets were dropped: nothing passes, and nothing is closed. */
+    void dropPacketsAt(String host, Front front) throws IOException {
+        front.freeze();
+        withoutSynAckAt(host);
     }
 
     void withoutSynAckAt(String host) throws IOException {
@@ -138,7 +174,7 @@ final class Stage implements AutoCloseable {
     Producers start(Map<String, String> settings) throws Exception {
         String prefix = name + "-" + topics.size();
         Producers producers = new Producers(prefix + "-direct", prefix + "-proxied");
-        setup.createTopics(List.of(producers.direct, producers.proxied), fault.twoNodes);
+        setup.createTopics(List.of(producers.direct, producers.proxied), fault);
         start(producers.direct, bootstrapServers(), securitySettings(), settings);
         start(producers.proxied, proxyAddress(), Map.of(), settings);
         return producers;
@@ -169,6 +205,20 @@ final class Stage implements AutoCloseable {
         }
     }
 
+    /** Waits until both producers write to the new cluster, and returns how much longer that took through the proxy. */
+    Duration awaitFailover(Producers producers) {
+        long start = System.nanoTime();
+        Map<String, Duration> took = new ConcurrentHashMap<>();
+        awaitThat("records of " + producers + " in the new cluster", () -> {
+            Stream.of(producers.direct, producers.proxied)
+                    .filter(topic -> bytesIn(setup.newCluster(fault), topic) > 0)
+                    .forEach(topic -> took.putIfAbsent(topic, Duration.ofNanos(System.nanoTime() - start)));
+            return took.size() == 2;
+        });
+        System.out.println("Failover of " + library + " when " + fault.name + ": " + took);
+        return Objects.requireNonNull(took.get(producers.proxied)).minus(took.get(producers.direct));
+    }
+
     static void awaitThat(String what, Callable<Boolean> condition) {
         await(what)
                 .atMost(TIMEOUT)
@@ -178,12 +228,12 @@ final class Stage implements AutoCloseable {
     }
 
     private long bytes(String topic) {
-        return bytesIn(setup.oldCluster(), topic) + bytesIn(setup.newCluster(), topic);
+        return bytesIn(setup.oldCluster(), topic) + bytesIn(setup.newCluster(fault), topic);
     }
 
     Outcome outcome(String topic) {
         boolean inOld = bytesIn(setup.oldCluster(), topic) > 0;
-        boolean inNew = bytesIn(setup.newCluster(), topic) > 0;
+        boolean inNew = bytesIn(setup.newCluster(fault), topic) > 0;
         if (inOld && inNew) {
             return Outcome.BOTH_CLUSTERS;
         }

@@ -34,6 +34,7 @@ public final class AddressBook {
     private final List<HostPort> bootstrapServers;
     private final BrokerAddressing access;
     private final Set<Integer> nodePorts;
+    private final LongSupplier nanoClock;
     private final ConnectFailures failures;
     private final KnownCluster cluster;
 
@@ -50,7 +51,7 @@ public final class AddressBook {
     private volatile int[] running = {};
 
     private volatile Consumer<String> clusterIdListener = id -> {};
-    private volatile Runnable replacedListener = () -> {};
+    private volatile Runnable otherClusterListener = () -> {};
 
     /**
      * Event for a broker whose address has become known or has changed.
@@ -85,9 +86,10 @@ public final class AddressBook {
         this.clusterName = clusterName;
         this.bootstrapServers = List.copyOf(bootstrapServers);
         this.access = access;
+        this.nanoClock = nanoClock;
         nodePorts = Set.copyOf(access.ports());
         failures = new ConnectFailures(nanoClock);
-        cluster = new KnownCluster(clusterName, failures, nanoClock);
+        cluster = new KnownCluster(clusterName, failures, nanoClock, () -> otherClusterListener.run());
     }
 
     /**
@@ -212,25 +214,56 @@ public final class AddressBook {
     }
 
     /**
-     * Returns whether a connection that has reported this cluster id may be used. If so, call
-     * {@link #admittedConnectionClosed} when the connection closes.
+     * Returns whether a connection may be used, when it reports its cluster for the first time.
+     *
+     * @param server the address that was used to connect
+     * @param connectedNanos when the connection was opened, by {@link #nanoTime}
+     * @param listed the addresses of the brokers in the response
      */
-    boolean admit(String clusterId, HostPort server) {
+    boolean admit(String clusterId, HostPort server, long connectedNanos, List<HostPort> listed) {
         synchronized (nodeByPort) {
             cluster.retainOthersAt(addressesOf(nodes.entrySet().stream()));
-            KnownCluster.Decision decision = cluster.admit(clusterId, server, brokers());
-            if (decision == KnownCluster.Decision.TAKES_OVER) {
-                nodes.clear();
-                nodeByPort.clear();
-                running = new int[0];
-                replacedListener.run();
-            }
-            return decision != KnownCluster.Decision.REJECTED;
+            // A known broker is believed when it reports that all brokers have moved. Any other server must list at
+            // least one known broker.
+            boolean hasKnownBrokers = nodes.isEmpty()
+                    || listed.isEmpty()
+                    || isBroker(server)
+                    || listed.stream().anyMatch(this::isBroker);
+            return cluster.admit(clusterId, server, connectedNanos, hasKnownBrokers);
         }
     }
 
-    void admittedConnectionClosed() {
-        cluster.connectionClosed();
+    long nanoTime() {
+        return nanoClock.getAsLong();
+    }
+
+    private boolean isBroker(HostPort address) {
+        return nodes.values().stream().anyMatch(node -> node.broker.sameAs(address));
+    }
+
+    /** Returns how many connections have reached the known cluster. If the number grows, that cluster responds. */
+    public long admissions() {
+        return cluster.admissions();
+    }
+
+    /**
+     * Forgets the known cluster and its brokers, if a search has shown that it is gone. Call this method only if no open
+     * connection has responded to the search.
+     *
+     * @param admissions the {@link #admissions} when the search began
+     * @param responding the addresses at which a broker of any cluster has responded
+     * @return whether the cluster was forgotten. If so, the caller must close all connections.
+     */
+    public boolean forgetClusterIfGone(long admissions, Collection<HostPort> responding) {
+        synchronized (nodeByPort) {
+            if (admissions != cluster.admissions() || !cluster.forgetIfGone(brokers(), responding)) {
+                return false;
+            }
+            nodes.clear();
+            nodeByPort.clear();
+            running = new int[0];
+            return true;
+        }
     }
 
     void clusterIdReported(String clusterId) {
@@ -246,11 +279,22 @@ public final class AddressBook {
     }
 
     /**
-     * Sets the listener that is called when the proxy moves its clients to a different cluster, because the previous
-     * cluster is gone. The listener must not block.
+     * Sets the listener that is called whenever a client is kept from a different cluster. The listener must not block.
      */
-    public void onReplaced(Runnable listener) {
-        replacedListener = listener;
+    public void onOtherCluster(Runnable listener) {
+        otherClusterListener = listener;
+    }
+
+    /**
+     * Returns a number that changes when a different cluster first appears, and when clients move to one. A Kafka client
+     * that was given the bootstrap servers before that may be connected to the wrong cluster.
+     */
+    public int generation() {
+        return cluster.generation();
+    }
+
+    public List<HostPort> bootstrapServers() {
+        return bootstrapServers;
     }
 
     /** Returns the id of the cluster that clients are connected to. Empty until a response has contained the id. */
@@ -266,6 +310,11 @@ public final class AddressBook {
     /** Returns the addresses of the brokers that were running when the cluster last listed them. */
     public List<HostPort> brokers() {
         return runningNodes().map(node -> node.getValue().broker).toList();
+    }
+
+    /** Returns whether the last connection to this address that reported a cluster has reported a different one. */
+    public boolean leadsToOtherCluster(HostPort address) {
+        return cluster.leadsElsewhere(address);
     }
 
     /** Returns the bootstrap servers and the addresses of these nodes. */
@@ -321,9 +370,10 @@ public final class AddressBook {
      * Returns the broker addresses to try, in this order, for a client that connected to an endpoint. If the endpoint
      * belongs to a node whose address is known, the list contains only that address.
      *
-     * <p>Otherwise, any broker will do. The list then has the bootstrap servers, starting with a different server on
-     * each call, followed by the known brokers. {@link KnownCluster#order} changes this order if an address has led to
-     * a different cluster.
+     * <p>Otherwise, any broker will do. The list then has the bootstrap servers, followed by the known brokers. Until a
+     * cluster is known, the servers have their configured order, so that all proxies choose the same cluster. After
+     * that, each call starts with a different server. {@link KnownCluster#order} changes this order if an address has
+     * led to a different cluster.
      */
     public List<HostPort> candidates(ListenerEndpoint endpoint) {
         Optional<Broker> known = brokerAt(endpoint);
@@ -331,7 +381,9 @@ public final class AddressBook {
             return List.of(known.get().address());
         }
         List<HostPort> servers = new ArrayList<>(bootstrapServers);
-        Collections.rotate(servers, -Math.floorMod(nextServer.getAndIncrement(), servers.size()));
+        if (cluster.id().isPresent()) {
+            Collections.rotate(servers, -Math.floorMod(nextServer.incrementAndGet(), servers.size()));
+        }
         List<HostPort> preferred = new ArrayList<>(failures.failedLast(servers, server -> server));
         // If the node has an address here, that address has led to a different cluster. It is tried anyway, because
         // only a connection can show that the address leads to the right cluster again.
@@ -349,6 +401,18 @@ public final class AddressBook {
                 || brokerAt(endpoint)
                         .filter(known -> known.address().sameAs(broker))
                         .isPresent();
+    }
+
+    /**
+     * Returns whether a connection for an endpoint's node is known to lead to a different broker.
+     *
+     * @param broker the address that was used to connect
+     * @param wasOfNode whether that address has been the node's during the life of the connection. The connection then
+     *     only leads to a different broker if another node has that address now.
+     */
+    public boolean leadsToOtherNode(ListenerEndpoint endpoint, HostPort broker, boolean wasOfNode) {
+        return brokerAt(endpoint).filter(node -> !node.address().sameAs(broker)).isPresent()
+                && (!wasOfNode || brokers().stream().anyMatch(broker::sameAs));
     }
 
     /**

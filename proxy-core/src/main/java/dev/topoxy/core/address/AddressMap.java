@@ -1,6 +1,8 @@
 package dev.topoxy.core.address;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Maps broker addresses to the addresses that clients get. The classes that rewrite responses call this map for every
@@ -21,10 +23,9 @@ public interface AddressMap {
 
     /** Like {@link #clientAddress(int, HostPort)}, but also returns empty if the response contains no valid address. */
     default Optional<HostPort> clientAddress(int nodeId, String host, int port) {
-        if (nodeId < 0 || host.isBlank() || port < 0 || port > 65535) {
-            return Optional.empty();
-        }
-        return clientAddress(nodeId, new HostPort(host, port));
+        return nodeId < 0 || !HostPort.isValid(host, port)
+                ? Optional.empty()
+                : clientAddress(nodeId, new HostPort(host, port));
     }
 
     /** Reports the ids of all brokers that are running, before their addresses are mapped. */
@@ -33,7 +34,8 @@ public interface AddressMap {
     /**
      * Reports the cluster id of a response. Called before the nodes and addresses of that response are reported.
      *
+     * @param brokers reads the addresses of the response's brokers; only valid during this call
      * @throws OtherClusterException if the response comes from the wrong cluster, and must not be used
      */
-    void learnClusterId(String clusterId);
+    void learnClusterId(String clusterId, Supplier<List<HostPort>> brokers);
 }

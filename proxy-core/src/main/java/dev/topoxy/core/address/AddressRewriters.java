@@ -113,7 +113,13 @@ public final class AddressRewriters {
     /** Replaces the brokers' addresses. Removes controllers, because the proxy has no listeners for them. */
     private static void rewrite(DescribeClusterResponseData response, AddressMap map) {
         if (!response.clusterId().isEmpty()) {
-            map.learnClusterId(response.clusterId());
+            map.learnClusterId(
+                    response.clusterId(),
+                    () -> response.brokers().stream()
+                            .filter(broker -> response.endpointType() == BROKERS
+                                    && HostPort.isValid(broker.host(), broker.port()))
+                            .map(broker -> new HostPort(broker.host(), broker.port()))
+                            .toList());
         }
         if (response.endpointType() != BROKERS) {
             response.brokers().clear();

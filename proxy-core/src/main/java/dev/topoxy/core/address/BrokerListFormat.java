@@ -5,6 +5,8 @@ import dev.topoxy.core.wire.Varints;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -57,6 +59,21 @@ enum BrokerListFormat {
             skipAfterPort(in);
         }
         return nodeIds;
+    }
+
+    /** Reads one list from {@code in}, and returns its valid addresses. */
+    List<HostPort> readAddresses(ByteBuf in) {
+        List<HostPort> addresses = new ArrayList<>();
+        for (int left = readCount(in); left > 0; left--) {
+            skip(in, Integer.BYTES);
+            String host = readString(in).orElse("");
+            int port = readInt(in);
+            skipAfterPort(in);
+            if (HostPort.isValid(host, port)) {
+                addresses.add(new HostPort(host, port));
+            }
+        }
+        return addresses;
     }
 
     private int readCount(ByteBuf in) {

@@ -15,7 +15,7 @@ public record BrokerProblem(Kind kind, String message) {
         LOOP,
         /** The proxy has no port for the broker's node id. */
         NO_PORT,
-        /** The address leads to a cluster with a different cluster id. */
+        /** The address leads to a different cluster than the one that clients use. */
         OTHER_CLUSTER
     }
 }

@@ -88,11 +88,6 @@ public final class ConnectFailures {
                 .toList();
     }
 
-    synchronized boolean hasFailedSince(HostPort address, long nanos) {
-        Failure last = failures.get(address);
-        return last != null && last.nanos - nanos >= 0;
-    }
-
     /** Returns the problems of the addresses that have failed in the last minute, and have not responded since. */
     synchronized List<BrokerProblem> problems() {
         return failures.keySet().stream()

@@ -1,19 +1,22 @@
 package dev.topoxy.core.address;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Maps the broker addresses in the responses of one broker connection to addresses of the proxy, and reports the broker
  * addresses to the cluster's {@link AddressBook}. The proxy's clients must all use the same cluster. If the broker
- * reports the id of a different cluster, its response is rejected before any address is learned. Runs on the
+ * belongs to a different cluster, its response is rejected before any address is learned. Runs on the
  * connection's event loop.
  */
 public final class ConnectionAddresses implements AddressMap {
 
     private final AddressBook book;
     private final HostPort server;
+    private final long connectedNanos;
 
     /** The cluster id that the broker has reported. Null until the address book has accepted that id. */
     private @Nullable String clusterId;
@@ -24,11 +27,12 @@ public final class ConnectionAddresses implements AddressMap {
     public ConnectionAddresses(AddressBook book, HostPort server) {
         this.book = book;
         this.server = server;
+        connectedNanos = book.nanoTime();
     }
 
     @Override
-    public void learnClusterId(String reported) {
-        if (clusterId == null && book.admit(reported, server)) {
+    public void learnClusterId(String reported, Supplier<List<HostPort>> brokers) {
+        if (clusterId == null && book.admit(reported, server, connectedNanos, brokers.get())) {
             clusterId = reported;
         }
         if (!reported.equals(clusterId)) {
@@ -54,7 +58,12 @@ public final class ConnectionAddresses implements AddressMap {
      */
     public void learn(MetadataResponseData metadata) {
         if (metadata.clusterId() != null && !metadata.clusterId().isEmpty()) {
-            learnClusterId(metadata.clusterId());
+            learnClusterId(
+                    metadata.clusterId(),
+                    () -> metadata.brokers().stream()
+                            .filter(broker -> HostPort.isValid(broker.host(), broker.port()))
+                            .map(broker -> new HostPort(broker.host(), broker.port()))
+                            .toList());
         }
         learnRunningNodes(metadata.brokers().stream()
                 .mapToInt(MetadataResponseData.MetadataResponseBroker::nodeId)
@@ -67,13 +76,5 @@ public final class ConnectionAddresses implements AddressMap {
     /** Returns whether the broker has shown that it belongs to the cluster that the proxy's clients use. */
     public boolean hasReportedClusterId() {
         return clusterId != null;
-    }
-
-    /** Reports the end of the connection. */
-    public void close() {
-        if (clusterId != null) {
-            clusterId = null;
-            book.admittedConnectionClosed();
-        }
     }
 }

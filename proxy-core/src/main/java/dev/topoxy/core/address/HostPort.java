@@ -22,6 +22,10 @@ public record HostPort(String host, int port) {
         }
     }
 
+    static boolean isValid(String host, int port) {
+        return !host.isBlank() && port >= 0 && port <= 65535;
+    }
+
     /** Parses {@code host:port} or {@code [ipv6]:port}. Ignores surrounding whitespace. */
     public static HostPort parse(String text) {
         String trimmed = text.strip();

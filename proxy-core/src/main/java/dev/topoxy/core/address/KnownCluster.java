@@ -3,14 +3,15 @@ package dev.topoxy.core.address;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,24 +22,14 @@ import org.slf4j.LoggerFactory;
  * class, a new client that reached a different cluster would therefore redirect the running clients to that cluster.
  * Thread-safe.
  *
- * <p>A different cluster only takes over when the known cluster is gone. In the same situation, Kafka's Java client
- * starts again from its bootstrap servers (KIP-899). The known cluster is gone if both of these conditions hold:
- *
- * <ul>
- *   <li>All connections that have reported the id of the known cluster are closed.
- *   <li>Since the different cluster appeared, each broker of the known cluster has failed, or has reported a different
- *       cluster id.
- * </ul>
- *
- * <p>The proxy cannot probe the brokers itself, because it may have no login of its own. Instead, it directs the
- * retries of its clients to these brokers. This is called a search. For example, the name of the bootstrap server is
- * switched from cluster A to B:
+ * <p>For example, the name of the bootstrap server is switched from cluster A to B:
  *
  * <ol>
- *   <li>A new client reaches B. Its connection is closed, and the search for A begins.
- *   <li>The client connects again, and {@link #order} leads it to a broker of A. If that broker responds, the search
- *       ends.
- *   <li>If all brokers of A fail, the client reaches B again, which now takes over.
+ *   <li>A new client reaches B. Its connection is closed, and {@link #order} leads its retry to a broker of A.
+ *   <li>If that broker does not respond promptly, {@code ClusterSearch} asks all connections and all brokers.
+ *   <li>If nothing of A responds, the proxy {@linkplain #forgetIfGone forgets} A. The client's next retry reaches B,
+ *       which becomes the known cluster. In the same situation, Kafka's Java client starts again from its bootstrap
+ *       servers (KIP-899).
  * </ol>
  */
 final class KnownCluster {
@@ -51,144 +42,158 @@ final class KnownCluster {
      */
     private static final Duration AVOID = Duration.ofSeconds(10);
 
-    /** How long such an address is reported. It may have been corrected since, which only a new client would show. */
-    private static final Duration REPORT = Duration.ofMinutes(5);
-
-    /** What happens to a connection that has reported a cluster id. */
-    enum Decision {
-        SAME_CLUSTER,
-        TAKES_OVER,
-        REJECTED
-    }
+    /**
+     * How long such an address is believed to lead there. It may have been corrected since, which only a new client
+     * would show.
+     */
+    private static final Duration BELIEVE = Duration.ofMinutes(5);
 
     private record Sighting(String clusterId, long nanos) {}
 
     private final String name;
     private final ConnectFailures failures;
     private final LongSupplier nanoClock;
+    private final Runnable search;
 
-    /** The addresses whose broker last reported the id of a different cluster. Modified only with the lock held. */
+    /** The addresses whose broker last belonged to a different cluster. Modified only with the lock held. */
     private final Map<HostPort, Sighting> others = new ConcurrentHashMap<>();
 
     private volatile @Nullable String id;
 
-    /** The number of open connections that have reported {@link #id}. */
-    private int connections;
+    /** The address of the cluster that is about to replace a forgotten one. Null while a cluster is known. */
+    private @Nullable HostPort successor;
 
-    /**
-     * The time at which a different cluster appeared, and the search for the known cluster began. Empty if there is no
-     * search.
-     */
-    private OptionalLong searchingSince = OptionalLong.empty();
+    private boolean hasSeenOther;
+    private long admissions;
+    private int generation;
 
     /**
      * @param name the cluster's name in the configuration
-     * @param nanoClock the clock of {@code failures}
+     * @param search starts a search for the known cluster; called whenever a client is kept from another cluster
      */
-    KnownCluster(String name, ConnectFailures failures, LongSupplier nanoClock) {
+    KnownCluster(String name, ConnectFailures failures, LongSupplier nanoClock, Runnable search) {
         this.name = name;
         this.failures = failures;
         this.nanoClock = nanoClock;
+        this.search = search;
     }
 
     Optional<String> id() {
         return Optional.ofNullable(id);
     }
 
+    synchronized long admissions() {
+        return admissions;
+    }
+
+    synchronized int generation() {
+        return generation;
+    }
+
     /** Copies the known cluster from the previous configuration of the proxy. */
     synchronized void inherit(KnownCluster earlier) {
         id = earlier.id;
         others.putAll(earlier.others);
+        hasSeenOther = earlier.hasSeenOther;
+        generation = earlier.generation;
     }
 
     /**
-     * Decides whether a connection may be used, when it reports a cluster id for the first time. Unless the connection
-     * is rejected, call {@link #connectionClosed} when it closes.
+     * Returns whether a connection may be used, when it reports a cluster id for the first time.
      *
-     * @param brokers the addresses of the known cluster's brokers
+     * @param connectedNanos when the connection was opened
+     * @param hasKnownBrokers whether the connection's brokers can be those of the known cluster. The id alone does not
+     *     show that, because ids are copied along with configuration files.
      */
-    synchronized Decision admit(String reported, HostPort server, List<HostPort> brokers) {
-        if (id == null || id.equals(reported)) {
-            others.remove(server);
-            accept(reported);
-            return Decision.SAME_CLUSTER;
+    synchronized boolean admit(String reported, HostPort server, long connectedNanos, boolean hasKnownBrokers) {
+        if (id == null || (id.equals(reported) && hasKnownBrokers)) {
+            if (successor != null) {
+                successor = null;
+                generation++;
+            }
+            id = reported;
+            // An older connection does not show where the address leads now.
+            others.computeIfPresent(server, (address, other) -> other.nanos - connectedNanos > 0 ? other : null);
+            admissions++;
+            return true;
         }
-        long now = nanoClock.getAsLong();
-        searchingSince = OptionalLong.of(searchingSince.orElse(now));
-        Sighting before = others.put(server, new Sighting(reported, now));
-        if (isGone(brokers)) {
-            log.warn(
-                    "Cluster {}: the cluster ID was {} and is now {}. No broker of the old cluster responds, so all"
-                            + " clients move to the one at {}. If that is the wrong cluster, correct bootstrap.servers.",
-                    name,
-                    id,
-                    reported,
-                    server);
-            others.clear();
-            accept(reported);
-            return Decision.TAKES_OVER;
-        }
+        Sighting before = others.put(server, new Sighting(reported, nanoClock.getAsLong()));
         if (before == null || !before.clusterId.equals(reported)) {
             log.warn("Cluster {}: {}", name, describe(server, reported));
         }
-        return Decision.REJECTED;
-    }
-
-    private void accept(String reported) {
-        id = reported;
-        connections++;
-        searchingSince = OptionalLong.empty();
-    }
-
-    /**
-     * Records that an admitted connection has closed. This also ends a search, because the known cluster may have
-     * responded on that connection until now.
-     */
-    synchronized void connectionClosed() {
-        connections--;
-        searchingSince = OptionalLong.empty();
-    }
-
-    private boolean isGone(List<HostPort> brokers) {
-        return connections == 0
-                && searchingSince.isPresent()
-                && unsearched(brokers).isEmpty();
-    }
-
-    /** Returns the brokers that the running search has yet to try. */
-    private List<HostPort> unsearched(List<HostPort> brokers) {
-        if (searchingSince.isEmpty()) {
-            return List.of();
+        if (!hasSeenOther) {
+            hasSeenOther = true;
+            generation++;
         }
-        long since = searchingSince.getAsLong();
-        return brokers.stream()
-                .filter(broker -> !failures.hasFailedSince(broker, since) && !isSightedSince(broker, since))
-                .toList();
-    }
-
-    private boolean isSightedSince(HostPort address, long nanos) {
-        Sighting last = others.get(address);
-        return last != null && last.nanos - nanos >= 0;
+        search.run();
+        return false;
     }
 
     /**
-     * Returns the addresses to try for a connection that any broker may serve. The brokers that a search has yet to try
-     * come first. Addresses that have recently led to a different cluster come last, unless the known cluster is gone.
+     * Forgets the known cluster if none of its brokers responds, but another cluster does.
+     *
+     * @param brokers the addresses of the known cluster's brokers
+     * @param responding the addresses at which a broker of any cluster has responded
+     * @return whether the cluster was forgotten
+     */
+    synchronized boolean forgetIfGone(Collection<HostPort> brokers, Collection<HostPort> responding) {
+        Optional<HostPort> next = responding.stream()
+                .filter(address -> isSightedWithin(address, BELIEVE))
+                .min(Comparator.comparingLong(this::nanosSinceSighting));
+        boolean mayRespond =
+                brokers.stream().anyMatch(broker -> responding.contains(broker) && !isSightedWithin(broker, BELIEVE));
+        if (next.isEmpty() || mayRespond) {
+            return false;
+        }
+        log.warn(
+                "Cluster {}: no broker of cluster ID {} responds at its known address, so all clients move to the"
+                        + " cluster at {}. If that is the wrong cluster, correct bootstrap.servers.",
+                name,
+                id,
+                next.get());
+        id = null;
+        successor = next.get();
+        failures.responded(next.get());
+        others.clear();
+        return true;
+    }
+
+    /**
+     * Returns the addresses to try for a connection that any broker may serve. Addresses that have recently led to a
+     * different cluster come last.
      */
     synchronized List<HostPort> order(List<HostPort> servers, List<HostPort> brokers) {
-        Set<HostPort> all = new LinkedHashSet<>(unsearched(brokers));
-        all.addAll(servers);
-        all.addAll(brokers);
-        if (isGone(brokers)) {
-            return List.copyOf(all);
+        if (successor != null) {
+            return failures.failedLast(
+                    Stream.concat(Stream.of(successor), servers.stream())
+                            .distinct()
+                            .toList(),
+                    each -> each);
         }
-        long recently = nanoClock.getAsLong() - AVOID.toNanos();
+        Set<HostPort> all = new LinkedHashSet<>(servers);
+        // Only a client's connection shows the cluster of a broker, because the proxy may have no login. If a cluster
+        // was replaced at the same addresses, the retries of clients must therefore visit all of them.
+        brokers.stream()
+                .sorted(Comparator.comparing(broker -> isSightedWithin(broker, BELIEVE)))
+                .forEach(all::add);
         List<HostPort> avoided =
-                all.stream().filter(each -> isSightedSince(each, recently)).toList();
+                all.stream().filter(each -> isSightedWithin(each, AVOID)).toList();
+        if (!avoided.isEmpty()) {
+            search.run();
+        }
         avoided.forEach(all::remove);
         List<HostPort> ordered = new ArrayList<>(all);
         ordered.addAll(failures.failedLast(avoided, each -> each));
         return ordered;
+    }
+
+    private boolean isSightedWithin(HostPort address, Duration time) {
+        return nanosSinceSighting(address) <= time.toNanos();
+    }
+
+    private long nanosSinceSighting(HostPort address) {
+        Sighting last = others.get(address);
+        return last == null ? Long.MAX_VALUE : nanoClock.getAsLong() - last.nanos;
     }
 
     /** Returns whether the last cluster id from this address was that of another cluster. Takes no lock. */
@@ -203,17 +208,20 @@ final class KnownCluster {
 
     /** Returns a problem for each of these addresses that leads to another cluster. */
     synchronized List<BrokerProblem> problemsAt(Collection<HostPort> addresses) {
-        long recently = nanoClock.getAsLong() - REPORT.toNanos();
         return others.entrySet().stream()
-                .filter(other -> addresses.contains(other.getKey()) && isSightedSince(other.getKey(), recently))
+                .filter(other -> addresses.contains(other.getKey()) && isSightedWithin(other.getKey(), BELIEVE))
                 .map(other -> new BrokerProblem(
                         BrokerProblem.Kind.OTHER_CLUSTER, describe(other.getKey(), other.getValue().clusterId)))
                 .toList();
     }
 
     private String describe(HostPort server, String otherId) {
-        return server + " leads to another cluster, with ID " + otherId + ". Clients stay with cluster ID " + id
-                + " while any of its brokers responds. Correct bootstrap.servers or its DNS names, or restart Topoxy to"
-                + " move all clients.";
+        String difference = otherId.equals(id)
+                ? " leads to other brokers with the same cluster ID " + id + ". Clients stay with the known brokers"
+                        + " while any of them responds."
+                : " leads to another cluster, with ID " + otherId + ". Clients stay with cluster ID " + id
+                        + " while any of its brokers responds.";
+        return server + difference
+                + " Correct bootstrap.servers or its DNS names, or restart Topoxy to move all clients.";
     }
 }

@@ -160,7 +160,9 @@ final class MetadataRewriter extends FrameRewriter {
             // Read ahead to the cluster id. It follows the brokers in the response, but must be checked before their
             // addresses are learned.
             if (version >= 2) {
-                format.readString(ahead).filter(id -> !id.isEmpty()).ifPresent(map::learnClusterId);
+                format.readString(ahead)
+                        .filter(id -> !id.isEmpty())
+                        .ifPresent(id -> map.learnClusterId(id, () -> format.readAddresses(front.duplicate())));
             }
             map.learnRunningNodes(nodeIds);
             format.rewrite(front, out, map);

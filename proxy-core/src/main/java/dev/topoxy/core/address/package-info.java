@@ -9,7 +9,15 @@
  * reconnects and reaches the right broker.
  *
  * <p>All ports lead to the same cluster. If the configured addresses lead to several clusters, {@code KnownCluster}
- * chooses one of them.
+ * chooses one of them. Two rules decide what happens to open connections:
+ *
+ * <ul>
+ *   <li><b>A connection that works is left alone</b>, whatever another connection has reported about its node or its
+ *       cluster. A new address only applies to new connections. A connection that has reached the wrong node does not
+ *       work, and is closed.
+ *   <li><b>A connection that is silent proves nothing.</b> Only a response keeps clients with a cluster. An idle
+ *       connection looks like a dead one, so {@code ClusterSearch} sends it a request.
+ * </ul>
  */
 @NullMarked
 package dev.topoxy.core.address;

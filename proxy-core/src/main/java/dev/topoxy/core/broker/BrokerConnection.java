@@ -124,7 +124,7 @@ public final class BrokerConnection implements FrameSink {
         return send(message, version, clientId, memory, withinFrame || reservation != null);
     }
 
-    /** Sends a request that is part of the proxy's login. Nothing else may use the connection, see {@link #reserve}. */
+    /** Sends a request that is part of the proxy's login, or a probe. Nothing else may use the connection, see {@link #reserve}. */
     CompletableFuture<ApiMessage> sendLogin(ApiMessage message, short version) {
         return send(message, version, "topoxy", bytes -> bytes <= MAX_LOGIN_RESPONSE_BYTES, false);
     }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Opens connections to the brokers of one cluster. The caller names the candidate brokers, and this class tries each IP
  * address of each candidate in turn. Addresses that have failed recently are tried last. There is no backoff, because
- * the proxy only connects to a broker when a client connects to the proxy, and clients back off themselves.
+ * the proxy only connects to brokers after a client has connected to the proxy, and clients back off themselves.
  */
 public final class BrokerConnector {
 
@@ -90,6 +90,30 @@ public final class BrokerConnector {
         attempts.onCancel(attempts::clientGaveUp);
         attempts.nextCandidate();
         return attempts.result;
+    }
+
+    /**
+     * Finds out whether a broker responds at an address, on a connection that is closed afterwards. Must be called on the
+     * event loop.
+     *
+     * @return a future that completes when the broker has responded, and fails when the connection fails. It has no
+     *     timeout for the response. To give up, cancel it on the event loop
+     */
+    public CompletableFuture<Void> probe(EventLoop eventLoop, HostPort address) {
+        InetSocketAddress self = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        CompletableFuture<BrokerConnection> connecting = connect(eventLoop, List.of(address), self, self);
+        CompletableFuture<Void> responded = connecting.thenCompose(Probe::send).thenRun(() -> {});
+        var unused = responded.whenComplete((done, failure) -> {
+            connecting.cancel(false);
+            var unusedClose = connecting.thenAccept(broker -> {
+                if (failure != null) {
+                    failures.failed(address);
+                    avoidAddressOf(broker);
+                }
+                broker.channel().close();
+            });
+        });
+        return responded;
     }
 
     /**

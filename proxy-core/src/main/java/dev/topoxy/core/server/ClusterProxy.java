@@ -15,6 +15,7 @@ import dev.topoxy.core.session.Session;
 import dev.topoxy.core.session.SessionSettings;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
 import java.net.InetAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -40,9 +41,6 @@ final class ClusterProxy {
     private static final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofSeconds(10));
     private static final AtomicLong nextSession = new AtomicLong();
 
-    private static final CloseReason REPLACED =
-            new CloseReason(CloseReason.Kind.BROKER_MOVED, "another cluster has replaced the broker's");
-
     private final ClusterSettings cluster;
     private final ClientHandshaker handshaker;
     private final ConnectionQuota.ClusterQuota clusterQuota;
@@ -62,7 +60,9 @@ final class ClusterProxy {
             ConnectionMemory memory,
             ClientHandshaker handshaker,
             SessionSettings sessionSettings,
-            ClusterResources resources) {
+            ClusterResources resources,
+            EventLoop eventLoop,
+            Duration connectTimeout) {
         this.cluster = cluster;
         this.clusterQuota = clusterQuota;
         this.memory = memory;
@@ -71,8 +71,9 @@ final class ClusterProxy {
         this.resources = resources;
         listeners = new Listeners(cluster.name(), cluster.listen().address().host(), this::accept);
         AddressBook addresses = sessionSettings.addresses();
-        addresses.onMoved(this::closeOutdated);
-        addresses.onReplaced(() -> sessions.forEach(session -> session.closeWhenIdle(REPLACED)));
+        addresses.onMoved(moved -> sessions.forEach(session -> session.closeIfMisdirected(moved)));
+        var search = new ClusterSearch(addresses, sessionSettings.connector(), sessions, eventLoop, connectTimeout);
+        addresses.onOtherCluster(search::request);
     }
 
     /**
@@ -232,29 +233,6 @@ final class ClusterProxy {
             // The cluster stopped accepting connections during the handshake. The graceful shutdown may have finished
             // already, and would then never close this session.
             session.close(reason);
-        }
-    }
-
-    /**
-     * Closes the sessions that are meant for the given node, but are not connected to its current address. When they
-     * connected, the node's address was either unknown or different.
-     */
-    private void closeOutdated(AddressBook.NodeMoved moved) {
-        AddressBook addresses = sessionSettings.addresses();
-        for (Session session : sessions) {
-            if (addresses
-                    .nodeAt(session.endpoint())
-                    .filter(node -> node == moved.nodeId())
-                    .isPresent()) {
-                session.eventLoop().execute(() -> closeUnlessAt(session, moved.now()));
-            }
-        }
-    }
-
-    private static void closeUnlessAt(Session session, HostPort address) {
-        if (session.isConnectedElsewhere(address)) {
-            session.closeWhenIdle(
-                    new CloseReason(CloseReason.Kind.BROKER_MOVED, "the broker's address is now " + address));
         }
     }
 

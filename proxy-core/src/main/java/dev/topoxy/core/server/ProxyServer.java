@@ -174,13 +174,13 @@ public final class ProxyServer implements AutoCloseable {
          */
         public void commit(Duration deadline) {
             committed = true;
+            added.forEach(each -> each.inheritCluster(removed));
             clusters = next;
             for (int i = 0; i < next.size(); i++) {
                 next.get(i).setLimits(settings.get(i).maxConnections(), limits);
             }
             quota.setLimits(limits);
             aggregationBudget.setTotal(limits.queuedMaxRequestBytes());
-            added.forEach(each -> each.inheritCluster(removed));
             added.forEach(ClusterProxy::takeOver);
             if (!removed.isEmpty()) {
                 removed.forEach(each -> each.stopAccepting(RECONFIGURED));
@@ -261,7 +261,9 @@ public final class ProxyServer implements AutoCloseable {
                                 new LoopGuard(ownListeners, listen::advertises),
                                 cluster.listener()),
                         cluster.listener()),
-                resources);
+                resources,
+                eventLoops.next(),
+                relay.connectTimeout());
         open.add(created);
         return created;
     }

@@ -133,6 +133,11 @@ final class ProxyRequests {
         });
     }
 
+    /** See {@link Session#askForCluster}. */
+    CompletableFuture<Void> askForCluster() {
+        return whenLoginHolds(() -> learnAddresses(METADATA_OF_ALL_BROKERS)).thenRun(() -> {});
+    }
+
     private static Optional<Short> newestMetadata(BrokerApis apis) {
         return apis.range(ApiKeys.METADATA)
                 .flatMap(ApiVersionRange.supported(ApiKeys.METADATA)::intersect)

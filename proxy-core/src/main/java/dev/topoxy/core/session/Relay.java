@@ -91,6 +91,9 @@ final class Relay {
     /** Created when the first request arrives, because the filters need a fully constructed relay. */
     private @Nullable FilteredConnection filters;
 
+    /** Whether the broker's address has been that of the node which the client asked for, even if it no longer is. */
+    private boolean wasAtRequestedNode;
+
     private long requestCount;
     private int filteredSinceRead;
     private long bytesFromClient;
@@ -107,6 +110,7 @@ final class Relay {
         this.broker = broker;
         settings = session.settings();
         addresses = new ConnectionAddresses(settings.addresses(), broker.address());
+        wasAtRequestedNode = settings.addresses().leadsTo(session.endpoint(), broker.address());
         requests = new RequestReader(session, client, new RequestRouter());
         responses = new ResponseQueue(client, settings.listener());
         brokerFlow = new FlowControl(broker.channel(), Side.BROKER, settings.listener());
@@ -180,7 +184,22 @@ final class Relay {
      * connected to the proxy's endpoint for a specific node, but the connected broker is not known to be that node.
      */
     boolean isAtRequestedNode() {
-        return settings.addresses().leadsTo(session.endpoint(), broker.address());
+        boolean isAtNode = settings.addresses().leadsTo(session.endpoint(), broker.address());
+        wasAtRequestedNode |= isAtNode;
+        return isAtNode || (wasAtRequestedNode && addresses.hasReportedClusterId());
+    }
+
+    /** Returns whether the connected broker is known to be another node than the one that the client asked for. */
+    boolean isAtOtherNode() {
+        wasAtRequestedNode |= settings.addresses().leadsTo(session.endpoint(), broker.address());
+        return settings.addresses().leadsToOtherNode(session.endpoint(), broker.address(), wasAtRequestedNode);
+    }
+
+    /** See {@link Session#askForCluster}. */
+    CompletableFuture<Void> askForCluster() {
+        return filters == null || !broker.hasAcceptedClient()
+                ? CompletableFuture.failedFuture(new IllegalStateException("The broker has not accepted the client."))
+                : filters.proxyRequests().askForCluster();
     }
 
     HostPort brokerAddress() {
@@ -416,7 +435,6 @@ final class Relay {
             filters.release();
         }
         reauthentication.cancel();
-        addresses.close();
         requests.release();
         brokerFlow.release();
         countTraffic();

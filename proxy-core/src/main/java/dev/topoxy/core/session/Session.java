@@ -1,5 +1,6 @@
 package dev.topoxy.core.session;
 
+import dev.topoxy.core.address.AddressBook;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.address.ListenerEndpoint;
 import dev.topoxy.core.broker.BrokerConnection;
@@ -16,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -418,13 +420,33 @@ public final class Session {
     }
 
     /**
-     * Returns whether the session may be connected to a broker address other than the given address. Also true while
-     * the session is still connecting, because its address is not known yet.
+     * Ends the session if a node's new address shows that it leads to the wrong broker, or if it is still connecting to
+     * that node's previous address. Can be called from any thread.
      */
-    public boolean isConnectedElsewhere(HostPort address) {
-        assert eventLoop().inEventLoop();
-        return !(phase instanceof Phase.Silent)
-                && !(phase instanceof Phase.Relaying relaying
-                        && relaying.relay.brokerAddress().sameAs(address));
+    public void closeIfMisdirected(AddressBook.NodeMoved moved) {
+        eventLoop().execute(() -> {
+            boolean isMisdirected = phase instanceof Phase.Relaying relaying
+                    ? relaying.relay.isAtOtherNode()
+                    : phase instanceof Phase.Connecting
+                            && settings.addresses().nodeAt(endpoint()).equals(Optional.of(moved.nodeId()));
+            if (isMisdirected) {
+                closeWhenIdle(new CloseReason(CloseReason.Kind.BROKER_MOVED, "the broker has another address now"));
+            }
+        });
+    }
+
+    /**
+     * Asks the broker for its cluster, with the client's login. Can be called from any thread.
+     *
+     * @return a future that completes if the broker responds as part of the known cluster. It fails if the broker cannot
+     *     be asked or the connection ends, and has no timeout
+     */
+    public CompletableFuture<Void> askForCluster() {
+        return CompletableFuture.completedFuture(this)
+                .thenComposeAsync(
+                        any -> phase instanceof Phase.Relaying relaying
+                                ? relaying.relay.askForCluster()
+                                : CompletableFuture.failedFuture(new IllegalStateException("No broker is connected.")),
+                        eventLoop());
     }
 }

@@ -79,7 +79,12 @@ class AddressBookTest {
     }
 
     @Test
-    void bootstrap_servers_are_used_in_rotation() {
+    void bootstrap_servers_are_used_in_their_order_until_a_cluster_is_known_and_then_in_rotation() {
+        for (int i = 0; i < BOOTSTRAP.size(); i++) {
+            assertThat(book.candidates(ListenerEndpoint.atPort(19092))).isEqualTo(BOOTSTRAP);
+        }
+        book.admit("c", BOOTSTRAP.get(0), book.nanoTime(), List.of());
+
         Set<HostPort> first = new HashSet<>();
         for (int i = 0; i < BOOTSTRAP.size(); i++) {
             List<HostPort> candidates = book.candidates(ListenerEndpoint.atPort(19092));

@@ -26,7 +26,7 @@ class KnownClusterTest {
     private long nanos;
     private final AddressBook book = newBook();
     private final List<String> reportedIds = new ArrayList<>();
-    private final AtomicInteger replaced = new AtomicInteger();
+    private final AtomicInteger searches = new AtomicInteger();
 
     private AddressBook newBook() {
         BrokerAddressing ports = new BrokerAddressing.AtPorts(new NodePorts.Automatic(19092), "proxy", 0);
@@ -36,19 +36,19 @@ class KnownClusterTest {
     @BeforeEach
     void learnOldCluster() {
         book.onClusterId(reportedIds::add);
-        book.onReplaced(replaced::incrementAndGet);
-        oldRespondsAt(BOOTSTRAP).close();
+        book.onOtherCluster(searches::incrementAndGet);
+        oldRespondsAt(BOOTSTRAP);
     }
 
-    private ConnectionAddresses oldRespondsAt(HostPort server) {
-        return respond(book, server, "old", OLD_1, OLD_2);
+    private void oldRespondsAt(HostPort server) {
+        respond(book, server, "old", OLD_1, OLD_2);
     }
 
     private void newRespondsAt(HostPort server) {
-        respond(book, server, "new", NEW_1, NEW_2).close();
+        respond(book, server, "new", NEW_1, NEW_2);
     }
 
-    private static ConnectionAddresses respond(AddressBook to, HostPort server, String id, HostPort... brokers) {
+    private static void respond(AddressBook to, HostPort server, String id, HostPort... brokers) {
         MetadataResponseData metadata = new MetadataResponseData().setClusterId(id);
         for (int i = 0; i < brokers.length; i++) {
             metadata.brokers()
@@ -57,9 +57,7 @@ class KnownClusterTest {
                             .setHost(brokers[i].host())
                             .setPort(brokers[i].port()));
         }
-        ConnectionAddresses connection = new ConnectionAddresses(to, server);
-        connection.learn(metadata);
-        return connection;
+        new ConnectionAddresses(to, server).learn(metadata);
     }
 
     private void assertNewIsRejectedAt(HostPort server) {
@@ -69,11 +67,18 @@ class KnownClusterTest {
         assertThat(reportedIds).containsOnly("old");
     }
 
+    /** Ends a search in which no connection has responded. */
+    private boolean isGoneIfOnlyTheseRespond(HostPort... addresses) {
+        return book.forgetClusterIfGone(book.admissions(), List.of(addresses));
+    }
+
     private void assertNewTakesOverAt(HostPort server) {
+        int generation = book.generation();
+        assertThat(book.candidates(ANY_NODE)).startsWith(server);
         newRespondsAt(server);
         assertThat(book.candidates(NODE_1)).containsExactly(NEW_1);
         assertThat(reportedIds).endsWith("new");
-        assertThat(replaced).hasValue(1);
+        assertThat(book.generation()).isNotEqualTo(generation);
         assertThat(book.problems()).isEmpty();
     }
 
@@ -83,7 +88,7 @@ class KnownClusterTest {
             for (int i = 0; i < 3; i++) {
                 assertNewIsRejectedAt(BOOTSTRAP);
                 assertThat(book.candidates(ANY_NODE)).containsExactly(OLD_1, OLD_2, BOOTSTRAP);
-                oldRespondsAt(OLD_1).close();
+                oldRespondsAt(OLD_1);
             }
             assertThat(log.lines()).singleElement().asString().contains("kafka:9092", "ID new", "ID old", "restart");
         }
@@ -111,54 +116,91 @@ class KnownClusterTest {
     }
 
     @Test
-    void another_cluster_takes_over_when_all_known_brokers_have_failed() {
+    void another_cluster_takes_over_when_no_known_broker_responds() {
         assertNewIsRejectedAt(BOOTSTRAP);
-        book.failures().failed(OLD_1);
+        assertThat(isGoneIfOnlyTheseRespond(BOOTSTRAP, OLD_2)).isFalse();
         assertNewIsRejectedAt(BOOTSTRAP);
-        assertThat(book.candidates(ANY_NODE)).startsWith(OLD_2);
-        book.failures().failed(OLD_2);
 
+        assertThat(isGoneIfOnlyTheseRespond(BOOTSTRAP)).isTrue();
         assertNewTakesOverAt(BOOTSTRAP);
     }
 
     @Test
-    void brokers_that_fail_after_accepting_a_connection_do_not_hide_the_other_cluster() {
+    void the_old_cluster_does_not_get_its_clients_back_when_it_returns() {
         assertNewIsRejectedAt(BOOTSTRAP);
-        book.failures().failed(OLD_1);
-        book.failures().failed(OLD_2);
-
-        assertThat(book.candidates(ANY_NODE)).startsWith(BOOTSTRAP);
-    }
-
-    @Test
-    void failures_before_the_other_cluster_appeared_prove_nothing() {
-        book.failures().failed(OLD_1);
-        book.failures().failed(OLD_2);
-
-        assertNewIsRejectedAt(BOOTSTRAP);
-    }
-
-    @Test
-    void an_open_connection_keeps_the_cluster_although_new_ones_fail() {
-        ConnectionAddresses open = oldRespondsAt(OLD_1);
-        assertNewIsRejectedAt(BOOTSTRAP);
-        book.failures().failed(OLD_1);
-        book.failures().failed(OLD_2);
-        assertNewIsRejectedAt(BOOTSTRAP);
-
-        open.close();
-        assertNewIsRejectedAt(BOOTSTRAP);
-        book.failures().failed(OLD_1);
-        book.failures().failed(OLD_2);
+        assertThat(isGoneIfOnlyTheseRespond(BOOTSTRAP)).isTrue();
         assertNewTakesOverAt(BOOTSTRAP);
+
+        assertThatThrownBy(() -> oldRespondsAt(BOOTSTRAP)).isInstanceOf(OtherClusterException.class);
+        assertThat(book.brokers()).containsExactly(NEW_1, NEW_2);
+    }
+
+    @Test
+    void each_client_that_is_kept_from_another_cluster_starts_a_search() {
+        book.candidates(ANY_NODE);
+        assertThat(searches).hasValue(0);
+
+        assertNewIsRejectedAt(BOOTSTRAP);
+        assertThat(searches).hasValue(1);
+        book.candidates(ANY_NODE);
+        assertThat(searches).hasValue(2);
+    }
+
+    @Test
+    void a_cluster_is_kept_through_an_outage_unless_another_one_responds() {
+        assertThat(isGoneIfOnlyTheseRespond(BOOTSTRAP)).isFalse();
+
+        assertNewIsRejectedAt(BOOTSTRAP);
+        assertThat(isGoneIfOnlyTheseRespond()).isFalse();
+    }
+
+    @Test
+    void a_connection_from_before_a_switch_does_not_show_where_its_address_leads_now() {
+        ConnectionAddresses older = new ConnectionAddresses(book, OLD_1);
+        assertNewIsRejectedAt(OLD_1);
+
+        older.learnClusterId("old", List::of);
+
+        assertThat(book.leadsTo(NODE_1, OLD_1)).isFalse();
+    }
+
+    @Test
+    void a_client_that_reaches_the_cluster_during_a_search_keeps_it() {
+        assertNewIsRejectedAt(BOOTSTRAP);
+        long before = book.admissions();
+        oldRespondsAt(OLD_1);
+
+        assertThat(book.forgetClusterIfGone(before, List.of(BOOTSTRAP))).isFalse();
     }
 
     @Test
     void a_cluster_that_is_replaced_at_the_same_addresses_is_followed_from_the_port_of_one_node() {
         assertNewIsRejectedAt(OLD_1);
+        assertThat(isGoneIfOnlyTheseRespond(OLD_1, OLD_2)).isFalse();
+        assertNewIsRejectedAt(BOOTSTRAP);
         assertThat(book.candidates(NODE_1)).startsWith(OLD_2);
+        assertNewIsRejectedAt(OLD_2);
 
+        assertThat(isGoneIfOnlyTheseRespond(OLD_1, OLD_2)).isTrue();
         assertNewTakesOverAt(OLD_2);
+    }
+
+    @Test
+    void a_cluster_with_the_same_id_and_none_of_the_known_brokers_redirects_nobody() {
+        assertThatThrownBy(() -> respond(book, BOOTSTRAP, "old", NEW_1, NEW_2))
+                .isInstanceOf(OtherClusterException.class);
+
+        assertThat(book.brokers()).containsExactly(OLD_1, OLD_2);
+        assertThat(book.problems()).singleElement().asString().contains("kafka:9092", "same cluster ID");
+    }
+
+    @Test
+    void brokers_may_move_one_by_one_or_all_at_once_if_a_known_broker_says_so() {
+        respond(book, BOOTSTRAP, "old", OLD_1, NEW_2);
+        assertThat(book.brokers()).containsExactly(OLD_1, NEW_2);
+
+        respond(book, OLD_1, "old", NEW_1, OLD_2);
+        assertThat(book.brokers()).containsExactly(NEW_1, OLD_2);
     }
 
     /** As when a broker of another cluster gets the IP address of a pod. */

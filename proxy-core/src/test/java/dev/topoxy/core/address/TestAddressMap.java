@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** Returns an address that contains the node id. Every fifth node has no address. */
 final class TestAddressMap implements AddressMap {
@@ -23,7 +24,7 @@ final class TestAddressMap implements AddressMap {
     }
 
     @Override
-    public void learnClusterId(String clusterId) {
+    public void learnClusterId(String clusterId, Supplier<List<HostPort>> brokers) {
         clusterIds.add(clusterId);
     }
 }

@@ -16,7 +16,6 @@ import dev.topoxy.core.testkit.TestProxy;
 import dev.topoxy.core.testkit.Wire;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -48,7 +47,7 @@ class LimitsTest {
     }
 
     private static Wire from(String address, int port) throws IOException {
-        return new Wire(new Socket(InetAddress.getLoopbackAddress(), port, InetAddress.getByName(address), 0));
+        return Wire.from(InetAddress.getByName(address), port);
     }
 
     @Test

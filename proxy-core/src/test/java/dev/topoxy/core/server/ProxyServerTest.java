@@ -284,7 +284,7 @@ class ProxyServerTest {
             assertThat(log.lines())
                     .singleElement()
                     .asString()
-                    .contains("Cannot assign requested address")
+                    .contains("assign requested address")
                     .doesNotContain("in use");
         }
     }

@@ -13,7 +13,6 @@ import dev.topoxy.core.testkit.TestProxy;
 import dev.topoxy.core.testkit.Wire;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -24,9 +23,11 @@ import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a client that keeps the garbage collector busy does not delay other clients. */
+@Tag("long")
 class ThrottledRequestsTest extends AbstractFilteredRelayTest {
 
     /** The size of a request for which a throttled client waits almost a minute, if all of its bytes are zero. */
@@ -69,7 +70,7 @@ class ThrottledRequestsTest extends AbstractFilteredRelayTest {
     /** Connects a client that has used up its tokens. */
     private Wire connectThrottled(TestProxy proxy, String from) throws IOException {
         InetAddress address = InetAddress.getByName(from);
-        Wire client = new Wire(new Socket(InetAddress.getLoopbackAddress(), proxy.port(), address, 0));
+        Wire client = Wire.from(address, proxy.port());
         client.send(opaque(0)).read();
         assertThat(throttle.tryAcquire(KafkaPrincipal.ANONYMOUS, address, Long.MAX_VALUE))
                 .isTrue();

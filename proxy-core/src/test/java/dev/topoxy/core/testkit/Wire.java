@@ -1,8 +1,12 @@
 package dev.topoxy.core.testkit;
 
+import static org.junit.jupiter.api.Assumptions.abort;
+
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
@@ -26,6 +30,19 @@ public class Wire implements AutoCloseable {
     /** Connects to a port on the loopback interface. */
     public static Wire to(int port) throws IOException {
         return new Wire(new Socket(InetAddress.getLoopbackAddress(), port));
+    }
+
+    /** Connects from an address such as 127.0.0.2. Skips the test if the machine lacks it, as macOS does. */
+    public static Wire from(InetAddress source, int port) throws IOException {
+        Socket socket = new Socket();
+        try {
+            socket.bind(new InetSocketAddress(source, 0));
+        } catch (BindException e) {
+            socket.close();
+            return abort("This machine has no address " + source.getHostAddress());
+        }
+        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        return new Wire(socket);
     }
 
     public Socket socket() {

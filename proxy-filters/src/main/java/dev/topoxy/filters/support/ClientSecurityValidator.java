@@ -111,7 +111,9 @@ public final class ClientSecurityValidator {
                         + needed.get().getName());
             }
             if (!exists(module)) {
-                return jaasProblem("uses a login module that does not exist" + JAAS_EXAMPLE);
+                return jaasProblem(
+                        "uses a login module that does not exist" + JAAS_EXAMPLE
+                                + ". For a custom module, put its jar and its libraries into one sub-directory of plugins.directory");
             }
             boolean complete = hasText(entry.getOptions(), "username") && hasText(entry.getOptions(), "password");
             if (isPassword(module) && !complete) {

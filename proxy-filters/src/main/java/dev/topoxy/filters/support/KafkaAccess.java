@@ -1,6 +1,7 @@
 package dev.topoxy.filters.support;
 
 import dev.topoxy.core.address.HostPort;
+import dev.topoxy.core.broker.LinkageErrors;
 import dev.topoxy.core.server.UpstreamSettings;
 import dev.topoxy.core.tls.BrokerTlsSettings;
 import java.io.IOException;
@@ -28,9 +29,19 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
  *
  * @param bootstrapServers the addresses, separated by commas
  * @param plugins finds the classes that are named in client settings, such as callback handlers
+ * @param inUse leads the clients to the cluster of the applications; empty outside of a running proxy
  */
 public record KafkaAccess(
-        String bootstrapServers, Optional<BrokerTlsSettings> tls, Optional<ClientLogin> login, Plugins plugins) {
+        String bootstrapServers,
+        Optional<BrokerTlsSettings> tls,
+        Optional<ClientLogin> login,
+        Plugins plugins,
+        Optional<ClusterInUse> inUse) {
+
+    public KafkaAccess(
+            String bootstrapServers, Optional<BrokerTlsSettings> tls, Optional<ClientLogin> login, Plugins plugins) {
+        this(bootstrapServers, tls, login, plugins, Optional.empty());
+    }
 
     /** The jars that users have added. Instances are equal if they find the same classes. */
     public interface Plugins {
@@ -66,11 +77,29 @@ public record KafkaAccess(
      * still load classes from the plugins.
      */
     public KafkaAccess withoutSecurity() {
-        return new KafkaAccess(bootstrapServers, Optional.empty(), Optional.empty(), plugins);
+        return new KafkaAccess(bootstrapServers, Optional.empty(), Optional.empty(), plugins, inUse);
     }
 
     public KafkaAccess withLogin(ClientLogin other) {
-        return new KafkaAccess(bootstrapServers, tls, Optional.of(other), plugins);
+        return new KafkaAccess(bootstrapServers, tls, Optional.of(other), plugins, inUse);
+    }
+
+    /** Returns this access for clients that must use the same cluster as the applications. */
+    public KafkaAccess following(ClusterInUse cluster) {
+        return new KafkaAccess(bootstrapServers, tls, login, plugins, Optional.of(cluster));
+    }
+
+    /**
+     * Returns a number that changes when existing clients may be connected to the wrong cluster, as after a failover.
+     * Whoever keeps a client must then replace it. Does not block.
+     */
+    public int generation() {
+        return inUse.map(ClusterInUse::generation).orElse(0);
+    }
+
+    /** Reports that the brokers have another cluster id than before, which changes the {@link #generation}. */
+    public void clusterReplaced() {
+        inUse.ifPresent(ClusterInUse::replaced);
     }
 
     /**
@@ -109,7 +138,12 @@ public record KafkaAccess(
     public <T> T create(Map<String, ?> settings, Function<Map<String, Object>, T> constructor) {
         Map<String, Object> all = properties();
         all.putAll(settings);
-        return withPlugins(all, () -> constructor.apply(all));
+        return withPlugins(all, () -> {
+            if (bootstrapServers.equals(all.get(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG))) {
+                inUse.ifPresent(cluster -> cluster.direct(all));
+            }
+            return constructor.apply(all);
+        });
     }
 
     private Map<String, Object> properties() {
@@ -137,6 +171,12 @@ public record KafkaAccess(
         thread.setContextClassLoader(loader(settings));
         try {
             return action.get();
+        } catch (KafkaException | LinkageError e) {
+            Optional<String> problem = LinkageErrors.explain(e);
+            if (problem.isPresent() && !classNames(settings).isEmpty()) {
+                throw new KafkaException("cannot use " + classNames(settings) + ", because " + problem.get(), e);
+            }
+            throw e;
         } finally {
             thread.setContextClassLoader(before);
         }

@@ -1,0 +1,45 @@
+package dev.topoxy.core.broker;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/**
+ * Shows whether a broker responds, on a connection that serves no client. Sends ApiVersions, which needs no login, but
+ * does not reveal the broker's cluster either. Runs on the connection's event loop.
+ */
+final class Probe extends ChannelInboundHandlerAdapter {
+
+    private final BrokerConnection broker;
+
+    private Probe(BrokerConnection broker) {
+        this.broker = broker;
+    }
+
+    /** Returns the broker's response. The future fails if the connection ends first. The caller closes the channel. */
+    static CompletableFuture<ApiMessage> send(BrokerConnection broker) {
+        broker.channel().pipeline().addLast(new Probe(broker));
+        broker.channel().config().setAutoRead(true);
+        return broker.sendLogin(new ApiVersionsRequestData(), (short) 0);
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event == ChannelInputShutdownEvent.INSTANCE) {
+            broker.release();
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        broker.release();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        broker.release();
+    }
+}
