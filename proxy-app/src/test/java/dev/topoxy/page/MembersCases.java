@@ -83,7 +83,8 @@ abstract class MembersCases extends PageCases {
                   application: 'shop', time: '2026-01-01T00:10:00Z', instances: {seen: 2},
                   topics: [], nodes: [], stores: [], taskStates: [], problems: [], rebalances: [],
                   deployment: {
-                    state: 'waiting', since: '2026-01-01T00:09:00Z', oldMembers: ['a', 'b'], newMembers: ['c']},
+                    state: 'waiting', since: '2026-01-01T00:09:00Z', oldMembers: ['a', 'b'], newMembers: ['c'],
+                    waiting: {reason: 'running_version'}},
                   members: [
                     {member: 'a', process: '1', instance: 'shop', thread: 1, active: ['0_0'], memberState: 'running'},
                     {member: 'b', process: '2', instance: 'shop', thread: 1, active: ['0_1'], memberState: 'silent'},

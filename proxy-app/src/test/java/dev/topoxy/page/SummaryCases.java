@@ -104,33 +104,6 @@ abstract class SummaryCases extends PageCases {
     }
 
     @Test
-    void a_problem_shows_evidence_and_next_step_and_its_command_only_with_the_whole_text() {
-        open("");
-        browser.evaluate("""
-            (async () => {
-              const {h, render} = await import('./lib/preact.js');
-              const {Finding} = await import('./components/finding.js');
-              const text = '9 records wait. The oldest has waited 2 min. If it is full, enlarge the disk.'
-                + ' A new disk loses records. The command opens the topic to this user.';
-              render(h(Finding, {of: {text, command: 'kafka-acls.sh'}}),
-                document.body.insertBefore(document.createElement('div'), document.body.firstChild));
-            })()
-            """);
-        String visible = "document.querySelector('.finding').innerText";
-        assertThat(browser.evaluate(visible).textValue())
-                .contains("9 records wait.", "enlarge the disk. A new disk loses records.")
-                .doesNotContain("The oldest", "kafka-acls.sh");
-
-        browser.evaluate("document.querySelector('.finding summary').click()");
-
-        browser.await(visible + ".includes('kafka-acls.sh')");
-        assertThat(browser.evaluate(visible).textValue())
-                .containsOnlyOnce("9 records wait.")
-                .contains("The oldest", "The command opens the topic");
-        assertQuiet();
-    }
-
-    @Test
     void an_alarm_offers_the_lines_that_declare_it_normal_and_an_ignored_one_stays_visible() {
         open("");
         String properties = """
@@ -168,7 +141,7 @@ abstract class SummaryCases extends PageCases {
                         "components/diagnosis.js",
                         "Diagnosis",
                         "{app: {status: 'unknown', whyUnknown: 'Cut off. Wait.', problems: []}}"))
-                .isEqualTo("Cut offWait. The status is unknown.");
+                .isEqualTo("The status is unknownCut off. Wait.");
         assertQuiet();
     }
 

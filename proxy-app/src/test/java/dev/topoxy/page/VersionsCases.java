@@ -135,7 +135,7 @@ abstract class VersionsCases extends PageCases {
         assertThat(rendered(
                         "components/consequences.js", "Rejection", "{list: [], reason: " + stored.get("reason") + "}"))
                 .as("the stored reason")
-                .startsWith(cause);
+                .contains(cause);
         open(application(
                 "tallies", "/versions?version=" + stored.at("/version/storedAt").textValue()));
         awaitText(".rejection h3", cause);

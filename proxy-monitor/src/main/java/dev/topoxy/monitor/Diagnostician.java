@@ -4,6 +4,7 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.group.Rebalance.Reason;
 import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.monitor.judge.diagnosis.Diagnosis;
+import dev.topoxy.monitor.judge.diagnosis.FindingText;
 import dev.topoxy.monitor.judge.diagnosis.Lineage;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.ProblemTracker;
@@ -172,7 +173,8 @@ final class Diagnostician {
                 application,
                 gap -> risks.map(checks -> checks.provesLoss(application, gap)).orElse(gap.isHarmful())));
         if (offsets.isOnlyListed(name)) {
-            found.replaceAll(problem -> problem.adding("Topoxy has not seen this group use a proxy since it started."));
+            found.replaceAll(problem ->
+                    problem.adding(FindingText.of("Topoxy has not seen this group use a proxy since it started.")));
         } else if (risks.isPresent()) {
             found.addAll(risks.get().inspect(application, found));
         }

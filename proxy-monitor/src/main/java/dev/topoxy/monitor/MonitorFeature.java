@@ -5,8 +5,8 @@ import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.Observer;
-import dev.topoxy.core.filter.Recorder;
-import dev.topoxy.filters.coordinator.Coordinator;
+import dev.topoxy.core.tap.Recorder;
+import dev.topoxy.filters.coordinator.CoordinatorAssembly;
 import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.monitor.observe.offset.BrokerQueries;
 import dev.topoxy.monitor.observe.telemetry.TelemetryFilters;
@@ -49,7 +49,7 @@ final class MonitorFeature implements Feature, Recorder.GapListener, AutoCloseab
     }
 
     /** Starts the monitor, or applies the settings to the running monitor. Returns its view of the applications. */
-    Applications run(MonitorSettings settings, Coordinator coordinator, BrokerQueries queries) {
+    Applications run(MonitorSettings settings, CoordinatorAssembly coordinator, BrokerQueries queries) {
         Monitor running =
                 monitor.orElseGet(() -> new Monitor(setup, coordinator, queries, observations, runner.clock()));
         running.configure(settings);

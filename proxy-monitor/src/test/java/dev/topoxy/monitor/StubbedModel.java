@@ -165,7 +165,8 @@ public final class StubbedModel {
         watcher.include(discovered, LiveMetrics.NONE);
         var versions = new TopologyVersions(
                 watcher, history, maxDescriptionBytes, (group, version) -> {}, groupsShare, storeTime);
-        var catalog = new GroupCatalog("main", history, versions, deployments, allowedChanges, summaries, storeTime);
+        var catalog = new GroupCatalog(
+                "main", history, versions, deployments, List::of, allowedChanges, summaries, storeTime);
         return new ApplicationSources(catalog, versions, metrics, discovered, exportsDiscovered, declaredLimits);
     }
 

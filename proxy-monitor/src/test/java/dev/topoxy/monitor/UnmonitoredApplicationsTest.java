@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
-import dev.topoxy.filters.description.plugin.ReloadableService;
+import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.testkit.ScriptedConnection;
 import dev.topoxy.filters.testkit.StreamsGroup;
 import dev.topoxy.filters.testkit.StubBroker;
@@ -27,7 +27,7 @@ class UnmonitoredApplicationsTest {
     private final HeapShare monitorShare = HeapShare.unlimited();
     private final StubBroker broker = StubBroker.kafka43();
     private final StreamsGroup group = new StreamsGroup("shop").on(broker);
-    private ReloadableService store;
+    private TopologyDescriptionService store;
     private TestModel settings;
     private ClusterModel model;
 

@@ -13,7 +13,17 @@ class UrgencyTest {
     private static Urgency of(Problem.Kind kind, long sinceSecond, String... delayed) {
         Problem plain = Problem.of(kind, "", "", "", Instant.ofEpochSecond(sinceSecond));
         return Urgency.of(List.of(new Problem(
-                kind, "", "", "", plain.since(), plain.location(), Optional.empty(), List.of(delayed), List.of())));
+                kind,
+                "",
+                "",
+                Optional.empty(),
+                "",
+                plain.brief(),
+                plain.since(),
+                plain.location(),
+                Optional.empty(),
+                List.of(delayed),
+                List.of())));
     }
 
     @Test

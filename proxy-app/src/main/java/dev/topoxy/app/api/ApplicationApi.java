@@ -92,6 +92,7 @@ record ApplicationApi(ClusterLookup clusters, Supplier<List<String>> shortages, 
         cluster.demandAll();
         List<String> gaps = new ArrayList<>(shortagesAnd(cluster.whyIncomplete()));
         gaps.addAll(cluster.discoveryGaps());
+        gaps.addAll(cluster.groups().conflicts());
         List<Verdict> all = cluster.list();
         Map<String, Integer> counts = new LinkedHashMap<>();
         Arrays.stream(Status.values()).forEach(status -> counts.put(JsonRecords.word(status), 0));

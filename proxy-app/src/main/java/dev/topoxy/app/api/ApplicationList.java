@@ -9,11 +9,11 @@ import dev.topoxy.monitor.Applications;
 import dev.topoxy.monitor.SharedProblem;
 import dev.topoxy.monitor.Verdict;
 import dev.topoxy.monitor.judge.diagnosis.ErrorText;
+import dev.topoxy.monitor.judge.diagnosis.FindingText;
 import dev.topoxy.monitor.judge.diagnosis.MissingAcls;
 import dev.topoxy.monitor.observe.traffic.Failure;
 import dev.topoxy.monitor.observe.traffic.RejectedClient;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -85,23 +85,26 @@ public record ApplicationList(
             Failure failure = client.failure();
             ErrorText text = ErrorText.of(client);
             Optional<MissingAcls> acls = MissingAcls.of(client);
-            List<String> sentences = new ArrayList<>(List.of(text.advice()));
+            FindingText advice = text.advice();
             Optional<String> owner =
                     acls.flatMap(each -> each.ownerAmong(applications.stream().map(Verdict::application)));
             if (owner.isPresent()) {
-                sentences.add(
+                advice = advice.nextStep(
                         "No command is offered, because it would give this user the group or the internal topics of"
                                 + " application " + owner.get() + ". Check the client's application.id and its login.");
                 acls = Optional.empty();
             }
-            acls.map(MissingAcls::cautions).ifPresent(sentences::addAll);
+
             return new Rejected(
                     client.clientId(),
                     failure.source().address(),
                     failure.source().user(),
                     failure.error(),
                     text.title(),
-                    String.join(" ", sentences),
+                    acls.map(MissingAcls::advice)
+                            .map(advice::then)
+                            .orElse(advice)
+                            .whole(),
                     acls.flatMap(MissingAcls::command).orElse(null),
                     failure.first(),
                     failure.last(),
@@ -114,7 +117,8 @@ public record ApplicationList(
             boolean switchesProtocol,
             @Nullable Integer version,
             Instant since,
-            Instant deadline) {
+            Instant deadline,
+            @Nullable Wait waiting) {
 
         static NewVersion of(Applications cluster, Deployment deployment) {
             return new NewVersion(
@@ -125,7 +129,8 @@ public record ApplicationList(
                             .map(stored -> stored.allVersions() + 1)
                             .orElse(null),
                     deployment.since(),
-                    deployment.deadline());
+                    deployment.deadline(),
+                    Wait.of(deployment).orElse(null));
         }
     }
 }

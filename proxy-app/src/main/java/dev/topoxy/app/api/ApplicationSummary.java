@@ -2,7 +2,7 @@ package dev.topoxy.app.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
-import dev.topoxy.app.config.NormalSectionSnippets;
+import dev.topoxy.app.config.alert.NormalSectionSnippets;
 import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.filters.group.GroupKind;
@@ -137,6 +137,9 @@ public record ApplicationSummary(
             boolean effect,
             String title,
             String text,
+            @JsonInclude(Include.NON_EMPTY) @Nullable String evidence,
+            @JsonInclude(Include.NON_EMPTY) @Nullable String nextStep,
+            @JsonInclude(Include.NON_EMPTY) @Nullable String caution,
             Instant since,
             @Nullable String topic,
             @Nullable Integer partition,
@@ -161,6 +164,9 @@ public record ApplicationSummary(
                     effect,
                     problem.title(),
                     problem.text(),
+                    problem.evidence(),
+                    problem.nextStep(),
+                    problem.caution(),
                     problem.since(),
                     problem.topic().orElse(null),
                     Numbers.boxed(problem.partition()),

@@ -1,13 +1,8 @@
 package dev.topoxy.app.api;
 
-import dev.topoxy.app.config.ClusterConfig;
+import dev.topoxy.app.config.cluster.ClusterConfig;
 import dev.topoxy.core.address.HostPort;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.UnknownHostException;
-import java.util.Arrays;
+import dev.topoxy.filters.support.PortCheck;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -19,8 +14,6 @@ import java.util.stream.Collectors;
  * these clients when only the bootstrap servers are down.
  */
 final class BrokerCheck implements Runnable {
-
-    private static final int TIMEOUT_MS = 3_000;
 
     private final String cluster;
     private final List<HostPort> servers;
@@ -46,30 +39,11 @@ final class BrokerCheck implements Runnable {
 
     @Override
     public void run() {
-        failure = servers.stream().anyMatch(BrokerCheck::isReachable)
-                        || knownBrokers.get().stream().anyMatch(BrokerCheck::isReachable)
+        failure = servers.stream().anyMatch(PortCheck::isReachable)
+                        || knownBrokers.get().stream().anyMatch(PortCheck::isReachable)
                 ? Optional.empty()
                 : Optional.of("No broker of cluster " + cluster + " accepts connections at "
                         + servers.stream().map(HostPort::toString).collect(Collectors.joining(",")) + ".");
-    }
-
-    /** Returns whether any address of a server accepts connections, because the relay tries all of them. */
-    private static boolean isReachable(HostPort server) {
-        try {
-            return Arrays.stream(InetAddress.getAllByName(server.host()))
-                    .anyMatch(address -> accepts(new InetSocketAddress(address, server.port())));
-        } catch (UnknownHostException e) {
-            return false;
-        }
-    }
-
-    private static boolean accepts(InetSocketAddress address) {
-        try (Socket socket = new Socket()) {
-            socket.connect(address, TIMEOUT_MS);
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
     }
 
     /** Returns the failure that the last check found, or empty if it succeeded. */

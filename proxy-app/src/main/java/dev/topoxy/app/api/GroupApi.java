@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
@@ -92,7 +93,15 @@ record GroupApi(ClusterLookup clusters, Drawings drawings, Supplier<List<String>
                 .map(group -> GroupState.of(cluster, group))
                 .map(group -> fit(group, room))
                 .toList();
-        return new GroupList(found.size(), offset, summaries.skipped(), page, shortages.get());
+        List<String> gaps = Stream.concat(shortages.get().stream(), cluster.conflicts().stream())
+                .toList();
+        return new GroupList(
+                found.size(),
+                offset,
+                summaries.skipped(),
+                page,
+                gaps,
+                cluster.outage().orElse(null));
     }
 
     private static DescriptionState state(String word) {

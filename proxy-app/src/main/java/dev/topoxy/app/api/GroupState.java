@@ -14,15 +14,18 @@ import org.jspecify.annotations.Nullable;
  * The API response about one streams group: the state of its topology description, the reason for that state, and an
  * overview of the description.
  *
+ * @param descriptionRejected why the latest description was rejected, also if an earlier one is stored
  * @param problem why a stored description cannot be read, or why the names of topics and state stores are omitted
  * @param topologyChanges the group's value of {@code topology.changes}; null for an application with the classic
  *     protocol, whose deployments Topoxy does not review
  * @param outline deprecated name of {@code partialTopology}
+ * @param waiting why new instances wait in this proxy, if any do
  */
 public record GroupState(
         String group,
         String state,
         String reason,
+        @Nullable String descriptionRejected,
         @Nullable String topologyDescriptionId,
         @Nullable Integer topologyEpoch,
         @Nullable Instant firstSeen,
@@ -32,7 +35,8 @@ public record GroupState(
         @Nullable String problem,
         @Nullable String topologyChanges,
         @Nullable PartialTopology partialTopology,
-        @Nullable PartialTopology outline) {
+        @Nullable PartialTopology outline,
+        @Nullable Wait waiting) {
 
     record Description(
             int bytes,
@@ -75,6 +79,7 @@ public record GroupState(
                 group.id(),
                 JsonRecords.word(group.state()),
                 group.reason(),
+                cluster.rejection(group.id()).orElse(null),
                 group.topologyDescriptionId().orElse(null),
                 group.topologyEpoch().orElse(null),
                 group.firstSeen().orElse(null),
@@ -86,7 +91,8 @@ public record GroupState(
                         ? null
                         : JsonRecords.word(cluster.allowedChanges(group.id())).replace('_', '-'),
                 group.partialTopology().orElse(null),
-                group.partialTopology().orElse(null));
+                group.partialTopology().orElse(null),
+                cluster.deployment(group.id()).flatMap(Wait::of).orElse(null));
     }
 
     /**
@@ -101,6 +107,7 @@ public record GroupState(
                 group,
                 state,
                 reason,
+                descriptionRejected,
                 topologyDescriptionId,
                 topologyEpoch,
                 firstSeen,
@@ -110,6 +117,7 @@ public record GroupState(
                 "The list has no room for its topics and stores. Request the group, lower limit, or raise -Xmx.",
                 topologyChanges,
                 null,
-                null);
+                null,
+                waiting);
     }
 }

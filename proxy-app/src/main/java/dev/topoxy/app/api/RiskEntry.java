@@ -1,6 +1,9 @@
 package dev.topoxy.app.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import dev.topoxy.app.json.JsonRecords;
+import dev.topoxy.monitor.judge.diagnosis.Brief;
 import dev.topoxy.monitor.judge.risk.Risk;
 import java.time.Instant;
 import java.util.List;
@@ -23,6 +26,9 @@ public record RiskEntry(
         boolean losesData,
         String title,
         String text,
+        @JsonInclude(Include.NON_EMPTY) @Nullable String evidence,
+        @JsonInclude(Include.NON_EMPTY) @Nullable String nextStep,
+        @JsonInclude(Include.NON_EMPTY) @Nullable String caution,
         List<String> topics,
         @Nullable Instant deadline,
         @Nullable String command,
@@ -39,6 +45,9 @@ public record RiskEntry(
                 losesData,
                 title,
                 text,
+                evidence,
+                nextStep,
+                caution,
                 topics,
                 deadline,
                 command == null ? null : change.apply(command),
@@ -46,11 +55,15 @@ public record RiskEntry(
     }
 
     static RiskEntry of(Risk risk, Optional<String> ifIntended) {
+        Brief brief = risk.findingText().brief();
         return new RiskEntry(
                 JsonRecords.word(risk.kind()),
                 risk.kind().losesData(),
                 risk.title(),
                 risk.text(),
+                brief.evidence(),
+                brief.nextStep(),
+                brief.caution(),
                 risk.topics(),
                 Numbers.seconds(risk.deadline()),
                 risk.command().orElse(null),

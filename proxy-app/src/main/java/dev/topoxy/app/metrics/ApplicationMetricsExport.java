@@ -255,7 +255,7 @@ public final class ApplicationMetricsExport {
             byKind.forEach((kind, problem) -> values.put(
                     label("kind", kind)
                             + label("title", ChatText.escape(problem.title(), MAX_LABEL_CHARS))
-                            + label("text", ChatText.escape(problem.text(), MAX_LABEL_CHARS))
+                            + label("text", ChatText.escape(ChatText.textOf(problem, MAX_LABEL_CHARS)))
                             + label(
                                     "command",
                                     problem.command()

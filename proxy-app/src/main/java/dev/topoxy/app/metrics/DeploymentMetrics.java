@@ -2,7 +2,9 @@ package dev.topoxy.app.metrics;
 
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.deploy.RollingDeployments;
+import dev.topoxy.filters.deploy.WaitReason;
 import java.util.List;
+import java.util.Map;
 
 /** Counts the deployments of changed topologies in one cluster. */
 public final class DeploymentMetrics implements MetricSource {
@@ -21,6 +23,10 @@ public final class DeploymentMetrics implements MetricSource {
         for (Deployment.State state : Deployment.State.values()) {
             long count = all.stream().filter(each -> each.state() == state).count();
             out.add(Metric.DEPLOYMENTS, count, cluster, state);
+        }
+        Map<WaitReason, Long> waiting = deployments.waitingInstances();
+        for (WaitReason reason : WaitReason.values()) {
+            out.add(Metric.WAITING_INSTANCES, waiting.getOrDefault(reason, 0L), cluster, reason);
         }
         out.add(Metric.DEPLOYMENTS_ENDED, deployments.completed(), cluster, "completed");
         out.add(Metric.DEPLOYMENTS_ENDED, deployments.refused(), cluster, "refused");

@@ -228,9 +228,16 @@ public enum Metric {
     DEPLOYMENTS(
             "topoxy_deployments",
             Kind.GAUGE,
-            "Applications whose new version with a changed topology is waiting, was rejected, or has timed out.",
+            "Applications whose new version is waiting, was rejected, or has timed out.",
             "cluster",
             "state"),
+    WAITING_INSTANCES(
+            "topoxy_waiting_instances",
+            Kind.GAUGE,
+            "Instances that wait in this proxy to join their group, by what they wait for: `running_version`,"
+                    + " `description_store`, `running_description` or `review`.",
+            "cluster",
+            "reason"),
     DEPLOYMENTS_ENDED(
             "topoxy_deployments_ended",
             Kind.COUNTER,
@@ -240,7 +247,8 @@ public enum Metric {
     UNREVIEWED_INSTANCES(
             "topoxy_unreviewed_instances",
             Kind.COUNTER,
-            "Instances that have joined without a review, because the description store was unavailable.",
+            "Instances that have joined without a review although `topology.changes` allows changes, because a description"
+                    + " or the description store was unavailable.",
             "cluster"),
     STREAMS_REPAIRS(
             "topoxy_streams_repairs",
@@ -295,7 +303,7 @@ public enum Metric {
     STORE_AVAILABLE(
             "topoxy_store_available",
             Kind.GAUGE,
-            "0 while the store is loading or the brokers refuse it, or while a plugin has not started, otherwise 1.",
+            "0 while the store is loading or the brokers refuse it, or while a plugin has not started or fails, otherwise 1.",
             "cluster"),
     STORE_LOADED(
             "topoxy_store_loaded",

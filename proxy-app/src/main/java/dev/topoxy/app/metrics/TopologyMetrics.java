@@ -3,7 +3,7 @@ package dev.topoxy.app.metrics;
 import dev.topoxy.filters.description.PushListener;
 import dev.topoxy.filters.description.plugin.PluginListener;
 import dev.topoxy.filters.description.plugin.PluginOperation;
-import dev.topoxy.filters.description.plugin.PushFailedException;
+import dev.topoxy.filters.description.plugin.PushOutcome;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
@@ -23,8 +23,8 @@ public final class TopologyMetrics extends ClusterMeters implements PushListener
                     Errors.INVALID_REQUEST,
                     Errors.GROUP_AUTHORIZATION_FAILED),
             error -> counter(Metric.PUSHES_REFUSED, error));
-    private final Function<PushFailedException.Reason, LongAdder> failed =
-            byKey(List.of(PushFailedException.Reason.values()), reason -> counter(Metric.PUSH_FAILURES, reason));
+    private final Function<PushOutcome.Reason, LongAdder> failed =
+            byKey(List.of(PushOutcome.Reason.values()), reason -> counter(Metric.PUSH_FAILURES, reason));
     private final Function<PluginOperation, Calls> calls = byKey(
             List.of(PluginOperation.values()),
             operation -> new Calls(histogram(Metric.PLUGIN, operation), counter(Metric.PLUGIN_FAILURES, operation)));
@@ -54,7 +54,7 @@ public final class TopologyMetrics extends ClusterMeters implements PushListener
     }
 
     @Override
-    public void pushFailed(PushFailedException.Reason reason) {
+    public void pushFailed(PushOutcome.Reason reason) {
         failed.apply(reason).increment();
     }
 

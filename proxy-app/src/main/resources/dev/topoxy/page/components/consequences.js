@@ -1,5 +1,4 @@
 import {html} from '../lib/preact.js';
-import {headline} from '../lib/format.js';
 import {Mark} from './icons.js';
 import {Sentence} from './text.js';
 
@@ -30,13 +29,13 @@ export function Consequences({list}) {
  * @param rejection the short account of the API; undefined if the consequences do not explain the reason
  */
 export function Rejection({reason, rejection, list}) {
-  const [cause, text] = rejection === undefined ? headline(reason) : [rejection.cause, rejection.fix];
+  const {cause, fix = reason} = rejection ?? {};
   const items = rejection?.items.filter(item => item !== cause) ?? [];
   const shown = items.length > MAX_ITEMS ? items.slice(0, MAX_ITEMS - 1) : items;
   return html`
     <div class="rejection">
-      <h3><${Sentence} text=${cause} /></h3>
-      <p><${Sentence} text=${text} /></p>
+      ${cause !== undefined && html`<h3><${Sentence} text=${cause} /></h3>`}
+      <p><${Sentence} text=${fix} /></p>
       ${shown.length > 0 && html`
         <ul>
           ${shown.map(item => html`<li><${Mark} state="critical" /><span><${Sentence} text=${item} /></span></li>`)}

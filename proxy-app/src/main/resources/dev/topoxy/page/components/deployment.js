@@ -59,7 +59,7 @@ function ComparisonLink({cluster, app: {application, deployment: {version, descr
         onClick=${() => document.querySelector('.comparison-head')?.scrollIntoView()}>See what changes</a>`;
 }
 
-/** A deployment that waits for old instances, or that has failed. */
+/** A deployment that waits, usually for old instances, or that has failed. */
 export function Deployment({cluster, app}) {
   const {deployment} = app;
   const version = deployment.version === undefined ? 'The new version' : 'Version ' + deployment.version;
@@ -78,6 +78,19 @@ export function Deployment({cluster, app}) {
         </header>
       </section>`;
   }
+  if (deployment.waiting.reason !== 'running_version') {
+    return html`
+      <section class="card deployment">
+        <header>
+          <${Mark} state="info" />
+          <div>
+            <h2>${deploymentTitle(deployment)}</h2>
+            <p>${deployment.waiting.text}</p>
+          </div>
+          <div class="deadline"><b>${moment(deployment.since, now)}</b></div>
+        </header>
+      </section>`;
+  }
   const old = oldInstances(app);
   const names = [...new Set(old.map(({name}) => readable(name, 40)))];
   return html`
@@ -89,7 +102,8 @@ export function Deployment({cluster, app}) {
           <p>
             ${deployment.switchesProtocol ? 'A group can change its protocol' : 'A changed topology can start'} only when
             no old instance is left. Until then the new instances have no tasks, and the old ones do all the
-            work. <${ComparisonLink} cluster=${cluster} app=${app} />
+            work. With Spring Boot, a stopped instance stays until its session times out, unless it
+            had <code>spring.kafka.streams.leave-group-on-close=true</code>. <${ComparisonLink} cluster=${cluster} app=${app} />
           </p>
         </div>
         ${deployment.deadline !== undefined && html`

@@ -1,11 +1,11 @@
 import {html} from '../lib/preact.js';
-import {age, clock, problemTitle, titleAndRest} from '../lib/format.js';
+import {age, clock, problemTitle} from '../lib/format.js';
 import {placeOf} from '../lib/problems.js';
 import {href} from '../lib/router.js';
 import {reasonOf} from './descriptions.js';
 import {Finding} from './finding.js';
 import {Icon, Mark} from './icons.js';
-import {Name, Sentence} from './text.js';
+import {Caution, Name, Sentence} from './text.js';
 
 const LINKS = {
   topology: 'Show in the topology', timeline: 'Show the timeline', members: 'Show the members', versions: 'Show the versions',
@@ -54,7 +54,8 @@ function Others({title, problems, app, now}) {
             <div>
               <p><b><${Sentence} text=${problemTitle({...problem, effect: false}, app)} /></b>${' '}
                 <${Since} problem=${problem} now=${now} /></p>
-              ${!problem.effect && html`<${Finding} of=${problem} /><${ManualLink} problem=${problem} />`}
+              ${problem.effect ? html`<${Caution} of=${problem} />`
+                : html`<${Finding} of=${problem} /><${ManualLink} problem=${problem} />`}
             </div>
           </li>`)}
       </ul>
@@ -73,6 +74,7 @@ function Ignored({app, now}) {
             <div>
               <p><b><${Sentence} text=${problem.title} /></b> <${Since} problem=${problem} now=${now} /></p>
               <p>The configuration declares this normal. <${ManualLink} problem=${problem} /></p>
+              <${Caution} of=${problem} />
             </div>
           </li>`)}
       </ul>
@@ -89,8 +91,7 @@ function statusText({status, whyUnknown, stopped, lag}) {
   if (stopped) {
     return ['Stopped', 'No instance is running.' + (lag === 0 ? ' No records wait.' : '')];
   }
-  const [reason, rest] = titleAndRest(whyUnknown);
-  return [reason, `${rest} The status is unknown.`.trim()];
+  return ['The status is unknown', whyUnknown];
 }
 
 /** One line about the state of an application. */

@@ -11,3 +11,8 @@ export function Name({of, length}) {
 export function Sentence({text = ''}) {
   return readable(text, 2000).split('`').map((part, i) => i % 2 === 1 ? html`<code>${part}</code>` : part);
 }
+
+/** The warning of a problem or risk, if it has one. Never put it where it can be folded away or cut off. */
+export function Caution({of: {caution}}) {
+  return caution !== undefined && html`<span class="caution"><strong>Caution:</strong> <${Sentence} text=${caution} /></span>`;
+}

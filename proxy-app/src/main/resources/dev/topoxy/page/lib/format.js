@@ -108,15 +108,6 @@ export function deploymentTitle({version, state, switchesProtocol}) {
   return (switchesProtocol ? 'The switch to the streams protocol' : numbered) + ' ' + DEPLOYMENT_STATES[state];
 }
 
-/** The reason of every rejected deployment starts with this sentence, for people who read it in a client's log. */
-const PREAMBLE = /^The (topology|group protocol) of the application changed\. /;
-
-/** Splits the reason of a rejection into its cause, without the full stop, and the rest. */
-export function headline(reason) {
-  const [first, ...rest] = reason.replace(PREAMBLE, '').split(/(?<=\.) /);
-  return [first.replace(/\.$/, ''), rest.join(' ')];
-}
-
 /** Returns the title of a problem. That of a deployment contains the version, and an effect is marked as one. */
 export function problemTitle({kind, title, effect}, {deployment}) {
   if (effect) {
@@ -129,10 +120,4 @@ export function problemTitle({kind, title, effect}, {deployment}) {
 export function listing(names, most = 3) {
   const shown = names.length > most + 1 ? [...names.slice(0, most), names.length - most + ' more'] : names;
   return shown.length < 2 ? shown.join('') : shown.slice(0, -1).join(', ') + ' and ' + shown.at(-1);
-}
-
-/** Returns the first sentence of a text without its period, and the other sentences. */
-export function titleAndRest(text) {
-  const [first, ...rest] = text.split(/(?<=\.) /);
-  return [first.replace(/\.$/, ''), rest.join(' ')];
 }

@@ -202,13 +202,11 @@ function Rebalances({rebalances, now, kind}) {
         <tbody>
           ${rebalances.map(rebalance => {
             const interruption = longest(rebalance, now);
-            const [first, ...rest] = rebalance.text.split(/(?<=\.) /);
             return html`
               <tr key=${rebalance.number}>
                 <td><span class="event-number">${rebalance.number}</span></td>
                 <td class="time number">${clock(rebalance.time, true)}</td>
-                <td class="what"><b><${Sentence} text=${first} /></b> <span class="soft">
-                  <${Sentence} text=${rest.join(' ')} /></span></td>
+                <td class="what"><${Sentence} text=${rebalance.text} /></td>
                 <td class="number" data-label=${moved}>${rebalance.tasksMoved}</td>
                 <td class="number ${interruption?.open ? 'text-warning' : ''}" data-label="Longest interruption">
                   ${interruption === undefined ? 'none seen' : duration(interruption.ms) + (interruption.open ? ' so far' : '')}

@@ -1,5 +1,5 @@
 import {html, useState} from '../lib/preact.js';
-import {age, amount, clock, duration, listing, plural, problemTitle, titleAndRest} from '../lib/format.js';
+import {age, amount, clock, duration, listing, plural, problemTitle} from '../lib/format.js';
 import {readable} from '../lib/names.js';
 import {brief} from '../lib/problems.js';
 import {href, setParams} from '../lib/router.js';
@@ -12,7 +12,7 @@ import {Main} from '../components/main.js';
 import {NotLoaded} from '../components/messages.js';
 import {RejectedClients} from '../components/rejected.js';
 import {Sparkline} from '../components/sparkline.js';
-import {Name, Sentence} from '../components/text.js';
+import {Caution, Name, Sentence} from '../components/text.js';
 import {Unmonitored} from './unmonitored.js';
 
 const OLD_MS = 10_000;
@@ -78,8 +78,8 @@ function isFallingBehind(app) {
 function Problem({cluster, app, alike, now}) {
   const [first, ...others] = app.problems;
   const affected = (first.affects ?? []).map(name => readable(name, 60));
-  const [summary] = first.text.split(/(?<=\.) /);
-  const text = affected.length === 0 ? brief(first.text) : `${summary} Delays ${listing(affected, affected.length > 3 ? 2 : 3)}.`;
+  const summary = first.evidence ?? '';
+  const text = affected.length === 0 ? brief(first) : `${summary} Delays ${listing(affected, affected.length > 3 ? 2 : 3)}.`;
   const deployed = app.version !== undefined && now - Date.parse(app.version.storedAt) < RECENT_MS;
   return html`
     <li class=${app.status}>
@@ -88,6 +88,7 @@ function Problem({cluster, app, alike, now}) {
       <p>
         <b><${Sentence} text=${problemTitle(first, app)} /></b>
         <span><${Sentence} text=${alike.length === 0 ? text : `Also in ${listing(alike)}. ${summary}`} /></span>
+        ${app.problems.map(problem => html`<${Caution} of=${problem} />`)}
       </p>
       <div class="also">
         ${others.slice(0, 2).map(problem => html`<span class="chip ${problem.effect ? '' : problem.severity}">
@@ -191,7 +192,7 @@ function Row({cluster, app, cause, now}) {
           <${Name} of=${app.application} />${app.kind === 'consumer' && html`<small>consumer</small>`}${
             app.discovered && html`<small title="Does not connect through Topoxy">discovered</small>`}${
             app.stopped && html`<small>stopped</small>`}<${RiskCount} risks=${app.risks} /></a>
-        ${isInDoubt(app) && html`<p class="reason"><${Sentence} text=${titleAndRest(app.whyUnknown)[0]} /></p>`}
+        ${isInDoubt(app) && html`<p class="reason excerpt"><${Sentence} text=${app.whyUnknown} /></p>`}
       </th>
       <td class="trend"><${Trend} app=${app} width=${112} height=${24} /></td>
       <${Numbers} app=${app} cause=${cause} />

@@ -16,7 +16,7 @@ import {Failure, Loading} from '../components/messages.js';
 import {Outline} from '../components/outline.js';
 import {PublishButton} from '../components/publish.js';
 import {Stage} from '../components/stage.js';
-import {Sentence} from '../components/text.js';
+import {Caution, Sentence} from '../components/text.js';
 
 const PHONE = '(max-width: 760px)';
 const REFRESH_MS = 30_000;
@@ -53,7 +53,10 @@ function Problems({app, cluster, selected}) {
             aria-pressed=${String(selected !== undefined && nodeOf(problem) === selected)}
                 onClick=${() => open(problem, cluster, app)}>
           <${Mark} state=${problem.severity} class=${problem.effect ? 'mark' : 'mark ' + problem.severity} />
-          <span><b><${Sentence} text=${problemTitle(problem, app)} /></b><${Sentence} text=${brief(problem.text)} /></span>
+          <span>
+            <span class="brief"><b><${Sentence} text=${problemTitle(problem, app)} /></b><${Sentence} text=${brief(problem)} /></span>
+            <${Caution} of=${problem} />
+          </span>
         </button>`)}
     </section>`;
 }

@@ -12,7 +12,7 @@ function Row({cluster, app, now}) {
     <tr>
       <th scope="row"><a href=${href({cluster, application: app.application})}><${Name} of=${app.application} /></a></th>
       <td class="description"><${DescriptionState} of=${description} /></td>
-      <td class="why"><${Sentence} text=${reasonOf(description)} /></td>
+      <td class="why"><${Sentence} text=${app.deployment?.waiting?.text ?? reasonOf(description)} /></td>
       <td class="deployed"><${LastDeployment} cluster=${cluster} app=${app} now=${now} /></td>
     </tr>`;
 }

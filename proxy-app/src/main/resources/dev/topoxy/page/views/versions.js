@@ -1,7 +1,7 @@
 import {html, useMemo, useState} from '../lib/preact.js';
 import {getText} from '../lib/api.js';
 import {copy} from '../lib/clipboard.js';
-import {headline, moment} from '../lib/format.js';
+import {moment} from '../lib/format.js';
 import {useJson} from '../lib/live.js';
 import {encode} from '../lib/names.js';
 import {ChangeNotes} from '../lib/numbers.js';
@@ -86,9 +86,9 @@ function PlannedSummary({version: {state, principal, planned, reason}}) {
   if (state === 'published') {
     return html`<p>By <${Name} of=${principal} length=${40} />, not running yet</p>`;
   }
-  const text = reason !== undefined ? planned?.rejection?.cause ?? headline(reason)[0]
+  const text = reason !== undefined ? planned?.rejection?.cause ?? reason
     : planned.allowed === undefined ? 'Not compared yet' : (planned.consequences[0] ?? NO_CHANGES).title;
-  return html`<p><${Sentence} text=${text} /></p>`;
+  return html`<p class="excerpt"><${Sentence} text=${text} /></p>`;
 }
 
 function History({versions, group, app, selected}) {

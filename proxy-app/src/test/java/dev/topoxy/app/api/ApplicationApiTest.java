@@ -4,14 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.topoxy.app.config.AdminAccess;
-import dev.topoxy.app.config.AdminConfig;
+import dev.topoxy.app.config.admin.AdminAccess;
+import dev.topoxy.app.config.admin.AdminConfig;
 import dev.topoxy.app.http.AdminPorts;
 import dev.topoxy.app.http.AdminServer;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.deploy.TopologyChanges;
+import dev.topoxy.filters.deploy.WaitReason;
 import dev.topoxy.filters.topology.diff.Consequence;
 import dev.topoxy.monitor.StubbedModel;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
@@ -137,6 +138,7 @@ class ApplicationApiTest {
                 false,
                 ReportedMetrics.NOW,
                 ReportedMetrics.NOW.plusSeconds(600),
+                Optional.of(WaitReason.RUNNING_VERSION),
                 List.of("m1", "m2"),
                 List.of("shop-0"),
                 List.of(new Deployment.NewMember(

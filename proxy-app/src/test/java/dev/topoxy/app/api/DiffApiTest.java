@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.app.drawing.Described;
 import dev.topoxy.filters.deploy.Deployment;
+import dev.topoxy.filters.deploy.WaitReason;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import java.time.Instant;
 import java.util.List;
@@ -47,6 +48,7 @@ class DiffApiTest extends AbstractApiTest {
                 false,
                 Instant.EPOCH,
                 Instant.EPOCH,
+                Optional.of(WaitReason.RUNNING_VERSION),
                 List.of(),
                 List.of(),
                 List.of(),

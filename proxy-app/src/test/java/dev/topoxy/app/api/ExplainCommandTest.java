@@ -48,6 +48,7 @@ class ExplainCommandTest extends AbstractApiTest {
                 false,
                 ReportedMetrics.NOW.minusSeconds(120),
                 ReportedMetrics.NOW,
+                Optional.empty(),
                 List.of(),
                 List.of(),
                 List.of(),

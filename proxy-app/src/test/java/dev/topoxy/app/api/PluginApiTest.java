@@ -32,7 +32,7 @@ class PluginApiTest extends AbstractApiTest {
     void servePlugin() throws IOException {
         server.ifPresent(AdminServer::close);
         serve(new TopologyDescriptionFilters(
-                        plugin,
+                        plugin.serve(),
                         TopologyDescriptionSettings.memory(),
                         streams,
                         PushListener.NONE,

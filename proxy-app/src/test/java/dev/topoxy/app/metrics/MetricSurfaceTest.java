@@ -7,6 +7,7 @@ import dev.topoxy.core.event.PauseReason;
 import dev.topoxy.core.event.Side;
 import dev.topoxy.filters.coordinator.version.DescriptionState;
 import dev.topoxy.filters.deploy.Deployment;
+import dev.topoxy.filters.deploy.WaitReason;
 import dev.topoxy.filters.description.plugin.PluginOperation;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.observe.telemetry.DropReason;
@@ -40,6 +41,7 @@ class MetricSurfaceTest {
         addValues(Metric.PLUGIN, "operation", PluginOperation.values());
         addValues(Metric.GROUPS, "state", DescriptionState.values());
         addValues(Metric.DEPLOYMENTS, "state", Deployment.State.values());
+        addValues(Metric.WAITING_INSTANCES, "reason", WaitReason.values());
         addValues(Metric.APPLICATION_PROBLEMS, "kind", Problem.Kind.values());
         addOwners();
         addApplicationMetrics();

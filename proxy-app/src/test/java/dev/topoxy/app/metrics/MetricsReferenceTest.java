@@ -89,6 +89,7 @@ class MetricsReferenceTest {
         out.add(Metric.APPLICATION_PROBLEMS, 1, "main", "restoring");
         out.add(Metric.DEPLOYMENTS, 1, "main", "waiting");
         out.add(Metric.DEPLOYMENTS_ENDED, 1, "main", "refused");
+        out.add(Metric.WAITING_INSTANCES, 1, "main", "review");
         out.add(Metric.UNREVIEWED_INSTANCES, 1, "main");
         out.add(Metric.DESCRIPTIONS, 1, "main");
         out.add(Metric.DESCRIPTIONS_BYTES, 1, "main");

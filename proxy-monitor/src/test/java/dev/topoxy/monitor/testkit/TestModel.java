@@ -2,7 +2,7 @@ package dev.topoxy.monitor.testkit;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.Throttle;
-import dev.topoxy.filters.coordinator.Coordinator;
+import dev.topoxy.filters.coordinator.CoordinatorAssembly;
 import dev.topoxy.filters.coordinator.CoordinatorSettings;
 import dev.topoxy.filters.coordinator.version.TopologySummaryCache;
 import dev.topoxy.filters.deploy.TopologyChangeSettings;
@@ -10,6 +10,7 @@ import dev.topoxy.filters.description.PushListener;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.support.TaskRunner;
+import dev.topoxy.filters.testkit.ScriptedService;
 import dev.topoxy.monitor.ClusterModel;
 import dev.topoxy.monitor.MonitorSettings;
 import dev.topoxy.monitor.MonitorSetup;
@@ -82,6 +83,10 @@ public final class TestModel {
         return this;
     }
 
+    public TestModel descriptions(ScriptedService plugin) {
+        return descriptions(plugin.serve());
+    }
+
     public TestModel descriptions(TopologyDescriptionService service) {
         descriptions = Optional.of(new CoordinatorSettings(
                 service, TopologyDescriptionSettings.memory(), TopologyChangeSettings.OFF, (group, version) -> {}));
@@ -127,7 +132,7 @@ public final class TestModel {
                 backlogShare,
                 TelemetryListener.NONE);
 
-        var coordinator = new Coordinator(
+        var coordinator = new CoordinatorAssembly(
                 "main",
                 HeapShare.unlimited(),
                 new TopologySummaryCache(HeapShare.unlimited(), new Throttle()),

@@ -24,7 +24,7 @@ import java.util.function.Predicate;
  *   <li>The text says what was observed.
  *   <li>The text names a single cause only if the evidence excludes all other causes. Otherwise it lists the possible
  *       causes, with a way to tell them apart.
- *   <li>If a fix cannot be undone, the text says what would be lost, and refers to a procedure in the manual.
+ *   <li>If a fix cannot be undone, a {@link Caution} says what would be lost, and refers to a procedure in the manual.
  * </ol>
  */
 final class Advice {
@@ -38,38 +38,41 @@ final class Advice {
     static final String EXCEPTIONS =
             "It may come from a record, from a result larger than `max.request.size`, or from another system.";
 
-    static final String REBUILD = "Rebuilding the state repeats all output, and loses what the input no longer has."
-            + " If you need to, follow docs/problems.md#rebuild-the-state.";
-
     static final String SHARED_ID = "If they are different applications, give each its own `application.id`.";
 
     private Advice() {}
 
     /** Returns why a member that sends heartbeats may have committed nothing since the given time. */
-    static String forBlocked(Application application, PartitionOffsets partition, Instant since) {
-        Optional<String> obstacle =
+    static FindingText forBlocked(Application application, PartitionOffsets partition, Instant since) {
+        Optional<FindingText> obstacle =
                 MainActivity.ofMember(application, partition.member(), since).obstacle();
         if (obstacle.isPresent()) {
             return obstacle.get();
         } else if (!application.obstacles().outages().isEmpty()) {
-            return "It may wait for a broker that is down. " + HANG;
+            return FindingText.of("It may wait for a broker that is down.").nextStep(HANG);
         } else if (!application.hasLiveMembers()) {
-            return "Its consumers still fetch. If it commits at checkpoints, find out why these fail.";
+            return FindingText.of("Its consumers still fetch.")
+                    .nextStep("If it commits at checkpoints, find out why these fail.");
         }
-        return (keepsPolling(application, partition.member(), since) ? "It keeps polling." : HANG) + " "
-                + besidesHang(application, partition, since);
+        FindingText hang = keepsPolling(application, partition.member(), since)
+                ? FindingText.of("It keeps polling.")
+                : FindingText.EMPTY.nextStep(HANG);
+        return hang.then(besidesHang(application, partition, since));
     }
 
-    private static String besidesHang(Application application, PartitionOffsets partition, Instant since) {
+    private static FindingText besidesHang(Application application, PartitionOffsets partition, Instant since) {
         if (application.offsets().isShareGroup()) {
-            return "Check that it acknowledges its records.";
+            return FindingText.EMPTY.nextStep("Check that it acknowledges its records.");
         } else if (!application.membership().isPlainConsumer()) {
-            return "Its task may wait because of `KafkaStreams.pause()` or a long `max.task.idle.ms`.";
+            return FindingText.EMPTY.nextStep(
+                    "Its task may wait because of `KafkaStreams.pause()` or a long `max.task.idle.ms`.");
         } else if (readsOn(application, partition, since)) {
-            return "It still fetches new records, which a restart would repeat. Check that it commits them.";
+            return FindingText.EMPTY.caution(Caution.RESTART_REPEATS).nextStep("Check that it commits its records.");
         }
-        return "If it keeps failing to read or commit, its log may say why. Also look for a call of `pause()` or a paused connector."
-                + forUnassignedTopics(application);
+        return FindingText.EMPTY
+                .nextStep(
+                        "If it keeps failing to read or commit, its log may say why. Also look for a call of `pause()` or a paused connector.")
+                .then(forUnassignedTopics(application));
     }
 
     /**
@@ -109,7 +112,7 @@ final class Advice {
      * Returns sentences about subscribed topics that were assigned to no member. That happens with kafkajs, whose group
      * leader only assigns its own topics, even to members that have subscribed to other topics.
      */
-    private static String forUnassignedTopics(Application application) {
+    private static FindingText forUnassignedTopics(Application application) {
         Instant since = application.membership().members().stream()
                 .map(Member::tasksChanged)
                 .min(Comparator.naturalOrder())
@@ -124,9 +127,10 @@ final class Advice {
                                 .isPresent()))
                 .toList();
         return unassigned.isEmpty() || application.instances().isPartial()
-                ? ""
-                : " Nobody was assigned " + HumanReadable.names(unassigned) + ", although a member has subscribed."
-                        + " If different applications share this `group.id`, give each its own.";
+                ? FindingText.EMPTY
+                : FindingText.of("Nobody was assigned " + HumanReadable.names(unassigned)
+                                + ", although a member has subscribed.")
+                        .nextStep("If different applications share this `group.id`, give each its own.");
     }
 
     /**
@@ -150,13 +154,15 @@ final class Advice {
     }
 
     /** Returns why members may have stopped sending heartbeats at the given time. */
-    static String forSilent(Application application, Predicate<String> members, Instant since) {
+    static FindingText forSilent(Application application, Predicate<String> members, Instant since) {
         return BrokerWait.ofMembers(application, members, since)
                 .map(BrokerWait::advice)
                 .orElse(
                         isConnected(application, members)
-                                ? "It is still connected, but its host or network may be down. " + HANG
-                                : "It may have been stopped, have crashed or be cut off. Read the end of its log.");
+                                ? FindingText.of("It is still connected, but its host or network may be down.")
+                                        .nextStep(HANG)
+                                : FindingText.of("It may have been stopped, have crashed or be cut off.")
+                                        .nextStep("Read the end of its log."));
     }
 
     /** Returns whether a present or former member still has a connection. */

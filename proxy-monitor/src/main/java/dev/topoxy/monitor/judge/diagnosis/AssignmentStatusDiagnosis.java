@@ -48,14 +48,15 @@ record AssignmentStatusDiagnosis(Application application, Failure status) {
                 Optional.of(problem(
                         Kind.INSTANCE_FAILED,
                         "The tasks could not be assigned",
-                        "The instance that leads the group has failed to compute an assignment. Its log has"
-                                + " the exception."));
+                        FindingText.of("The instance that leads the group has failed to compute an assignment.")
+                                .nextStep("Its log has the exception.")));
             case "SHUTDOWN_APPLICATION" ->
                 Optional.of(problem(
                         Kind.INSTANCE_FAILED,
                         "An instance has shut down the whole application",
-                        "Its uncaught exception handler chose SHUTDOWN_APPLICATION. Find the exception in its log,"
-                                + " stop all instances, and start them again." + ErrorText.quoted(status.message())));
+                        FindingText.of("Its uncaught exception handler chose SHUTDOWN_APPLICATION.")
+                                .nextStep("Find the exception in its log, stop all instances, and start them again.")
+                                .evidence(ErrorText.quoted(status.message()))));
             default -> Optional.empty();
         };
     }
@@ -69,15 +70,18 @@ record AssignmentStatusDiagnosis(Application application, Failure status) {
         }
         Matcher named = MISSING.matcher(status.message());
         List<String> topics = named.find() ? List.of(named.group(1).split(", ")) : unknownInputs();
-        String advice = "Create it or correct its name, and restart the application if it has stopped.";
+        FindingText text = FindingText.of("No task runs while an input is missing.")
+                .nextStep("Create it or correct its name, and restart the application if it has stopped.");
         if (topics.isEmpty()) {
             return Optional.of(problem(
-                    Kind.TOPIC_MISSING, "An input topic does not exist", advice + ErrorText.quoted(status.message())));
+                    Kind.TOPIC_MISSING,
+                    "An input topic does not exist",
+                    text.evidence(ErrorText.quoted(status.message()))));
         }
         String title = topics.size() == 1
                 ? "Input topic " + topics.get(0) + " does not exist"
                 : "Input topics " + HumanReadable.names(topics) + " do not exist";
-        String text = "No task runs while an input is missing. " + advice;
+
         return Optional.of(Problem.of(Kind.TOPIC_MISSING, topics.get(0), title, text, status.first())
                 .inTopic(topics.get(0)));
     }
@@ -116,7 +120,7 @@ record AssignmentStatusDiagnosis(Application application, Failure status) {
         return problem(
                 Kind.PARTITION_MISMATCH,
                 "Topics have different numbers of partitions",
-                PartitionCountDiagnosis.JOIN_ADVICE + ErrorText.quoted(status.message()));
+                PartitionCountDiagnosis.JOIN_ADVICE.evidence(ErrorText.quoted(status.message())));
     }
 
     private Optional<Problem> missingInternal() {
@@ -128,7 +132,8 @@ record AssignmentStatusDiagnosis(Application application, Failure status) {
                     Kind.ACCESS_DENIED,
                     user.subject() + " may not create " + (topics.size() == 1 ? "topic " : "topics ")
                             + HumanReadable.names(topics),
-                    "No task runs until the internal topics exist. Allow the application to create, read and write them.");
+                    FindingText.of("No task runs until the internal topics exist.")
+                            .nextStep("Allow the application to create, read and write them."));
             return Optional.of(problem.inTopic(topics.get(0)));
         }
         // Every new application has this status for a moment, while its internal topics are being created.
@@ -140,12 +145,12 @@ record AssignmentStatusDiagnosis(Application application, Failure status) {
         return Optional.of(problem(
                 Kind.REQUEST_REJECTED,
                 "The brokers do not create the internal topics",
-                "No task runs until they exist. Check that `replication.factor` and the `topic.*` settings fit the"
-                        + " cluster."
-                        + ErrorText.quoted(status.message())));
+                FindingText.of("No task runs until they exist.")
+                        .nextStep("Check that `replication.factor` and the `topic.*` settings fit the cluster.")
+                        .evidence(ErrorText.quoted(status.message()))));
     }
 
-    private Problem problem(Kind kind, String title, String text) {
+    private Problem problem(Kind kind, String title, FindingText text) {
         return Problem.of(kind, status.error(), title, text, status.first());
     }
 }

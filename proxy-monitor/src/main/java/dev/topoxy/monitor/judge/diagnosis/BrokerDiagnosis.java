@@ -80,11 +80,14 @@ record BrokerDiagnosis(Application application, boolean suffers) {
                 errors.stream().map(error -> error.title() + ". ").distinct().collect(Collectors.joining());
         String them = one ? "it" : "them";
         String title = brokers + (one ? " is " : " are ") + (down ? "down" : "unreachable");
-        String text = down
-                ? "The cluster no longer lists " + them + ". " + attempt + effects + "Start " + them
-                        + ", or restore the connection to the controller."
-                : attempt + effects + othersBeside(outages.stream().map(Outage::broker)) + "Check that "
-                        + (one ? "it runs" : "they run") + ", and the network from Topoxy to " + them + ".";
+        FindingText text = down
+                ? FindingText.of("The cluster no longer lists " + them + ".")
+                        .detail(attempt + effects)
+                        .nextStep("Start " + them + ", or restore the connection to the controller.")
+                : FindingText.of(attempt)
+                        .detail(effects + othersBeside(outages.stream().map(Outage::broker)))
+                        .nextStep("Check that " + (one ? "it runs" : "they run") + ", and the network from Topoxy to "
+                                + them + ".");
         Stream<Instant> starts = errors.isEmpty()
                 ? outages.stream().map(Outage::since)
                 : errors.stream().map(Problem::since);
@@ -121,10 +124,12 @@ record BrokerDiagnosis(Application application, boolean suffers) {
         return Optional.of(Problem.of(
                 Kind.PROXY_SLOW,
                 "Topoxy itself delays the requests",
-                "A proxy of this application stalled " + HumanReadable.plural(stalls.count(), "time")
-                        + " in the last minute, for " + HumanReadable.duration(stalls.total()) + " in total and up to "
-                        + HumanReadable.duration(stalls.longest())
-                        + " at once. Look for a CPU limit, a busy or swapping host, and long garbage collections.",
+                FindingText.of("A proxy of this application stalled " + HumanReadable.plural(stalls.count(), "time")
+                                + " in the last minute, for " + HumanReadable.duration(stalls.total())
+                                + " in total and up to "
+                                + HumanReadable.duration(stalls.longest())
+                                + " at once.")
+                        .nextStep("Look for a CPU limit, a busy or swapping host, and long garbage collections."),
                 application.time()));
     }
 
@@ -139,11 +144,10 @@ record BrokerDiagnosis(Application application, boolean suffers) {
         return Optional.of(Problem.of(
                 Kind.BROKER_SLOW,
                 brokers + (slow.size() == 1 ? " responds" : " respond") + " slowly",
-                slow.stream().map(this::evidence).collect(Collectors.joining())
-                        + othersBeside(slow.stream().map(BrokerTime::broker))
-                        + "Check the load, the disks and the followers of "
-                        + (slow.size() == 1 ? "that broker" : "these")
-                        + ", and the network from Topoxy.",
+                FindingText.of(slow.stream().map(this::evidence).collect(Collectors.joining()))
+                        .detail(othersBeside(slow.stream().map(BrokerTime::broker)))
+                        .nextStep("Check the load, the disks and the followers of "
+                                + (slow.size() == 1 ? "that broker" : "these") + ", and the network from Topoxy."),
                 application.time()));
     }
 

@@ -52,10 +52,11 @@ record BrokerWait(String broker, boolean isOver) {
     }
 
     /** Returns what the silence means, as sentences for the user. */
-    String advice() {
+    FindingText advice() {
         return isOver
-                ? "Its threads were waiting for " + broker + ". If they still run, they reconnect within a minute."
-                : "Its threads have been waiting for " + broker
-                        + ", so they may still run. Check the brokers, and the network to them.";
+                ? FindingText.of("Its threads were waiting for " + broker
+                        + ". If they still run, they reconnect within a minute.")
+                : FindingText.of("Its threads have been waiting for " + broker + ", so they may still run.")
+                        .nextStep("Check the brokers, and the network to them.");
     }
 }

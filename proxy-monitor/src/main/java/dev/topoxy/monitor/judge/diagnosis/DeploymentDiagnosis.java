@@ -1,6 +1,7 @@
 package dev.topoxy.monitor.judge.diagnosis;
 
 import dev.topoxy.filters.deploy.Deployment;
+import dev.topoxy.filters.deploy.WaitReason;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.filters.topology.diff.ChangeRule;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
@@ -23,7 +24,8 @@ final class DeploymentDiagnosis {
                             ? waiting(application, deployment)
                             : refused(deployment);
                     return dropsAllInputs(application, deployment)
-                            ? problem.adding("The two have no input in common. " + Advice.SHARED_ID)
+                            ? problem.adding(FindingText.of("The two have no input in common.")
+                                    .nextStep(Advice.SHARED_ID))
                             : problem;
                 })
                 .toList();
@@ -43,12 +45,19 @@ final class DeploymentDiagnosis {
     private static Problem refused(Deployment deployment) {
         boolean isRefused = deployment.state() == Deployment.State.REFUSED;
         String title = isRefused ? "The new version was rejected" : "The new version has waited too long";
-        Optional<String> rejection = deployment.rejection().map(each -> each.cause() + ". " + each.fix());
-        String text = rejection.or(deployment::reason).orElse("");
+        FindingText text = deployment
+                .rejection()
+                .map(each -> FindingText.of(each.cause() + ".").nextStep(each.fix()))
+                .orElseGet(() -> FindingText.of(deployment.reason().orElse("")));
         return Problem.of(Kind.DEPLOYMENT_REFUSED, deployment.state().name(), title, text, deployment.since());
     }
 
     private static Problem waiting(Application application, Deployment deployment) {
+        WaitReason reason = deployment.waitsFor().orElseThrow();
+        if (reason != WaitReason.RUNNING_VERSION) {
+            String text = "A new instance waits for " + reason.awaited() + ".";
+            return Problem.of(Kind.DEPLOYMENT_WAITING, "", "A new version is waiting", text, deployment.since());
+        }
         List<Optional<String>> known = deployment.oldMembers().stream()
                 .map(application.instances()::ofMember)
                 .toList();
@@ -58,6 +67,6 @@ final class DeploymentDiagnosis {
         String what = deployment.switchesProtocol() ? "The switch to the streams protocol" : "A new version";
         String who = running.isEmpty() ? "all instances of the running version" : HumanReadable.names(running);
         String text = "It starts when " + who + (running.size() == 1 ? " has" : " have") + " left.";
-        return Problem.of(Kind.DEPLOYMENT_WAITING, what + " is waiting", text, deployment.since());
+        return Problem.of(Kind.DEPLOYMENT_WAITING, "", what + " is waiting", text, deployment.since());
     }
 }

@@ -41,7 +41,13 @@ public final class ErrorCatalog {
      *
      * @param timeout how long the operation may fail without a success; not used for a repeated error
      */
-    public record Entry(Pattern pattern, DiagnosisTimeouts timeout, Problem.Kind kind, String title, String advice) {}
+    public record Entry(
+            Pattern pattern,
+            DiagnosisTimeouts timeout,
+            Problem.Kind kind,
+            String title,
+            String advice,
+            Optional<Caution> caution) {}
 
     private static final Map<String, Entry> ENTRIES = new HashMap<>();
 
@@ -269,12 +275,15 @@ public final class ErrorCatalog {
                 "Too few replicas of {partition} are in sync",
                 "Look for brokers that are down or slow. The topic's replication factor must be at least its"
                         + " `min.insync.replicas`.");
-        lasting(
+        add(
                 "KAFKA_STORAGE_ERROR",
-                DiagnosisTimeouts.OUTAGE,
-                BROKER_UNAVAILABLE,
-                "The disk that holds {partition} has failed",
-                "Enlarge or repair the disk of its leader. A new disk loses the records that no other replica has.");
+                new Entry(
+                        Pattern.LASTING,
+                        DiagnosisTimeouts.OUTAGE,
+                        BROKER_UNAVAILABLE,
+                        "The disk that holds {partition} has failed",
+                        "Enlarge or repair the disk of its leader.",
+                        Optional.of(Caution.NEW_DISK)));
         lasting(
                 "COORDINATOR_NOT_AVAILABLE COORDINATOR_LOAD_IN_PROGRESS NOT_COORDINATOR CONCURRENT_TRANSACTIONS"
                         + " TRANSACTION_COORDINATOR_FENCED",
@@ -304,7 +313,7 @@ public final class ErrorCatalog {
     }
 
     private static void fatal(String errors, Problem.Kind kind, String title, String advice) {
-        add(errors, new Entry(Pattern.FATAL, DiagnosisTimeouts.ATTEMPT, kind, title, advice));
+        add(errors, new Entry(Pattern.FATAL, DiagnosisTimeouts.ATTEMPT, kind, title, advice, Optional.empty()));
     }
 
     private static void rejected(String errors, String title, String advice) {
@@ -313,11 +322,11 @@ public final class ErrorCatalog {
 
     private static void lasting(
             String errors, DiagnosisTimeouts timeout, Problem.Kind kind, String title, String advice) {
-        add(errors, new Entry(Pattern.LASTING, timeout, kind, title, advice));
+        add(errors, new Entry(Pattern.LASTING, timeout, kind, title, advice, Optional.empty()));
     }
 
     private static void repeated(String errors, Problem.Kind kind, String title, String advice) {
-        add(errors, new Entry(Pattern.REPEATED, DiagnosisTimeouts.ATTEMPT, kind, title, advice));
+        add(errors, new Entry(Pattern.REPEATED, DiagnosisTimeouts.ATTEMPT, kind, title, advice, Optional.empty()));
     }
 
     private static void add(String errors, Entry entry) {

@@ -145,19 +145,23 @@ record ErrorDiagnosis(Application application, GroupErrors errors) {
         if (!isSilent || errors.hasJoinedAfter(failure.last())) {
             return Optional.empty();
         }
-        String cause = application.membership().uses(Protocol.STREAMS)
-                ? "Either an instance did not close its consumer, or a thread joined again after a lost response, which"
-                        + " Kafka 4.4.0 rejects for static members. To wait less, lower the"
-                        + " group's `streams.session.timeout.ms`."
-                : "Find out why its instance did not close its consumer, or lower the group's"
-                        + " `consumer.session.timeout.ms`.";
+        FindingText advice = application.membership().uses(Protocol.STREAMS)
+                ? FindingText.EMPTY
+                        .detail(
+                                "Either an instance did not close its consumer, or a thread joined again after a lost response, which"
+                                        + " Kafka 4.4.0 rejects for static members.")
+                        .nextStep("To wait less, lower the group's `streams.session.timeout.ms`.")
+                : FindingText.EMPTY.nextStep(
+                        "Find out why its instance did not close its consumer, or lower the group's"
+                                + " `consumer.session.timeout.ms`.");
         return Optional.of(Problem.of(
                 Problem.Kind.REQUEST_REJECTED,
                 failure.error(),
                 "An earlier session still holds a group.instance.id",
-                "The consumer of " + instance + " got " + failure.error() + " "
-                        + HumanReadable.plural(failure.count(), "time")
-                        + ". It can join when the earlier session has ended. " + cause,
+                FindingText.of("The consumer of " + instance + " got " + failure.error() + " "
+                                + HumanReadable.plural(failure.count(), "time")
+                                + ". It can join when the earlier session has ended.")
+                        .then(advice),
                 failure.first()));
     }
 
@@ -183,10 +187,11 @@ record ErrorDiagnosis(Application application, GroupErrors errors) {
                 Problem.Kind.THROTTLED,
                 period.operation().name(),
                 "A quota slows down " + (writing ? "writing" : "reading"),
-                "The brokers make " + instance + " wait for " + percentDelayed(period)
-                        + " % of the time. Raise the quota `" + (writing ? "producer" : "consumer")
-                        + "_byte_rate` or `request_percentage` of "
-                        + new BrokerUser(period.source().user()).object() + " or of its client id.",
+                FindingText.of("The brokers make " + instance + " wait for " + percentDelayed(period)
+                                + " % of the time.")
+                        .nextStep("Raise the quota `" + (writing ? "producer" : "consumer")
+                                + "_byte_rate` or `request_percentage` of "
+                                + new BrokerUser(period.source().user()).object() + " or of its client id."),
                 period.since());
     }
 }

@@ -6,6 +6,7 @@ import dev.topoxy.monitor.observe.traffic.Failure;
 import dev.topoxy.monitor.observe.traffic.Operation;
 import dev.topoxy.monitor.observe.traffic.RejectedClient;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -31,28 +32,31 @@ public record ErrorText(String application, Failure failure) {
     }
 
     /** Returns how to fix the error, followed by the broker's message. */
-    public String advice() {
-        String advice = ErrorCatalog.find(failure.error())
-                .map(entry -> filled(entry.advice()))
-                .orElse("");
-        return (advice + quoted(failure.message())).strip();
+    public FindingText advice() {
+        Optional<ErrorCatalog.Entry> entry = ErrorCatalog.find(failure.error());
+        FindingText fix = FindingText.EMPTY.nextStep(
+                entry.map(known -> filled(known.advice())).orElse(""));
+        return entry.flatMap(ErrorCatalog.Entry::caution)
+                .map(fix::caution)
+                .orElse(fix)
+                .evidence(quoted(failure.message()));
     }
 
     /**
-     * Returns a sentence that quotes a broker's message, with a leading space. Returns an empty string if the message
-     * is empty.
+     * Returns a sentence that quotes a broker's message, or an empty string if the message is empty.
      */
     static String quoted(String message) {
-        return message.isBlank() ? "" : " The broker says: \"" + message.strip() + "\"";
+        return message.isBlank() ? "" : "The broker says: \"" + message.strip() + "\"";
     }
 
     /** Returns the problem for this error. Its text uses the given name for the instance that got the error. */
     Problem problem(Problem.Kind kind, String instance) {
         String evidence = "The " + client() + " of " + instance + " got " + failure.error()
-                + (failure.count() > 1 ? " " + HumanReadable.plural(failure.count(), "time") : "") + ". ";
+                + (failure.count() > 1 ? " " + HumanReadable.plural(failure.count(), "time") : "") + ".";
         boolean ofTopic = !failure.topic().isEmpty() && isAboutTopic();
         String subject = ofTopic ? failure.topic() : failure.error();
-        Problem problem = Problem.of(kind, subject, title(), evidence + advice(), failure.first());
+        Problem problem =
+                Problem.of(kind, subject, title(), FindingText.of(evidence).then(advice()), failure.first());
         return withCheck(
                 ofTopic
                         ? problem.inTopic(failure.topic())

@@ -92,9 +92,11 @@ final class LagDiagnosis {
         Optional<String> id = open.transactionalId();
         String title = "An open transaction blocks partition " + first.partition() + " of " + topic + " at offset "
                 + open.offset();
-        String text = id.map(name -> "The transaction of " + name).orElse("It") + " has been open for "
-                + HumanReadable.duration(open.age()) + others(partitions) + ". " + waiting(lag(partitions))
-                + " behind it. Check its producer. The broker aborts it after that producer's transaction.timeout.ms.";
+        FindingText text = FindingText.of(id.map(name -> "The transaction of " + name)
+                                .orElse("It") + " has been open for "
+                        + HumanReadable.duration(open.age()) + others(partitions) + ". " + waiting(lag(partitions))
+                        + " behind it.")
+                .nextStep("Check its producer. The broker aborts it after that producer's transaction.timeout.ms.");
         Instant since = application.time().minus(open.age());
         Problem problem = locate(Problem.of(Kind.OPEN_TRANSACTION, topic, title, text, since), first, open.offset())
                 .withCommand(ShellCommand.DESCRIBE_PRODUCERS, topic, first.partition());
@@ -131,13 +133,14 @@ final class LagDiagnosis {
                 unattended.stream().map(PartitionOffsets::topic).distinct().toList();
         String title = "Nobody reads " + unattended.size() + " of "
                 + HumanReadable.plural(offsets.partitions().size(), "partition");
-        String text = HumanReadable.names(instances) + " sent no heartbeat for "
-                + HumanReadable.duration(since, application.time()) + ". "
-                + (first.backlog().isPresent()
-                        ? waiting(lag(unattended)) + " in " + HumanReadable.names(topics) + ". "
-                        : "")
-                + Advice.forSilent(application, missed::containsKey, since)
-                + " The others take over after session.timeout.ms, or when you remove its members from the group.";
+        FindingText text = FindingText.of(HumanReadable.names(instances) + " sent no heartbeat for "
+                        + HumanReadable.duration(since, application.time()) + ". "
+                        + (first.backlog().isPresent()
+                                ? waiting(lag(unattended)) + " in " + HumanReadable.names(topics) + ". "
+                                : ""))
+                .then(Advice.forSilent(application, missed::containsKey, since))
+                .nextStep(
+                        "The others take over after session.timeout.ms, or when you remove its members from the group.");
         problems.add(Problem.of(Kind.NO_PROGRESS, "silent", title, text, since)
                 .in(first)
                 .atMember(first.member()));
@@ -168,8 +171,9 @@ final class LagDiagnosis {
                 + longest.offset() + " of " + first.topic() + ", partition " + first.partition();
         String who =
                 instances.isEmpty() ? "Nothing was committed" : HumanReadable.names(instances) + " committed nothing";
-        String text = who + " for " + HumanReadable.duration(longest.age()) + others(blocked) + ". "
-                + (exact ? "" : "At least ") + waiting(records) + ". " + Advice.forBlocked(application, first, since);
+        FindingText text = FindingText.of(who + " for " + HumanReadable.duration(longest.age()) + others(blocked) + ". "
+                        + (exact ? "" : "At least ") + waiting(records) + ".")
+                .then(Advice.forBlocked(application, first, since));
         problems.add(locate(Problem.of(Kind.NO_PROGRESS, BLOCKED, title, text, since), first, longest.offset()));
     }
 
@@ -217,15 +221,16 @@ final class LagDiagnosis {
                 .map(age -> ", the oldest for " + HumanReadable.duration(age))
                 .orElse("");
         Optional<Duration> maxDelay = application.declaredLimits().maxDelay();
-        String text = (inTopic.lag().isPresent() ? "" : "At least ") + waiting(records) + oldest + ". "
-                + rate(trend.arrivingPerSecond()) + " arrive per second, and " + rate(trend.consumedPerSecond())
-                + " are processed" + scope + ". "
-                + (trend.shrinks() ? "That has not made up for the earlier input. " : "")
-                + maxDelay.map(max -> "They may wait for " + HumanReadable.duration(max) + ". ")
-                        .orElse("");
+        FindingText text = FindingText.of(
+                        (inTopic.lag().isPresent() ? "" : "At least ") + waiting(records) + oldest + ".")
+                .detail(rate(trend.arrivingPerSecond()) + " arrive per second, and " + rate(trend.consumedPerSecond())
+                        + " are processed" + scope + ".")
+                .detail(trend.shrinks() ? "That has not made up for the earlier input." : "")
+                .evidence(maxDelay.map(max -> "They may wait for " + HumanReadable.duration(max) + ".")
+                        .orElse(""));
         Instant since = application.time().minus(trend.behind());
         problems.add(withAdvice(
-                Problem.of(Kind.FALLING_BEHIND, topic + " is falling behind", text.strip(), since)
+                Problem.of(Kind.FALLING_BEHIND, topic + " is falling behind", text, since)
                         .inTopic(topic),
                 inTopic.partitions(),
                 behind.get(0)));
@@ -245,14 +250,15 @@ final class LagDiagnosis {
                             problem,
                             hot.get(),
                             hot.get().minimumBacklog().map(Backlog::offset).orElse(0L))
-                    .adding("Nearly all are in partition " + hot.get().partition() + ".")
+                    .adding(FindingText.of(
+                            "Nearly all are in partition " + hot.get().partition() + "."))
                     .adding(activity.whySlow("check whether a few keys have most of the records"));
         }
         return ofSlowMember
                 .flatMap(PartitionOffsets::member)
                 .flatMap(application.instances()::ofMember)
-                .map(instance ->
-                        problem.adding("Nearly all are at " + instance + ".").atMember(member))
+                .map(instance -> problem.adding(FindingText.of("Nearly all are at " + instance + "."))
+                        .atMember(member))
                 .orElse(problem)
                 .adding(activity.whySlow(Advice.forScaling(application, member)));
     }

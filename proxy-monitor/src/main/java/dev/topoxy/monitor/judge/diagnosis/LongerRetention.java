@@ -62,16 +62,18 @@ public final class LongerRetention {
     }
 
     /** Returns sentences with the present values, and with the cost of the change. */
-    public String explanation() {
+    public FindingText explanation() {
         List<String> values = new ArrayList<>();
         if (present.compacts()) {
             values.add(TopicConfig.CLEANUP_POLICY_CONFIG + (present.deletes() ? "=compact,delete" : "=compact"));
         }
         present.retention().ifPresent(age -> values.add(TopicConfig.RETENTION_MS_CONFIG + "=" + age.toMillis()));
         present.retentionBytes().ifPresent(size -> values.add(TopicConfig.RETENTION_BYTES_CONFIG + "=" + size));
-        return "The topic now has " + String.join(" and ", values) + ". With " + String.join(" and ", settings)
-                + ", it keeps more, which takes disk space"
-                + (settings.stream().anyMatch(each -> each.endsWith(UNLIMITED)) ? " without a limit." : ".");
+        return FindingText.of("The topic now has " + String.join(" and ", values) + ".")
+                .caution(
+                        Caution.DISK_SPACE,
+                        String.join(" and ", settings),
+                        settings.stream().anyMatch(each -> each.endsWith(UNLIMITED)) ? " without a limit" : "");
     }
 
     /** Returns the new settings in the format of {@code kafka-configs.sh}. */

@@ -106,47 +106,53 @@ final class LossDiagnosis {
                     Kind.CHANGELOG_LOST,
                     records + " are missing from the store " + InternalTopics.store(application.name(), topic),
                     "of " + topic + " lost",
-                    reason()
-                            + " A store that is restored from it lacks their keys. Keep the local state of the instances, which may be the only copy. "
-                            + Advice.REBUILD);
+                    reason().detail("A store that is restored from it lacks their keys.")
+                            .caution(Caution.LOCAL_STATE)
+                            .caution(Caution.REBUILD));
         } else if (first.effect() == Effect.REPEATED) {
             String title = records + " of " + topic + " are processed a second time";
-            String stores = " Its stores may now count these records twice. " + Advice.REBUILD;
+            FindingText stores = FindingText.of("Its stores may now count these records twice.")
+                    .caution(Caution.REBUILD);
             return problem(
                     Kind.RECORDS_REPEATED,
                     title,
                     "repeats",
-                    reason() + (TaskTime.hasStores(application) ? stores : ""));
+                    TaskTime.hasStores(application) ? reason().then(stores) : reason());
         } else if (first.cause() == Cause.TRUNCATED) {
             return problem(
                     Kind.RECORDS_LOST,
                     records + " were cut off from " + topic,
                     "lost",
-                    "The application may have processed some of them. " + reason());
+                    FindingText.of("The application may have processed some of them.")
+                            .then(reason()));
         }
         OptionalLong kept = firstKept();
         return problem(
                 Kind.RECORDS_LOST,
                 records + " of " + topic + (kept.isPresent() ? " were skipped" : " were deleted before they were read"),
                 kept.isPresent() ? "skipped" : "lost",
-                reason()
-                        + (kept.isPresent()
-                                ? " The records from offset " + kept.getAsLong()
-                                        + " on still exist. Going back to them repeats all later records: see docs/problems.md#move-offsets."
-                                : " Produce them again if you need them."));
+                kept.isPresent()
+                        ? reason().evidence("The records from offset " + kept.getAsLong() + " on still exist.")
+                                .caution(Caution.MOVE_OFFSETS)
+                        : reason().nextStep("Produce them again if you need them."));
     }
 
-    private String reason() {
+    private FindingText reason() {
         return switch (first.cause()) {
             case COMMIT_LOST ->
-                "The committed offsets had expired or were deleted, so the application began where"
-                        + " auto.offset.reset says. If they expired, raise offsets.retention.minutes.";
-            case RECREATED -> "The topic was deleted, and created again.";
+                FindingText.of("The committed offsets had expired or were deleted, so the application began where"
+                                + " auto.offset.reset says.")
+                        .nextStep("If they expired, raise offsets.retention.minutes.");
+            case RECREATED -> FindingText.of("The topic was deleted, and created again.");
             case TRUNCATED ->
-                "The log has become shorter, as after an unclean leader election or the loss of its only"
-                        + " replica. Check the replication of the topic.";
-            case TRIMMED -> "The topic keeps less than its store needs, so fix its settings first.";
-            default -> "Retention or a tool has removed records. Check the topic's retention.ms and retention.bytes.";
+                FindingText.of("The log has become shorter, as after an unclean leader election or the loss of its only"
+                                + " replica.")
+                        .nextStep("Check the replication of the topic.");
+            case TRIMMED ->
+                FindingText.EMPTY.nextStep("The topic keeps less than its store needs, so fix its settings first.");
+            default ->
+                FindingText.of("Retention or a tool has removed records.")
+                        .nextStep("Check the topic's retention.ms and retention.bytes.");
         };
     }
 
@@ -166,12 +172,13 @@ final class LossDiagnosis {
                 .findFirst();
     }
 
-    private Problem problem(Kind kind, String title, String verb, String advice) {
-        String text = "Partition " + first.partition() + " " + verb + " the offsets " + first.from() + " to "
+    private Problem problem(Kind kind, String title, String verb, FindingText advice) {
+        String evidence = "Partition " + first.partition() + " " + verb + " the offsets " + first.from() + " to "
                 + (first.to() - 1)
                 + LagDiagnosis.others(
                         breaks.stream().map(OffsetBreak::partition).distinct().toList())
-                + ". " + advice;
+                + ".";
+        FindingText text = FindingText.of(evidence).then(advice);
         String side = first.cause() == Cause.TRIMMED ? "start of " : "end of ";
         return Problem.of(kind, (isShorterChangelog(first) ? side : "") + first.topic(), title, text, latest.at())
                 .in(first)

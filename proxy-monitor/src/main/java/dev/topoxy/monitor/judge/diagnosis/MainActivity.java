@@ -97,15 +97,15 @@ record MainActivity(String thread, Activity activity, OptionalInt broker) {
     }
 
     /** Returns sentences about what keeps the thread from processing its records, if its requests show a reason. */
-    Optional<String> obstacle() {
+    Optional<FindingText> obstacle() {
         String who = broker.isPresent() ? "broker " + broker.getAsInt() : "a broker";
         return switch (activity) {
-            case WAITING_FOR_BROKER -> spent("waiting for " + who + ". Check that broker, and the network to it.");
-            case THROTTLED -> spent("held back by a quota of " + who + ". Raise the quota.");
-            case RESTORING -> spent("restoring state. Let it finish: a restart or a further instance prolongs this.");
-            case LOADING_GLOBAL_TABLE -> spent("loading a global table. Let it finish.");
-            case REBALANCING -> spent("in rebalances. The timeline says what starts them.");
-            case REFETCHING -> spent("fetching the same records again. Look for retries in its log.");
+            case WAITING_FOR_BROKER -> spent("waiting for " + who, "Check that broker, and the network to it.");
+            case THROTTLED -> spent("held back by a quota of " + who, "Raise the quota.");
+            case RESTORING -> spent("restoring state", "Let it finish: a restart or a further instance prolongs this.");
+            case LOADING_GLOBAL_TABLE -> spent("loading a global table", "Let it finish.");
+            case REBALANCING -> spent("in rebalances", "The timeline says what starts them.");
+            case REFETCHING -> spent("fetching the same records again", "Look for retries in its log.");
             case IDLE, PROCESSING, UNKNOWN -> Optional.empty();
         };
     }
@@ -115,18 +115,19 @@ record MainActivity(String thread, Activity activity, OptionalInt broker) {
      *
      * @param remedy a clause that says what helps against slow code, such as "raise the timeout"
      */
-    String whySlow(String remedy) {
+    FindingText whySlow(String remedy) {
         return obstacle()
                 .or(() -> switch (activity) {
-                    case PROCESSING -> spent("in the application's code. Speed up that code, or " + remedy + ".");
-                    case IDLE -> spent("idle, so its code is not slow. Check when it commits, and what it pauses.");
+                    case PROCESSING -> spent("in the application's code", "Speed up that code, or " + remedy + ".");
+                    case IDLE -> spent("idle, so its code is not slow", "Check when it commits, and what it pauses.");
                     default -> Optional.empty();
                 })
-                .orElse("Topoxy cannot tell where the time goes. If thread dumps show slow code, speed it up, or "
-                        + remedy + ".");
+                .orElse(FindingText.of("Topoxy cannot tell where the time goes.")
+                        .nextStep("If thread dumps show slow code, speed it up, or " + remedy + "."));
     }
 
-    private Optional<String> spent(String how) {
-        return Optional.of(thread + " has spent most of the time " + how);
+    private Optional<FindingText> spent(String how, String nextStep) {
+        return Optional.of(FindingText.of(thread + " has spent most of the time " + how + ".")
+                .nextStep(nextStep));
     }
 }

@@ -24,8 +24,9 @@ import java.util.stream.Collectors;
 /** Finds problems with the members of an application and their tasks, as learned from heartbeats. */
 final class MembershipDiagnosis {
 
-    private static final String UNEVEN =
-            "No warm-up is under way that would move tasks. Compare the versions and racks of the instances.";
+    private static final FindingText UNEVEN = FindingText.EMPTY
+            .detail("No warm-up is under way that would move tasks.")
+            .nextStep("Compare the versions and racks of the instances.");
 
     private final Application application;
     private final List<Problem> problems = new ArrayList<>();
@@ -139,10 +140,10 @@ final class MembershipDiagnosis {
                                 + " ago.")
                 .orElse("");
         String who = HumanReadable.names(removal.instances());
-        String text =
-                "The broker removed " + HumanReadable.plural(removal.members().size(), "thread") + " of " + who
-                        + " because heartbeats were missing." + effect + " "
-                        + Advice.forSilent(application, removal.members()::contains, silentSince(removal));
+        FindingText text = FindingText.of("The broker removed "
+                        + HumanReadable.plural(removal.members().size(), "thread") + " of " + who
+                        + " because heartbeats were missing." + effect)
+                .then(Advice.forSilent(application, removal.members()::contains, silentSince(removal)));
         problems.add(
                 Problem.of(Kind.MEMBER_REMOVED, removal.time().toString(), who + " disappeared", text, removal.time())
                         .atMember(removal.members().stream().findFirst()));
@@ -182,11 +183,14 @@ final class MembershipDiagnosis {
             problems.add(Problem.of(
                     Kind.UNEVEN_TASKS,
                     unused.size() + " of " + members.size() + " threads have no tasks",
-                    "They belong to " + HumanReadable.names(idle) + ", and the others run all " + tasks + ". " + UNEVEN,
+                    FindingText.of("They belong to " + HumanReadable.names(idle) + ", and the others run all " + tasks
+                                    + ".")
+                            .then(UNEVEN),
                     application.time()));
         } else if (load(most) >= 2 * average + 2) {
             String title = "One thread has " + load(most) + " of " + tasks + " tasks";
-            String text = "It belongs to " + most.instance() + ". The average is " + average + ". " + UNEVEN;
+            FindingText text = FindingText.of("It belongs to " + most.instance() + ". The average is " + average + ".")
+                    .then(UNEVEN);
             problems.add(Problem.of(Kind.UNEVEN_TASKS, title, text, application.time())
                     .atMember(Optional.of(most.id())));
         }

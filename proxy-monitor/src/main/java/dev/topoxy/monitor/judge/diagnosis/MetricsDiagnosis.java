@@ -93,8 +93,11 @@ final class MetricsDiagnosis {
         String title =
                 blocked.size() + " of " + HumanReadable.plural(metrics.threads().size(), "thread")
                         + (blocked.size() == 1 ? " is" : " are") + " blocked";
-        String text = "A thread of " + instance + " has not polled for " + HumanReadable.duration(waited) + ". "
-                + MainActivity.ofMember(application, member, since).obstacle().orElse(Advice.HANG);
+        FindingText text = FindingText.of(
+                        "A thread of " + instance + " has not polled for " + HumanReadable.duration(waited) + ".")
+                .then(MainActivity.ofMember(application, member, since)
+                        .obstacle()
+                        .orElse(FindingText.EMPTY.nextStep(Advice.HANG)));
         problems.add(Problem.of(Kind.NO_PROGRESS, LagDiagnosis.BLOCKED, title, text, since)
                 .atMember(member));
     }
@@ -123,10 +126,12 @@ final class MetricsDiagnosis {
                 .max(Comparator.comparingDouble(task -> task.droppedPerMinute().orElse(0)))
                 .filter(task ->
                         metrics.tasks().size() > 1 && task.droppedPerMinute().orElse(0) >= NEARLY_ALL * dropped);
-        String text = HumanReadable.count(dropped) + " in the last minute"
-                + most.map(task -> ", nearly all by task " + task.task()).orElse("") + ". They may "
-                + (TaskTime.hasStores(application) ? "be late, " : "")
-                + "lack a key or be unreadable. Look for warnings in the application's log.";
+        FindingText text = FindingText.of(HumanReadable.count(dropped) + " in the last minute"
+                        + most.map(task -> ", nearly all by task " + task.task())
+                                .orElse("") + ". They may "
+                        + (TaskTime.hasStores(application) ? "be late, " : "")
+                        + "lack a key or be unreadable.")
+                .nextStep("Look for warnings in the application's log.");
         problems.add(Problem.of(Kind.RECORDS_DROPPED, "Records are being dropped", text, application.time())
                 .inTask(most.map(Task::task))
                 .atMember(most.map(Task::memberId)));
@@ -138,15 +143,15 @@ final class MetricsDiagnosis {
             boolean hasNoThreads = process.aliveThreads().orElse(1) == 0 && process.state() != State.STOPPING;
             if (process.state() == State.FAILED || (failed > 0 && hasNoThreads && !hasJustFailed(process))) {
                 String title = "An instance has stopped after an error";
-                String text = "All threads of " + instanceOf(process)
-                        + " have ended. Look for an exception in its log, and restart it.";
+                FindingText text = FindingText.of("All threads of " + instanceOf(process) + " have ended.")
+                        .nextStep("Look for an exception in its log, and restart it.");
                 problems.add(Problem.of(Kind.INSTANCE_FAILED, process.processId(), title, text, application.time()));
             } else if (failed > 0 && hasJustFailed(process)) {
                 problems.add(Problem.of(
                         Kind.THREAD_DIED,
                         process.processId(),
                         HumanReadable.plural(failed, "thread") + " died",
-                        "Look for an exception in the log of " + instanceOf(process) + ".",
+                        FindingText.EMPTY.nextStep("Look for an exception in the log of " + instanceOf(process) + "."),
                         process.lastFailure().orElse(application.time())));
             }
         }
@@ -199,9 +204,12 @@ final class MetricsDiagnosis {
             }
             String partition = Tasks.partition(hottest.task());
             String title = "Partition " + partition + " of " + topic + " has most of the load";
-            String text = "Task " + hottest.task() + " reads " + Math.round(100 * rate.apply(hottest) / total)
-                    + " % of the records, and its thread is " + Math.round(100 * load)
-                    + " % busy. More instances cannot share a partition. Check whether a few keys have most of the records.";
+            FindingText text = FindingText.of(
+                            "Task " + hottest.task() + " reads " + Math.round(100 * rate.apply(hottest) / total)
+                                    + " % of the records, and its thread is " + Math.round(100 * load)
+                                    + " % busy.")
+                    .nextStep(
+                            "More instances cannot share a partition. Check whether a few keys have most of the records.");
             OptionalInt number =
                     partition.matches("\\d{1,9}") ? OptionalInt.of(Integer.parseInt(partition)) : OptionalInt.empty();
             problems.add(Problem.of(Kind.HOT_PARTITION, topic, title, text, application.time())

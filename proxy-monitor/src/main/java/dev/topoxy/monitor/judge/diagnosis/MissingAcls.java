@@ -8,7 +8,6 @@ import dev.topoxy.monitor.observe.traffic.ClientRole;
 import dev.topoxy.monitor.observe.traffic.Failure;
 import dev.topoxy.monitor.observe.traffic.Operation;
 import dev.topoxy.monitor.observe.traffic.RejectedClient;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -208,25 +207,23 @@ public final class MissingAcls {
                         each.getValue().stream().limit(MAX_TOPICS).toList()));
     }
 
-    /** Returns the warnings that the operator should read before running the command. */
-    public List<String> cautions() {
-        List<String> sentences = new ArrayList<>();
+    /** Returns what the operator should read before running the command. */
+    public FindingText advice() {
+        FindingText text = FindingText.EMPTY;
         if (needsPrefix || needsTransactions) {
-            sentences.add("Check first that nobody else has names that start with `" + application
-                    + "-`: the command opens them to this user.");
+            text = text.caution(Caution.ACL_PREFIX, application);
         }
         if (needsTransactions && !has(TRANSACTION)) {
-            sentences.add("Only exactly-once processing needs the transactional ids.");
+            text = text.detail("Only exactly-once processing needs the transactional ids.");
         }
         if (foreseen().anyMatch(Optional::isPresent)) {
-            sentences.add("If the brokers set `allow.everyone.if.no.acl.found`, the command skips ACLs that could lock"
-                    + " others out. If that setting is false, set `ALLOW_EVERYONE=false`.");
+            text = text.caution(Caution.ACL_LOCKOUT);
         }
         if (user.name().isEmpty()) {
-            sentences.add(
+            text = text.detail(
                     "Set PRINCIPAL to the user as the brokers name it, such as `User:orders` or a service account.");
         }
-        return command().isPresent() ? sentences : List.of();
+        return command().isPresent() ? text : FindingText.EMPTY;
     }
 
     /**
@@ -244,7 +241,6 @@ public final class MissingAcls {
     }
 
     Problem offeredIn(Problem problem) {
-        String cautions = String.join(" ", cautions());
-        return (cautions.isEmpty() ? problem : problem.adding(cautions)).withCommands(command());
+        return problem.adding(advice()).withCommands(command());
     }
 }

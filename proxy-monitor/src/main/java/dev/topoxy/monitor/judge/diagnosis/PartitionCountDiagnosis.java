@@ -17,8 +17,10 @@ import java.util.Optional;
  * indirect: the proxy sees the partition counts of the topics, and a JoinGroup that is never followed by an assignment.
  */
 final class PartitionCountDiagnosis {
-    static final String JOIN_ADVICE = "Topics that are joined need the same number of partitions."
-            + " Call `repartition()` before the join. Only add partitions to a topic that is empty, because that moves its keys.";
+    static final FindingText JOIN_ADVICE = FindingText.EMPTY
+            .nextStep(
+                    "Topics that are joined need the same number of partitions. Call `repartition()` before the join.")
+            .caution(Caution.ADD_PARTITIONS);
 
     private PartitionCountDiagnosis() {}
 
@@ -128,24 +130,25 @@ final class PartitionCountDiagnosis {
                 Problem.Kind.PARTITION_MISMATCH,
                 "inputs",
                 "The assignment fails, and the inputs have different numbers of partitions",
-                "The application stops while it assigns its tasks, and " + HumanReadable.names(counts)
-                        + ". That is the cause if its log has a TopologyException about them. " + JOIN_ADVICE,
+                FindingText.of("The application stops while it assigns its tasks, and " + HumanReadable.names(counts)
+                                + ". That is the cause if its log has a TopologyException about them.")
+                        .then(JOIN_ADVICE),
                 since));
     }
 
     /** Returns the problem of an internal topic that no longer fits its input. */
     static Problem tooFew(Application application, String topic, int partitions, String needed, Instant since) {
-        String cause = application.topicUse().sizes().stream()
+        FindingText cause = application.topicUse().sizes().stream()
                 .filter(input -> input.whenAssigned().orElse(0) == partitions && input.partitions() != partitions)
                 .findFirst()
-                .map(input -> input.topic() + " has gone from " + partitions + " to " + input.partitions()
-                        + " partitions, so")
-                .orElse(
+                .map(input -> FindingText.of(input.topic() + " has gone from " + partitions + " to "
+                        + input.partitions() + " partitions, so keys have moved to other tasks."))
+                .orElse(FindingText.EMPTY.nextStep(
                         "If a new version has changed the input or its repartitioning, roll it back, which keeps the state."
-                                + " Otherwise the input has got more partitions, so");
+                                + " Otherwise the input has got more partitions, so keys have moved to other tasks."));
         String title = (topic.endsWith("-changelog") ? "Changelog " : "Topic ") + topic + " has "
                 + HumanReadable.plural(partitions, "partition") + " and needs " + needed;
-        String text = cause + " keys have moved to other tasks. " + Advice.REBUILD;
+        FindingText text = cause.caution(Caution.REBUILD);
         return Problem.of(Problem.Kind.PARTITION_MISMATCH, topic, title, text, since)
                 .inTopic(topic)
                 .withCommand(ShellCommand.DESCRIBE_TOPIC, topic);

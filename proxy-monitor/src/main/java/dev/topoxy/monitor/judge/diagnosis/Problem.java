@@ -18,7 +18,9 @@ import java.util.stream.Stream;
  *
  * @param subject distinguishes problems of the same kind, and stays the same while a problem lasts
  * @param title one clause that names the problem
+ * @param laterTitle the title for later use, if it contains an age
  * @param text sentences with numbers, effect and advice
+ * @param brief the most important of those sentences; empty if an earlier release has saved the problem
  * @param since time when the problem began, or when Topoxy last showed the application without it
  * @param command shell command that shows or fixes the problem
  * @param affects other applications that get their records later because of this problem
@@ -28,7 +30,9 @@ public record Problem(
         Kind kind,
         String subject,
         String title,
+        Optional<String> laterTitle,
         String text,
+        Optional<Brief> brief,
         Instant since,
         Location location,
         Optional<String> command,
@@ -241,13 +245,42 @@ public record Problem(
                 Optional.empty(), OptionalInt.empty(), OptionalLong.empty(), Optional.empty(), Optional.empty());
     }
 
-    public static Problem of(Kind kind, String subject, String title, String text, Instant since) {
-        return new Problem(kind, subject, title, text, since, Location.UNKNOWN, Optional.empty(), List.of(), List.of());
+    public static Problem of(Kind kind, String subject, String title, FindingText text, Instant since) {
+        return new Problem(
+                kind,
+                subject,
+                title,
+                Optional.empty(),
+                text.whole(),
+                Optional.of(text.brief()),
+                since,
+                Location.UNKNOWN,
+                Optional.empty(),
+                List.of(),
+                List.of());
+    }
+
+    /** Creates a problem that needs no advice. */
+    public static Problem of(Kind kind, String subject, String title, String evidence, Instant since) {
+        return of(kind, subject, title, FindingText.of(evidence), since);
     }
 
     /** Creates a problem without a subject. An application has at most one such problem of each kind. */
-    public static Problem of(Kind kind, String title, String text, Instant since) {
+    public static Problem of(Kind kind, String title, FindingText text, Instant since) {
         return of(kind, "", title, text, since);
+    }
+
+    /** Returns what was observed. For a problem of an earlier release, that is the whole text, with any warning in it. */
+    public String evidence() {
+        return brief.map(Brief::evidence).orElse(text);
+    }
+
+    public String nextStep() {
+        return brief.map(Brief::nextStep).orElse("");
+    }
+
+    public String caution() {
+        return brief.map(Brief::caution).orElse("");
     }
 
     public Optional<String> topic() {
@@ -295,7 +328,7 @@ public record Problem(
     }
 
     private Problem at(Location place) {
-        return new Problem(kind, subject, title, text, since, place, command, affects, mentions);
+        return new Problem(kind, subject, title, laterTitle, text, brief, since, place, command, affects, mentions);
     }
 
     /**
@@ -312,7 +345,7 @@ public record Problem(
     }
 
     private Problem offering(Optional<String> checked) {
-        return new Problem(kind, subject, title, text, since, location, checked, affects, mentions);
+        return new Problem(kind, subject, title, laterTitle, text, brief, since, location, checked, affects, mentions);
     }
 
     /**
@@ -323,28 +356,58 @@ public record Problem(
         return withCommands(command);
     }
 
-    /** Returns this problem with another sentence at the end of its text. */
-    public Problem adding(String sentence) {
-        return new Problem(kind, subject, title, text + " " + sentence, since, location, command, affects, mentions);
+    /** Returns this problem with more sentences at the end of its text. */
+    public Problem adding(FindingText more) {
+        return new Problem(
+                kind,
+                subject,
+                title,
+                laterTitle,
+                Brief.join(text, more.whole()),
+                brief.map(own -> own.plus(more.brief())),
+                since,
+                location,
+                command,
+                affects,
+                mentions);
+    }
+
+    /** Returns a copy whose title contains an age, given the title without it. */
+    Problem laterTitled(String timeless) {
+        return new Problem(
+                kind, subject, title, Optional.of(timeless), text, brief, since, location, command, affects, mentions);
     }
 
     /** Returns the title without the time since a stop, which would be wrong when the title is read later. */
     public String timelessTitle() {
-        return kind == Kind.STOPPED && title.startsWith("Stopped") ? "Stopped" : title;
+        // Earlier releases saved no later title, and only their stops had an age.
+        return laterTitle.orElse(kind == Kind.STOPPED && brief.isEmpty() ? "Stopped" : title);
     }
 
     /** Returns this problem with a note on how old its texts are. */
     Problem unconfirmedFor(Duration time) {
-        return new Problem(kind, subject, timelessTitle(), text, since, location, command, affects, mentions)
-                .adding("Topoxy last confirmed this " + HumanReadable.duration(time) + " ago.");
+        return new Problem(
+                        kind,
+                        subject,
+                        timelessTitle(),
+                        laterTitle,
+                        text,
+                        brief,
+                        since,
+                        location,
+                        command,
+                        affects,
+                        mentions)
+                .adding(FindingText.of("Topoxy last confirmed this " + HumanReadable.duration(time) + " ago."));
     }
 
     Problem startingAt(Instant start) {
-        return new Problem(kind, subject, title, text, start, location, command, affects, mentions);
+        return new Problem(kind, subject, title, laterTitle, text, brief, start, location, command, affects, mentions);
     }
 
     Problem affecting(List<String> applications) {
-        return new Problem(kind, subject, title, text, since, location, command, applications, mentions);
+        return new Problem(
+                kind, subject, title, laterTitle, text, brief, since, location, command, applications, mentions);
     }
 
     /**
@@ -356,7 +419,7 @@ public record Problem(
     public Problem mentioning(String name, Optional<String> owner) {
         List<MentionedName> more = Stream.concat(mentions.stream(), Stream.of(new MentionedName(name, owner)))
                 .toList();
-        return new Problem(kind, subject, title, text, since, location, command, affects, more);
+        return new Problem(kind, subject, title, laterTitle, text, brief, since, location, command, affects, more);
     }
 
     /**
@@ -371,7 +434,12 @@ public record Problem(
                 kind,
                 MentionedName.hide(hidden, subject),
                 MentionedName.hide(hidden, title),
+                laterTitle,
                 MentionedName.hide(hidden, text),
+                brief.map(own -> new Brief(
+                        MentionedName.hide(hidden, own.evidence()),
+                        MentionedName.hide(hidden, own.nextStep()),
+                        MentionedName.hide(hidden, own.caution()))),
                 since,
                 location,
                 command.filter(words -> hidden.stream().noneMatch(mention -> mention.mayBeIn(words))),

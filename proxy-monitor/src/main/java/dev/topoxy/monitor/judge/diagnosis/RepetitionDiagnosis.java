@@ -62,9 +62,10 @@ record RepetitionDiagnosis(Application application, Optional<Stall> stall) {
                         Kind.SLOW_PROCESSING,
                         loop,
                         who + " left " + loop.times + " times because they did not poll in time",
-                        "The records of one poll take longer than max.poll.interval.ms, so they are processed again. "
-                                + activityBefore(timeouts.get(timeouts.size() - 1))
-                                        .whySlow("raise that interval, or lower max.poll.records")));
+                        FindingText.of(
+                                        "The records of one poll take longer than max.poll.interval.ms, so they are processed again.")
+                                .then(activityBefore(timeouts.get(timeouts.size() - 1))
+                                        .whySlow("raise that interval, or lower max.poll.records"))));
     }
 
     private MainActivity activityBefore(Rejoin timeout) {
@@ -97,7 +98,11 @@ record RepetitionDiagnosis(Application application, Optional<Stall> stall) {
         String advice = last.trigger() == RebalanceTrigger.TASKS_CORRUPTED
                 ? "Look for a TaskCorruptedException in its log."
                 : "It may have paused for longer than session.timeout.ms or max.poll.interval.ms. Read its log.";
-        return problem(Kind.REBALANCE_LOOP, loop, last.client().located() + what + loop.times + " times", advice);
+        return problem(
+                Kind.REBALANCE_LOOP,
+                loop,
+                last.client().located() + what + loop.times + " times",
+                FindingText.EMPTY.nextStep(advice));
     }
 
     /**
@@ -124,7 +129,8 @@ record RepetitionDiagnosis(Application application, Optional<Stall> stall) {
 
     private Problem abortedTransactions(Found loop, Abort last) {
         String instance = application.instances().nameOf(last.instance());
-        String text = "Their records are processed again. Look for an exception in the log of " + instance + ".";
+        FindingText text = FindingText.of("Their records are processed again.")
+                .nextStep("Look for an exception in the log of " + instance + ".");
         return problem(Kind.TRANSACTION_LOOP, loop, loop.times + " transactions were aborted", text);
     }
 
@@ -157,8 +163,9 @@ record RepetitionDiagnosis(Application application, Optional<Stall> stall) {
                 Kind.REBALANCE_LOOP,
                 "probing",
                 probes.size() + " probing rebalances have not balanced the tasks",
-                "Topoxy sees no warm-up task catch up. Check the disks and the network of their instances,"
-                        + " or raise acceptable.recovery.lag.",
+                FindingText.of("Topoxy sees no warm-up task catch up.")
+                        .nextStep(
+                                "Check the disks and the network of their instances, or raise acceptable.recovery.lag."),
                 probes.get(0)));
     }
 
@@ -181,12 +188,13 @@ record RepetitionDiagnosis(Application application, Optional<Stall> stall) {
         return Optional.of(new Found(times, loop.start(), during));
     }
 
-    private Problem problem(Kind kind, Found loop, String title, String text) {
+    private Problem problem(Kind kind, Found loop, String title, FindingText text) {
         if (loop.stall.isEmpty()) {
             return Problem.of(kind, title, text, loop.since);
         }
         Stall stuck = loop.stall.get();
-        String where = "The application does not get past " + stuck.position() + "." + stuck.alternatives();
-        return stuck.locate(Problem.of(kind, title, where + " " + text, loop.since), application);
+        FindingText where = FindingText.of("The application does not get past " + stuck.position() + ".")
+                .detail(stuck.alternatives());
+        return stuck.locate(Problem.of(kind, title, where.then(text), loop.since), application);
     }
 }

@@ -79,13 +79,15 @@ final class RestartDiagnosis {
         if (stall.partitions().stream()
                 .flatMap(each -> each.fetchedAt().stream())
                 .noneMatch(firstEnd::isBefore)) {
-            String text = "Records wait, and Topoxy has not seen the last runs fetch them. "
-                    + whereToLook(last(ended), threads);
+            FindingText text = FindingText.of("Records wait, and Topoxy has not seen the last runs fetch them.")
+                    .nextStep(whereToLook(last(ended), threads));
             return Optional.of(Problem.of(kind, "", title, text, loop.start()));
         }
-        String text = stall.alternatives() + " " + whereToLook(last(ended), threads) + " " + Advice.EXCEPTIONS;
+        FindingText text = FindingText.of(stall.alternatives())
+                .nextStep(whereToLook(last(ended), threads))
+                .nextStep(Advice.EXCEPTIONS);
         return Optional.of(stall.locate(
-                Problem.of(kind, "", title + " without getting past " + stall.position(), text.strip(), loop.start()),
+                Problem.of(kind, "", title + " without getting past " + stall.position(), text, loop.start()),
                 application));
     }
 
@@ -128,10 +130,10 @@ final class RestartDiagnosis {
                 threads ? Kind.THREAD_LOOP : Kind.RESTART_LOOP,
                 "",
                 last(failed).client().instance() + (threads ? " keeps replacing its threads" : " keeps restarting"),
-                (threads ? "A thread" : "It") + " has ended " + loop.size() + " times in "
-                        + HumanReadable.duration(Duration.between(loop.start(), loop.end()))
-                        + ", lately within " + HumanReadable.duration(loop.longestRound()) + " of its start. "
-                        + whereToLook(last(failed), threads),
+                FindingText.of((threads ? "A thread" : "It") + " has ended " + loop.size() + " times in "
+                                + HumanReadable.duration(Duration.between(loop.start(), loop.end()))
+                                + ", lately within " + HumanReadable.duration(loop.longestRound()) + " of its start.")
+                        .nextStep(whereToLook(last(failed), threads)),
                 loop.start()));
     }
 

@@ -44,7 +44,9 @@ final class RestoreDiagnosis {
                 .count();
         String all = HumanReadable.plural(Math.max(application.activeTasks().size(), tasks), "task");
         String title = tasks + " of " + all + (tasks == 1 ? " is" : " are") + " restoring";
-        String text = progress(restores) + " Their partitions are not processed until then." + reason(restores);
+        FindingText text = FindingText.of(progress(restores))
+                .evidence("Their partitions are not processed until then.")
+                .evidence(reason(restores));
         return Problem.of(Kind.RESTORING, title, text, application.time());
     }
 
@@ -54,8 +56,9 @@ final class RestoreDiagnosis {
                 Kind.RESTORING,
                 "global",
                 HumanReadable.names(instances) + (instances.size() == 1 ? " is" : " are") + " starting",
-                progress(restores) + " An instance only joins its group when it has loaded all its global tables."
-                        + reason(restores),
+                FindingText.of(progress(restores))
+                        .evidence("An instance only joins its group when it has loaded all its global tables.")
+                        .evidence(reason(restores)),
                 application.time());
     }
 
@@ -80,8 +83,6 @@ final class RestoreDiagnosis {
         return restores.stream()
                 .max(Comparator.comparingLong(Restore::remaining))
                 .map(restore -> restore.reason().sentences())
-                .filter(sentences -> !sentences.isEmpty())
-                .map(sentences -> " " + sentences)
                 .orElse("");
     }
 
@@ -89,10 +90,11 @@ final class RestoreDiagnosis {
         String who = restore.instance()
                 + (restore.thread().isPresent() ? ", thread " + restore.thread().getAsInt() + "," : "");
         String title = "The restore of " + HumanReadable.names(restore.stores()) + " is stuck";
-        String text = who + " has asked for no further records for "
-                + HumanReadable.duration(restore.movedAt(), application.time()) + ", with "
-                + HumanReadable.plural(restore.remaining(), "record")
-                + " left. Unless the application has paused it, a thread dump shows what it waits for.";
+        FindingText text = FindingText.of(who + " has asked for no further records for "
+                        + HumanReadable.duration(restore.movedAt(), application.time()) + ", with "
+                        + HumanReadable.plural(restore.remaining(), "record")
+                        + " left.")
+                .nextStep("Unless the application has paused it, a thread dump shows what it waits for.");
         return Problem.of(Kind.RESTORE_STUCK, who, title, text, restore.movedAt())
                 .inTask(restore.tasks().stream().findFirst())
                 .atMember(restore.member());
@@ -149,11 +151,14 @@ final class RestoreDiagnosis {
         return Optional.of(Problem.of(
                 Kind.RESTART_LOOP,
                 last.instance() + " keeps restarting before its restore is complete",
-                loop.size() + " runs have ended while they restored " + HumanReadable.names(last.stores())
-                        + ", the last after "
-                        + HumanReadable.duration(last.start(), last.end().orElseThrow()) + " with "
-                        + HumanReadable.plural(last.remaining(), "record") + " left. " + allow
-                        + " If no probe ends it, look for a memory limit or an exception.",
+                FindingText.of(loop.size() + " runs have ended while they restored "
+                                + HumanReadable.names(last.stores())
+                                + ", the last after "
+                                + HumanReadable.duration(
+                                        last.start(), last.end().orElseThrow()) + " with "
+                                + HumanReadable.plural(last.remaining(), "record") + " left.")
+                        .nextStep(allow)
+                        .nextStep("If no probe ends it, look for a memory limit or an exception."),
                 loop.start()));
     }
 }

@@ -8,9 +8,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * All commands that Topoxy offers an operator to paste into a POSIX shell. Every command must be safe: it only reads,
- * extends the retention of a topic, or grants a permission that an application's user needs. A fix that deletes data,
- * shortens retention, compacts, resets offsets or can make writes fail belongs in the manual instead.
+ * All commands about applications that Topoxy offers an operator to paste into a POSIX shell. Every command must be safe:
+ * it only reads, extends the retention of a topic, or grants a permission that an application's user needs. A fix that
+ * deletes data, shortens retention, compacts, resets offsets or can make writes fail belongs in the manual instead.
  *
  * <p>Each constant needs a case in {@code PastedCommandsIT}, which does not compile otherwise. Before you change a
  * command, add its old template to {@link #RETIRED}. Stored timelines contain commands, and a stored command is dropped

@@ -71,8 +71,8 @@ record Stall(List<PartitionOffsets> partitions, Instant since) {
     }
 
     /**
-     * Returns a sentence that lists the positions in the other partitions, with a leading space. Returns an empty
-     * string if there is only one partition.
+     * Returns a sentence that lists the positions in the other partitions. Returns an empty string
+     * if there is only one partition.
      */
     String alternatives() {
         List<String> others = partitions.stream().skip(1).map(Stall::position).toList();
@@ -80,7 +80,7 @@ record Stall(List<PartitionOffsets> partitions, Instant since) {
         String more = others.size() > named
                 ? "; and in " + HumanReadable.plural(others.size() - (long) named, "more partition")
                 : "";
-        return named == 0 ? "" : " It also stands at " + String.join("; ", others.subList(0, named)) + more + ".";
+        return named == 0 ? "" : "It also stands at " + String.join("; ", others.subList(0, named)) + more + ".";
     }
 
     /**

@@ -61,8 +61,9 @@ record StopDiagnosis(Application application, GroupOffsets offsets, ApplicationA
      */
     private Problem cutOff(BrokerWait wait) {
         String title = "The application " + (wait.isOver() ? "was" : "is") + " cut off from " + wait.broker();
-        String text = "No heartbeat or commit has got through for " + timeSince(evidence.goneSince()) + ". ";
-        return Problem.of(Kind.BROKER_UNAVAILABLE, title, text + wait.advice(), evidence.goneSince());
+        FindingText text =
+                FindingText.of("No heartbeat or commit has got through for " + timeSince(evidence.goneSince()) + ".");
+        return Problem.of(Kind.BROKER_UNAVAILABLE, title, text.then(wait.advice()), evidence.goneSince());
     }
 
     /**
@@ -70,59 +71,71 @@ record StopDiagnosis(Application application, GroupOffsets offsets, ApplicationA
      * that class no longer finds once the last member is gone.
      */
     private Problem hang() {
-        String text = evidence.lastInstance().orElse("It") + " " + howItHangs();
+        FindingText text = howItHangs(evidence.lastInstance().orElse("It"));
         Optional<Stall> stall = Stall.of(application);
         if (stall.isEmpty()) {
             String members = application.membership().isPlainConsumer() ? "consumers" : "threads";
             return blocked("All " + members + " have left the group", text, evidence.goneSince());
         }
         Instant since = stall.get().since();
-        String wait = "Nothing was committed for " + timeSince(since) + ". ";
-        return stall.get().locate(blocked("Blocked at " + stall.get().position(), wait + text, since), application);
+        FindingText wait = FindingText.of("Nothing was committed for " + timeSince(since) + ".");
+        return stall.get().locate(blocked("Blocked at " + stall.get().position(), wait.then(text), since), application);
     }
 
-    private Problem silence(String waiting) {
-        String text = waiting + " " + evidence.lastInstance().orElse("One instance") + howItEnded();
+    private Problem silence(FindingText waiting) {
+        FindingText text = waiting.then(howItEnded(evidence.lastInstance().orElse("One instance")));
         return Problem.of(Kind.NO_PROGRESS, "silent", "No instance sends heartbeats", text, evidence.goneSince());
     }
 
-    private static Problem blocked(String title, String text, Instant since) {
+    private static Problem blocked(String title, FindingText text, Instant since) {
         return Problem.of(Kind.NO_PROGRESS, LagDiagnosis.BLOCKED, title, text, since);
     }
 
-    private String howItHangs() {
+    private FindingText howItHangs(String instance) {
         if (!evidence.hasLeft()) {
-            return "has stopped its heartbeats, but is still connected. " + Advice.HANG;
+            return FindingText.of(instance + " has stopped its heartbeats, but is still connected.")
+                    .nextStep(Advice.HANG);
         }
         return evidence.hasLeftWith(RebalanceTrigger.POLL_TIMEOUT)
-                ? "has left the group, because it did not poll within max.poll.interval.ms. " + Advice.HANG
-                : "has left the group, but still runs. It did not poll within max.poll.interval.ms, or has unsubscribed."
-                        + " Its log says which, and a thread dump shows where it hangs.";
+                ? FindingText.of(instance + " has left the group, because it did not poll within max.poll.interval.ms.")
+                        .nextStep(Advice.HANG)
+                : FindingText.of(
+                                instance
+                                        + " has left the group, but still runs. It did not poll within max.poll.interval.ms, or has unsubscribed.")
+                        .nextStep("Its log says which, and a thread dump shows where it hangs.");
     }
 
     private Optional<Problem> stop() {
-        String title = evidence.stoppedAt()
-                .map(time -> "Stopped " + timeSince(time) + " ago")
-                .orElse("No instance is reading");
-        return waiting().map(text -> withAdvice(Problem.of(Kind.STOPPED, title, text, evidence.goneSince())));
+        return waiting().map(this::stopped).map(this::withAdvice);
+    }
+
+    private Problem stopped(FindingText text) {
+        Instant since = evidence.goneSince();
+        return evidence.stoppedAt()
+                .map(time -> Problem.of(Kind.STOPPED, "Stopped " + timeSince(time) + " ago", text, since)
+                        .laterTitled("Stopped"))
+                .orElseGet(() -> Problem.of(Kind.STOPPED, "No instance is reading", text, since));
     }
 
     /** Returns a sentence about the waiting records, or empty if they do not justify an alarm. */
-    private Optional<String> waiting() {
+    private Optional<FindingText> waiting() {
         List<Backlog> backlogs = offsets.partitions().stream()
                 .flatMap(each -> each.backlog().stream())
                 .toList();
         if (backlogs.stream().noneMatch(Backlog::holdsRecords)) {
-            return missesUncountedRecords() ? Optional.of("It is unknown how many records wait.") : Optional.empty();
+            return missesUncountedRecords()
+                    ? Optional.of(FindingText.of("It is unknown how many records wait."))
+                    : Optional.empty();
         }
         long records = backlogs.stream().mapToLong(Backlog::records).sum();
         String bound =
                 application.discovered().isPresent() ? "About " : offsets.lag().isEmpty() ? "At least " : "";
         String oldest = offsets.age()
                 .filter(age -> age.toSeconds() > 0)
-                .map(age -> " The oldest has waited " + HumanReadable.duration(age) + ".")
+                .map(age -> "The oldest has waited " + HumanReadable.duration(age) + ".")
                 .orElse("");
-        return Optional.of(bound + LagDiagnosis.waiting(records) + "." + oldest);
+        return Optional.of(
+                FindingText.of(bound + LagDiagnosis.waiting(records) + ".").detail(oldest));
     }
 
     /**
@@ -149,31 +162,35 @@ record StopDiagnosis(Application application, GroupOffsets offsets, ApplicationA
     private Problem withAdvice(Problem stopped) {
         if (offsets.usualPause().isPresent() && !evidence.wasKilled()) {
             String pause = HumanReadable.duration(offsets.usualPause().get());
-            return stopped.adding("It usually returns after " + pause + ". Check what starts it.");
+            return stopped.adding(
+                    FindingText.of("It usually returns after " + pause + ".").nextStep("Check what starts it."));
         } else if (evidence.lastInstance().isEmpty()) {
-            return stopped.adding((offsets.withoutMembers().isPresent()
-                            ? "Its consumers no longer fetch."
-                            : "The group has no members.")
-                    + " It was stopped, has crashed, hangs or is cut off. The end of its log says which.");
+            return stopped.adding(FindingText.of(
+                            offsets.withoutMembers().isPresent()
+                                    ? "Its consumers no longer fetch."
+                                    : "The group has no members.")
+                    .nextStep("It was stopped, has crashed, hangs or is cut off. The end of its log says which."));
         }
         Optional<Stall> stall = Stall.of(application);
-        Problem problem = stopped.adding(
-                stall.map(each -> "The application stands at " + each.position() + "." + each.alternatives() + " ")
-                                .orElse("")
-                        + evidence.lastInstance().get()
-                        + howItEnded());
+        FindingText where = stall.map(each -> FindingText.EMPTY
+                        .detail("The application stands at " + each.position() + ".")
+                        .detail(each.alternatives()))
+                .orElse(FindingText.EMPTY);
+        Problem problem =
+                stopped.adding(where.then(howItEnded(evidence.lastInstance().get())));
         return stall.isPresent() && evidence.hasUncommittedRecords()
                 ? stall.get().locate(problem, application)
                 : problem;
     }
 
-    private String howItEnded() {
+    private FindingText howItEnded(String instance) {
         if (!evidence.hasLeft()) {
-            return " was the last to send a heartbeat. "
-                    + Advice.forSilent(application, member -> true, evidence.goneSince());
+            return FindingText.of(instance + " was the last to send a heartbeat.")
+                    .then(Advice.forSilent(application, member -> true, evidence.goneSince()));
         }
-        return " was the last to leave the group. Unless it was stopped, its log "
-                + (evidence.hasUncommittedRecords() ? "has an exception. " + Advice.EXCEPTIONS : "says why.");
+        return FindingText.of(instance + " was the last to leave the group.")
+                .nextStep("Unless it was stopped, its log "
+                        + (evidence.hasUncommittedRecords() ? "has an exception. " + Advice.EXCEPTIONS : "says why."));
     }
 
     private String timeSince(Instant time) {

@@ -53,11 +53,15 @@ final class StreamTimeDiagnosis {
         Jump jump = partition.time().jump().orElseThrow();
         String lead = HumanReadable.duration(jump.lead(application.time()));
         String title = "The stream time of task " + task.task() + " is " + lead + " in the future";
-        String text = "A record with a future timestamp is " + place(jump) + " in partition " + partition.partition()
-                + " of " + partition.topic() + LagDiagnosis.others(all)
-                + ". Until the clock catches up, any step that depends on stream time may drop other records as late."
-                + " A restart does not help. Fix the producer, or correct such timestamps in a TimestampExtractor."
-                + " If you cannot wait for the clock, see docs/problems.md#rebuild-the-state, which repeats all output.";
+        FindingText text = FindingText.of(
+                        "A record with a future timestamp is " + place(jump) + " in partition " + partition.partition()
+                                + " of " + partition.topic() + LagDiagnosis.others(all)
+                                + ".")
+                .evidence(
+                        "Until the clock catches up, any step that depends on stream time may drop other records as late.")
+                .nextStep(
+                        "A restart does not help. Fix the producer, or correct such timestamps in a TimestampExtractor.")
+                .caution(Caution.REBUILD_FOR_STREAM_TIME);
         long records = jump.to() - jump.from();
         return Problem.of(Kind.STREAM_TIME_AHEAD, title, text, jump.at())
                 .in(partition)

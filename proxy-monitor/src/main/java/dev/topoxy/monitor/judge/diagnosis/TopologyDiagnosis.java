@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 final class TopologyDiagnosis {
 
     private static final String NAME_OPERATORS =
-            " Names that you set with `Materialized.as`, `Grouped.as` or `StreamJoined` never shift.";
+            "Names that you set with `Materialized.as`, `Grouped.as` or `StreamJoined` never shift.";
 
     private TopologyDiagnosis() {}
 
@@ -53,16 +53,20 @@ final class TopologyDiagnosis {
         Subscription most = all.get(0);
         Subscription other = all.get(1);
         boolean shareInput = most.topics().stream().filter(isInput).anyMatch(other.topics()::contains);
-        String text = difference(other, most, instanceOf)
-                + difference(most, other, instanceOf)
-                + "The leader assigns the tasks of its own topology, so the other members may fail or process the wrong"
-                + " topics. "
-                + (shareInput
-                        ? "If they are versions of one application, roll back, unless you know that the new one keeps"
-                                + " the names of its stores. A store whose generated name has shifted starts empty. "
-                                + Advice.SHARED_ID
-                        : "They have no input in common, so two applications share one `application.id`, unless"
-                                + " a new version has replaced all inputs. Give each its own id.");
+        FindingText evidence = FindingText.of(difference(other, most, instanceOf) + difference(most, other, instanceOf))
+                .detail(
+                        "The leader assigns the tasks of its own topology, so the other members may fail or process the wrong"
+                                + " topics.");
+        FindingText text = shareInput
+                ? evidence.nextStep(
+                                "If they are versions of one application, roll back, unless you know that the new one keeps"
+                                        + " the names of its stores.")
+                        .caution(Caution.SHIFTED_STORE)
+                        .nextStep(Advice.SHARED_ID)
+                : evidence.evidence(
+                                "They have no input in common, so two applications share one `application.id`, unless"
+                                        + " a new version has replaced all inputs.")
+                        .nextStep("Give each its own id.");
         String title = shareInput ? "Members run different topologies" : "Members read entirely different topics";
         return Optional.of(Problem.of(Kind.MIXED_TOPOLOGIES, title, text, now)
                 .atMember(other.members().stream().findFirst()));
@@ -115,11 +119,12 @@ final class TopologyDiagnosis {
                                 ? " and has the contents of another store. "
                                 : " and has started empty. "))
                 .orElseGet(() -> "It no longer uses the changelog of " + quoted(left.stream()) + ". ");
-        String text = what + "The old state is still in "
-                + quoted(left.stream().map(store -> InternalTopics.changelog(applicationId, store)))
-                + ". To get it back, deploy the previous version, or give each store its old name. What was processed"
-                + " since then is missing in it."
-                + (stores.renamed().isEmpty() ? "" : NAME_OPERATORS);
+        FindingText text = FindingText.of(what + "The old state is still in "
+                        + quoted(left.stream().map(store -> InternalTopics.changelog(applicationId, store)))
+                        + ".")
+                .nextStep("To get it back, deploy the previous version, or give each store its old name.")
+                .caution(Caution.OLD_STATE)
+                .detail(stores.renamed().isEmpty() ? "" : NAME_OPERATORS);
         return Optional.of(problem("the state of " + HumanReadable.plural(left.size(), "store"), text, since));
     }
 
@@ -127,14 +132,15 @@ final class TopologyDiagnosis {
         if (topics.renamed().isEmpty()) {
             return Optional.empty();
         }
-        String text = "Generated names have shifted. Records that were still waiting in "
-                + quoted(topics.renamed().stream().map(Renaming::before))
-                + " are not processed. To get them back, deploy the previous version until its lag is 0."
-                + NAME_OPERATORS;
+        FindingText text = FindingText.of("Generated names have shifted. Records that were still waiting in "
+                        + quoted(topics.renamed().stream().map(Renaming::before))
+                        + " are not processed.")
+                .nextStep("To get them back, deploy the previous version until its lag is 0.")
+                .detail(NAME_OPERATORS);
         return Optional.of(problem(HumanReadable.plural(topics.renamed().size(), "repartition topic"), text, since));
     }
 
-    private static Problem problem(String what, String text, Instant since) {
+    private static Problem problem(String what, FindingText text, Instant since) {
         return Problem.of(Kind.STATE_LOST, "A new version has left " + what + " behind", text, since);
     }
 

@@ -50,11 +50,11 @@ final class TransactionDiagnosis {
         return List.of(Problem.of(
                 Problem.Kind.TRANSACTION_TIMEOUT,
                 HumanReadable.plural(times, "transaction") + " timed out",
-                "A transaction of " + instance + " took longer than its `transaction.timeout.ms` of "
-                        + HumanReadable.duration(timeout)
-                        + ", so the broker aborted it, and its records are processed again. "
-                        + MainActivity.beforeTimeout(application, instance, last.time(), timeout)
-                                .whySlow("raise the timeout"),
+                FindingText.of("A transaction of " + instance + " took longer than its `transaction.timeout.ms` of "
+                                + HumanReadable.duration(timeout)
+                                + ", so the broker aborted it, and its records are processed again.")
+                        .then(MainActivity.beforeTimeout(application, instance, last.time(), timeout)
+                                .whySlow("raise the timeout")),
                 loop.start()));
     }
 

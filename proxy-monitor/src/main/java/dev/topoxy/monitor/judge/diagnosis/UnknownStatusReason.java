@@ -87,7 +87,7 @@ public final class UnknownStatusReason {
         return Optional.of(silence
                 + new ApplicationAssessment(application)
                         .brokerWait()
-                        .map(wait -> " " + wait.advice())
+                        .map(wait -> " " + wait.advice().whole())
                         .orElse(""));
     }
 
@@ -98,6 +98,9 @@ public final class UnknownStatusReason {
         String why = offsets.in(PartitionState.UNKNOWN).stream()
                 .flatMap(each -> each.whyUnknown().stream())
                 .findFirst()
+                .or(() -> Optional.of("Topoxy cannot tell yet whether the application catches up.")
+                        .filter(any -> offsets.in(PartitionState.BEHIND).stream()
+                                .anyMatch(each -> each.timeliness() == PartitionOffsets.Timeliness.UNKNOWN)))
                 .map(reason -> " " + reason)
                 .orElse("");
         return states.isEmpty()

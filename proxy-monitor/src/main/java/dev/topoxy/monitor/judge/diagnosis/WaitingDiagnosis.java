@@ -68,18 +68,22 @@ final class WaitingDiagnosis {
                         + LagDiagnosis.waiting(backlog.records()) + " in partition " + first.partition()
                         + ", the oldest for " + HumanReadable.duration(backlog.age()))
                 .orElse("Records arrive in partition " + first.partition() + ", which the group has never committed");
-        String reason = UnknownStatusReason.obstacle(application, late)
+        FindingText reason = UnknownStatusReason.obstacle(application, late)
+                .map(FindingText::of)
                 .orElse(
                         isAbandoned(application, first.topic())
-                                ? "No member reads this topic. If its consumer has ended, start it again. To retire the topic,"
-                                        + " replace all instances or delete its offsets: see docs/problems.md#retire-a-topic."
-                                : "Topoxy cannot see why. Look at the application's log.");
+                                ? FindingText.of("No member reads this topic.")
+                                        .nextStep(
+                                                "If its consumer has ended, start it again. To retire the topic,"
+                                                        + " replace all instances or delete its offsets: see docs/problems.md#retire-a-topic.")
+                                : FindingText.of("Topoxy cannot see why.").nextStep("Look at the application's log."));
         // Use the same subjects as LagDiagnosis, so that the problem continues when the other rule takes over.
         return Problem.of(
                         stands ? Kind.NO_PROGRESS : Kind.FALLING_BEHIND,
                         stands ? LagDiagnosis.BLOCKED : "",
                         "Records wait in " + first.topic(),
-                        evidence + LagDiagnosis.others(late.partitions()) + ". " + reason,
+                        FindingText.of(evidence + LagDiagnosis.others(late.partitions()) + ".")
+                                .then(reason),
                         application.time().minus(DiagnosisTimeouts.WAITING.orLonger(stalled(first))))
                 .in(first)
                 .atMember(first.member());

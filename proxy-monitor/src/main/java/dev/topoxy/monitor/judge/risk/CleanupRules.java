@@ -1,6 +1,8 @@
 package dev.topoxy.monitor.judge.risk;
 
 import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.monitor.judge.diagnosis.Caution;
+import dev.topoxy.monitor.judge.diagnosis.FindingText;
 import dev.topoxy.monitor.judge.diagnosis.LongerRetention;
 import dev.topoxy.monitor.judge.risk.Risk.Kind;
 import dev.topoxy.monitor.judge.risk.UncheckedRisks.Cause;
@@ -40,11 +42,8 @@ final class CleanupRules {
     /** The time that Kafka Streams adds by default to the retention of a window store's changelog. */
     private static final Duration ADDITIONAL_RETENTION = Duration.ofDays(1);
 
-    private static final String COMPACTION =
-            "Compaction saves that space, but deletes older values for good, and rejects"
-                    + " records without a key: see docs/risks.md#compact-a-topic.";
     private static final String NOT_NOTICED =
-            " Running instances keep their local state, so the loss shows after the next restore, without an error.";
+            "Running instances keep their local state, so the loss shows after the next restore, without an error.";
 
     private static final BrokerAnswer.Why UNKNOWN_STORE = BrokerAnswer.Why.of(
             Cause.UNCERTAIN,
@@ -119,11 +118,12 @@ final class CleanupRules {
             inspection.found(Risk.of(
                             Kind.CHANGELOG_NOT_COMPACTED,
                             "Changelog " + topic + " is not compacted",
-                            "The broker deletes its records " + RiskText.limits(actual)
-                                    + ", even the last one of a key. The store"
-                                    + " loses the keys that have not changed since." + NOT_NOTICED)
+                            FindingText.of(
+                                            "The broker deletes its records " + RiskText.limits(actual)
+                                                    + ", even the last one of a key. The store loses the keys that have not changed since.")
+                                    .detail(NOT_NOTICED))
                     .fixedBy(unlimited(actual), topic)
-                    .adding(COMPACTION));
+                    .adding(FindingText.EMPTY.caution(Caution.COMPACTION)));
             losingWhenTrimmed.add(topic);
         } else if (requested.isPresent()
                 ? keepsLess(actual, requested.get())
@@ -168,7 +168,8 @@ final class CleanupRules {
         inspection.found(Risk.of(
                         Kind.CHANGELOG_EXPIRES,
                         "Changelog " + topic + (byAge ? " keeps less than its store" : " is limited in size"),
-                        "The broker deletes its records " + RiskText.limits(actual) + ". " + need + NOT_NOTICED)
+                        FindingText.of("The broker deletes its records " + RiskText.limits(actual) + ". " + need)
+                                .detail(NOT_NOTICED))
                 .fixedBy(fix, topic));
     }
 
@@ -181,9 +182,11 @@ final class CleanupRules {
             inspection.found(Risk.of(
                             Kind.TABLE_INPUT_EXPIRES,
                             "The only copy of a table expires in " + topic,
-                            "The table has no changelog, and is restored from this topic. The broker deletes its records "
-                                    + RiskText.limits(actual)
-                                    + ", so the table loses the keys that have not changed since." + NOT_NOTICED)
+                            FindingText.of(
+                                            "The table has no changelog, and is restored from this topic. The broker deletes its records "
+                                                    + RiskText.limits(actual)
+                                                    + ", so the table loses the keys that have not changed since.")
+                                    .detail(NOT_NOTICED))
                     .fixedBy(unlimited(actual), topic));
         }
     }
@@ -193,17 +196,19 @@ final class CleanupRules {
             inspection.found(Risk.of(
                             Kind.REPARTITION_COMPACTED,
                             "Repartition topic " + topic + " is compacted",
-                            "Whenever the application is behind, the broker may keep only the last of the unread records with the same"
-                                    + " key. The others are never processed, and no error shows it.")
+                            FindingText.of(
+                                    "Whenever the application is behind, the broker may keep only the last of the unread records with the same"
+                                            + " key. The others are never processed, and no error shows it."))
                     .fixedBy(LongerRetention.than(actual).everyRecord(), topic));
         } else if (actual.retention().isPresent() || actual.retentionBytes().orElse(Long.MAX_VALUE) < AMPLE_BYTES) {
             inspection.found(Risk.of(
                             Kind.REPARTITION_EXPIRES,
                             "Repartition topic " + topic + " has a limited retention",
-                            "The broker deletes its records " + RiskText.limits(actual)
-                                    + ", even if they are unread. Records keep their"
-                                    + " timestamps, so those of a replay can vanish as soon as they are written. Kafka Streams"
-                                    + " deletes processed records itself.")
+                            FindingText.of("The broker deletes its records " + RiskText.limits(actual)
+                                            + ", even if they are unread.")
+                                    .detail(
+                                            "Records keep their timestamps, so those of a replay can vanish as soon as they are written."
+                                                    + " Kafka Streams deletes processed records itself."))
                     .fixedBy(unlimited(actual), topic));
         }
     }

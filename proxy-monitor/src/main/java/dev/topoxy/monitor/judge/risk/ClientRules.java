@@ -1,6 +1,7 @@
 package dev.topoxy.monitor.judge.risk;
 
 import dev.topoxy.monitor.judge.diagnosis.BrokerUser;
+import dev.topoxy.monitor.judge.diagnosis.FindingText;
 import dev.topoxy.monitor.judge.diagnosis.ShellCommand;
 import dev.topoxy.monitor.judge.risk.Risk.Kind;
 import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
@@ -28,9 +29,11 @@ final class ClientRules {
             inspection.found(Risk.of(
                             Kind.READS_UNCOMMITTED,
                             "Reads uncommitted records of " + RiskText.topics(topics),
-                            "A producer writes this input in transactions. When it aborts one, the application has already processed"
-                                    + " its records, and processes them again if they are written again. Set isolation.level=read_committed in the"
-                                    + " application." + RiskText.forEach(topics))
+                            FindingText.of(
+                                            "A producer writes this input in transactions. When it aborts one, the application has already processed"
+                                                    + " its records, and processes them again if they are written again.")
+                                    .nextStep("Set isolation.level=read_committed in the application.")
+                                    .detail(RiskText.forEach(topics)))
                     .in(topics));
         }
     }
@@ -58,11 +61,13 @@ final class ClientRules {
         Risk risk = Risk.of(
                         Kind.PURGE_FAILS,
                         "Processed records stay in " + RiskText.topics(topics),
-                        (isDenied(failure)
-                                        ? user.subject() + " may not delete records."
-                                        : "The brokers refuse to delete records (" + failure.error() + ").")
-                                + " A repartition topic has no retention, so it grows until the disks are full. Kafka Streams only logs this at level"
-                                + " DEBUG." + RiskText.forEach(topics))
+                        FindingText.of(
+                                        isDenied(failure)
+                                                ? user.subject() + " may not delete records."
+                                                : "The brokers refuse to delete records (" + failure.error() + ").")
+                                .evidence("A repartition topic has no retention, so it grows until the disks are full.")
+                                .detail("Kafka Streams only logs this at level DEBUG.")
+                                .detail(RiskText.forEach(topics)))
                 .in(topics);
         return isDenied(failure) && !user.usesIam()
                 ? risk.withCommand(ShellCommand.ALLOW_TOPIC, user.principal(), "Delete", topics.get(0))

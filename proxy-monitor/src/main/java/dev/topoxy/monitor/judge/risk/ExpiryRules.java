@@ -3,6 +3,7 @@ package dev.topoxy.monitor.judge.risk;
 import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.judge.diagnosis.ApplicationState;
+import dev.topoxy.monitor.judge.diagnosis.FindingText;
 import dev.topoxy.monitor.judge.diagnosis.LongerRetention;
 import dev.topoxy.monitor.judge.diagnosis.ShellCommand;
 import dev.topoxy.monitor.judge.risk.Risk.Kind;
@@ -28,8 +29,6 @@ import org.apache.kafka.common.TopicPartition;
  * offsets of a group without members may expire.
  */
 final class ExpiryRules {
-
-    private static final String ADVICE = " The application would skip them. Lift the limit until it has caught up.";
 
     /** The unread records of a partition that will be deleted first. */
     private record Expiring(UnreadRecords unread, long records, Optional<Instant> deadline) {}
@@ -116,8 +115,10 @@ final class ExpiryRules {
         Risk risk = Risk.of(
                 Kind.UNREAD_RECORDS_EXPIRE,
                 "Unread records of " + first.unread.topic() + " can be deleted " + when,
-                limit + " The first to go are " + HumanReadable.plural(first.records, "record") + " of partition "
-                        + first.unread.partition().partition() + ", from offset " + first.unread.from() + "." + ADVICE);
+                FindingText.of(limit + " The first to go are " + HumanReadable.plural(first.records, "record")
+                                + " of partition " + first.unread.partition().partition() + ", from offset "
+                                + first.unread.from() + ". The application would skip them.")
+                        .nextStep("Lift the limit until it has caught up."));
         return first.deadline.map(risk::by).orElse(risk);
     }
 
@@ -183,16 +184,19 @@ final class ExpiryRules {
         boolean goesByCommits = inspection.hasStreamsProtocol();
         Instant deadline = (goesByCommits ? oldestCommit(application, emptySince) : emptySince).plus(retention);
         String title = "The committed offsets expire " + RiskText.within(application.time(), deadline);
-        String text = "The brokers keep the offsets of a group without members for " + HumanReadable.duration(retention)
-                + (goesByCommits
-                        ? " after the last commit in each partition. That may be earlier than Topoxy has seen."
-                        : " at most.")
-                + (stopped.isEmpty()
-                        ? " Topoxy has not seen when this one stopped, so much of that time may be over."
-                        : "")
-                + " After that, the application starts where auto.offset.reset says. By default, it processes all input again,"
-                + " on top of the state that it has kept. Start it in time, raise offsets.retention.minutes on the brokers, or"
-                + " save the offsets. The command only prints them.";
+        FindingText text = FindingText.of("The brokers keep the offsets of a group without members for "
+                        + HumanReadable.duration(retention)
+                        + (goesByCommits
+                                ? " after the last commit in each partition. That may be earlier than Topoxy has seen."
+                                : " at most.")
+                        + (stopped.isEmpty()
+                                ? " Topoxy has not seen when this one stopped, so much of that time may be over."
+                                : ""))
+                .evidence(
+                        "After that, the application starts where auto.offset.reset says. By default, it processes all input again,"
+                                + " on top of the state that it has kept.")
+                .nextStep("Start it in time, raise offsets.retention.minutes on the brokers, or"
+                        + " save the offsets. The command only prints them.");
         ShellCommand command = goesByCommits ? ShellCommand.SHOW_STREAMS_OFFSETS : ShellCommand.SHOW_OFFSETS;
         return Risk.of(Kind.OFFSETS_EXPIRE, title, text).by(deadline).withCommand(command, application.name());
     }

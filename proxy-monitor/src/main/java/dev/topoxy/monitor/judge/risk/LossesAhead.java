@@ -59,7 +59,7 @@ final class LossesAhead {
     }
 
     private static Problem problem(Risk risk, Instant now) {
-        return Problem.of(Problem.Kind.LOSS_AHEAD, risk.kind().name(), risk.title(), risk.text(), now)
+        return Problem.of(Problem.Kind.LOSS_AHEAD, risk.kind().name(), risk.title(), risk.findingText(), now)
                 .withCommands(risk.command());
     }
 }

@@ -1,5 +1,7 @@
 package dev.topoxy.monitor.judge.risk;
 
+import dev.topoxy.monitor.judge.diagnosis.Caution;
+import dev.topoxy.monitor.judge.diagnosis.FindingText;
 import dev.topoxy.monitor.judge.diagnosis.ShellCommand;
 import dev.topoxy.monitor.judge.risk.Risk.Kind;
 import dev.topoxy.monitor.judge.risk.UncheckedRisks.Cause;
@@ -24,8 +26,7 @@ final class ReplicationRules {
     private static final BrokerAnswer.Why HIDDEN =
             BrokerAnswer.Why.of(Cause.UNANSWERED, "The brokers do not show how they replicate these topics.");
 
-    private static final String EFFECT =
-            " State and output then lack these records, also with exactly-once processing.";
+    private static final String EFFECT = "State and output then lack these records, also with exactly-once processing.";
 
     private ReplicationRules() {}
 
@@ -96,9 +97,11 @@ final class ReplicationRules {
                 Kind.SINGLE_REPLICA,
                 "Only one replica of ",
                 topics,
-                "When a broker loses its disk, all records of its partitions are gone." + EFFECT
-                        + " Add replicas by reassigning its partitions, and set replication.factor=3 in the application for"
-                        + " future topics.");
+                FindingText.of("When a broker loses its disk, all records of its partitions are gone.")
+                        .detail(EFFECT)
+                        .nextStep(
+                                "Add replicas by reassigning its partitions, and set replication.factor=3 in the application for"
+                                        + " future topics."));
     }
 
     private static Risk oneInSync(List<String> topics, int replicas) {
@@ -106,11 +109,16 @@ final class ReplicationRules {
                 Kind.MIN_INSYNC_REPLICAS,
                 "min.insync.replicas is 1 for ",
                 topics,
-                "While its followers are down or behind, a leader acknowledges records that only it has. They are gone if it"
-                        + " then loses its disk." + EFFECT
-                        + (replicas < MIN_BROKERS
-                                ? " Make sure of three replicas before you raise it, or writes fail whenever a broker restarts."
-                                : " Set it to 2 if the command shows three replicas in sync. Writes then fail while two are down."));
+                FindingText.of(
+                                "While its followers are down or behind, a leader acknowledges records that only it has. They are gone if it"
+                                        + " then loses its disk.")
+                        .detail(EFFECT)
+                        .then(
+                                replicas < MIN_BROKERS
+                                        ? FindingText.EMPTY.caution(Caution.TOO_FEW_REPLICAS)
+                                        : FindingText.EMPTY
+                                                .nextStep("Set it to 2 if the command shows three replicas in sync.")
+                                                .caution(Caution.TWO_REPLICAS_DOWN)));
     }
 
     private static Risk unclean(List<String> topics) {
@@ -118,13 +126,16 @@ final class ReplicationRules {
                 Kind.UNCLEAN_ELECTION,
                 "Unclean leader elections are allowed for ",
                 topics,
-                "When the last replica that is in sync fails, one that is behind becomes the leader, and drops the records that"
-                        + " it lacks." + EFFECT
-                        + " With unclean.leader.election.enable=false, the partition is offline instead, until that replica returns.");
+                FindingText.of(
+                                "When the last replica that is in sync fails, one that is behind becomes the leader, and drops the records that"
+                                        + " it lacks.")
+                        .detail(EFFECT)
+                        .nextStep(
+                                "With unclean.leader.election.enable=false, the partition is offline instead, until that replica returns."));
     }
 
-    private static Risk inTopics(Kind kind, String startOfTitle, List<String> topics, String text) {
-        return Risk.of(kind, startOfTitle + RiskText.topics(topics), text + RiskText.forEach(topics))
+    private static Risk inTopics(Kind kind, String startOfTitle, List<String> topics, FindingText text) {
+        return Risk.of(kind, startOfTitle + RiskText.topics(topics), text.detail(RiskText.forEach(topics)))
                 .in(topics)
                 .withCommand(ShellCommand.DESCRIBE_TOPIC, topics.get(0));
     }
@@ -133,7 +144,9 @@ final class ReplicationRules {
         return Risk.of(
                 Kind.WEAK_ACKS,
                 "The producer writes with acks=" + acks.value(),
-                "The application commits its input before followers have its output and state changes. They are gone if the"
-                        + " leader fails at that moment. Set producer.acks=all in the application, which is the default from Kafka 3.0.");
+                FindingText.of(
+                                "The application commits its input before followers have its output and state changes. They are gone if the"
+                                        + " leader fails at that moment.")
+                        .nextStep("Set producer.acks=all in the application, which is the default from Kafka 3.0."));
     }
 }

@@ -1,6 +1,8 @@
 package dev.topoxy.monitor.judge.risk;
 
 import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.monitor.judge.diagnosis.Caution;
+import dev.topoxy.monitor.judge.diagnosis.FindingText;
 import dev.topoxy.monitor.judge.diagnosis.LongerRetention;
 import dev.topoxy.monitor.judge.diagnosis.ShellCommand;
 import java.time.Instant;
@@ -14,7 +16,7 @@ import java.util.function.Predicate;
  * is described for the application's operator. The texts contain untrusted names that clients have chosen.
  *
  * @param title one clause that names the risk
- * @param text what will be lost and when, and what to do
+ * @param findingText what will be lost and when, and what to do
  * @param topics the topics concerned, sorted
  * @param deadline when the harm can begin, if the mere passing of time causes it
  * @param command shell command that removes the risk or shows more, for the first of the topics
@@ -22,7 +24,7 @@ import java.util.function.Predicate;
 public record Risk(
         Kind kind,
         String title,
-        String text,
+        FindingText findingText,
         List<String> topics,
         Optional<Instant> deadline,
         Optional<String> command) {
@@ -73,26 +75,30 @@ public record Risk(
         }
     }
 
-    public static Risk of(Kind kind, String title, String text) {
+    public static Risk of(Kind kind, String title, FindingText text) {
         return new Risk(kind, title, text, List.of(), Optional.empty(), Optional.empty());
     }
 
+    public String text() {
+        return findingText.whole();
+    }
+
     Risk in(List<String> names) {
-        return new Risk(kind, title, text, names, deadline, command);
+        return new Risk(kind, title, findingText, names, deadline, command);
     }
 
     Risk by(Instant time) {
-        return new Risk(kind, title, text, topics, Optional.of(time), command);
+        return new Risk(kind, title, findingText, topics, Optional.of(time), command);
     }
 
     /** Returns a copy with a shell command. The copy has no command if the template rejects the values. */
     Risk withCommand(ShellCommand form, Object... values) {
-        return new Risk(kind, title, text, topics, deadline, form.with(values));
+        return new Risk(kind, title, findingText, topics, deadline, form.with(values));
     }
 
-    /** Returns this risk with another sentence at the end of its text. */
-    Risk adding(String sentence) {
-        return new Risk(kind, title, text + " " + sentence, topics, deadline, command);
+    /** Returns this risk with more sentences at the end of its text. */
+    Risk adding(FindingText more) {
+        return new Risk(kind, title, findingText.then(more), topics, deadline, command);
     }
 
     /** Returns a copy with a warning if some of the risk's topics are linked to the application only by their names. */
@@ -100,8 +106,7 @@ public record Risk(
         List<String> unproven = topics.stream().filter(isUnproven).toList();
         return unproven.isEmpty()
                 ? this
-                : adding("Topoxy goes by the name of " + HumanReadable.names(unproven)
-                        + ", which may belong to somebody else.");
+                : adding(FindingText.EMPTY.caution(Caution.FOREIGN_TOPIC, HumanReadable.names(unproven)));
     }
 
     /**

@@ -46,6 +46,6 @@ final class RiskText {
      * empty string for one topic.
      */
     static String forEach(List<String> topics) {
-        return topics.size() == 1 ? "" : " This applies to " + HumanReadable.names(topics) + ".";
+        return topics.size() == 1 ? "" : "This applies to " + HumanReadable.names(topics) + ".";
     }
 }

@@ -3,6 +3,8 @@ package dev.topoxy.monitor.judge.risk;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.monitor.judge.diagnosis.Caution;
+import dev.topoxy.monitor.judge.diagnosis.FindingText;
 import dev.topoxy.monitor.judge.diagnosis.ShellCommand;
 import dev.topoxy.monitor.judge.risk.Risk.Kind;
 import dev.topoxy.monitor.model.application.Application;
@@ -74,15 +76,17 @@ final class StorageRules {
             inspection.found(Risk.of(
                             Kind.SLOW_FAILOVER,
                             "A failover would take about " + HumanReadable.duration(restore),
-                            "No instance has standby tasks. When one fails, its tasks produce no output until another has restored about "
-                                    + RiskText.bytes(bytes) + ". "
-                                    + (measured.isPresent()
-                                            ? "The last restore read "
-                                            : "Topoxy has seen no restore, and assumes ")
-                                    + RiskText.bytes(rate) + " per second. Run two instances or more with "
-                                    + (inspection.hasStreamsProtocol()
-                                            ? "the group setting streams.num.standby.replicas=1."
-                                            : "num.standby.replicas=1."))
+                            FindingText.of(
+                                            "No instance has standby tasks. When one fails, its tasks produce no output until another has restored about "
+                                                    + RiskText.bytes(bytes) + ".")
+                                    .detail((measured.isPresent()
+                                                    ? "The last restore read "
+                                                    : "Topoxy has seen no restore, and assumes ")
+                                            + RiskText.bytes(rate) + " per second.")
+                                    .nextStep("Run two instances or more with "
+                                            + (inspection.hasStreamsProtocol()
+                                                    ? "the group setting streams.num.standby.replicas=1."
+                                                    : "num.standby.replicas=1.")))
                     .in(List.copyOf(inspection.roles().changelogs())));
         }
     }
@@ -142,10 +146,12 @@ final class StorageRules {
         Risk risk = Risk.of(
                         Kind.UNUSED_TOPICS,
                         "The running version does not use " + RiskText.topics(unused),
-                        "Kafka Streams never deletes the internal topics of earlier versions. They take " + size
-                                + ". They may hold the only copy of the old state, which a rollback needs. Run the command twice to see"
-                                + " whether anybody still writes, and see docs/risks.md#delete-a-topic."
-                                + RiskText.forEach(unused))
+                        FindingText.of("Kafka Streams never deletes the internal topics of earlier versions. They take "
+                                        + size + ".")
+                                .caution(Caution.NEEDED_FOR_ROLLBACK)
+                                .nextStep(
+                                        "Run the command twice to see whether anybody still writes, and see docs/risks.md#delete-a-topic.")
+                                .detail(RiskText.forEach(unused)))
                 .in(unused)
                 .withCommand(ShellCommand.SHOW_END_OFFSETS, unused.get(0));
         inspection.found(risk.goingByName(topic -> !wasInTopology(inspection.application(), topic)));

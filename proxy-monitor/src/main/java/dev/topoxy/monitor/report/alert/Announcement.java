@@ -32,8 +32,10 @@ public record Announcement(Event event, Instant time, List<Incident> incidents) 
      * An application with its most important problem.
      *
      * @param severity the severity of the application's worst problem, which may be an effect of the given problem
+     * @param cautioning all problems of the application that have a caution. The fix of one problem can do the harm that
+     *     another one warns of, as when a restart loses the only copy of the state.
      */
-    public record Incident(String application, Severity severity, Problem problem) {
+    public record Incident(String application, Severity severity, Problem problem, List<Problem> cautioning) {
 
         Kind kind() {
             return problem.kind();

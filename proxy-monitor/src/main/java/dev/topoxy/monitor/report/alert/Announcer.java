@@ -168,7 +168,13 @@ public final class Announcer {
         return alarms.stream()
                 .map(problem -> problem.kind().severity())
                 .min(Comparator.naturalOrder())
-                .map(worst -> new Incident(name, worst, mostUrgent(alarms)));
+                .map(worst -> new Incident(
+                        name,
+                        worst,
+                        mostUrgent(alarms),
+                        problems.stream()
+                                .filter(problem -> !problem.caution().isEmpty())
+                                .toList()));
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.topoxy.monitor.report.alert;
 
 import dev.topoxy.core.log.LogText;
+import dev.topoxy.monitor.judge.diagnosis.Problem;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -33,8 +34,12 @@ public final class ChatText {
 
     /** Returns the text as one escaped line, shortened to about the given number of characters. */
     public static String escape(String text, int maxChars) {
-        String line = LogText.escape(shorten(text, maxChars));
-        return MARKUP.matcher(line)
+        return escape(shorten(text, maxChars));
+    }
+
+    /** Returns the text as one escaped line. */
+    public static String escape(String text) {
+        return MARKUP.matcher(LogText.escape(text))
                 .replaceAll("$0" + ZERO_WIDTH_SPACE)
                 .replace("&", "&amp;")
                 .replace("<", "&lt;")
@@ -47,6 +52,16 @@ public final class ChatText {
      */
     public static Optional<String> verbatim(String command) {
         return Optional.of(command).filter(text -> !UNSAFE_IN_CODE.matcher(text).find());
+    }
+
+    /** Returns the text of a problem, shortened to about the given number of characters. Its caution is cut last. */
+    public static String textOf(Problem problem, int maxChars) {
+        if (problem.text().length() <= maxChars || problem.caution().isEmpty()) {
+            return shorten(problem.text(), maxChars);
+        }
+        String caution = shorten(problem.caution(), maxChars);
+        String rest = (problem.evidence() + " " + problem.nextStep()).strip();
+        return caution.length() < maxChars ? shorten(rest, maxChars - caution.length()) + " " + caution : caution;
     }
 
     static String shorten(String text, int maxChars) {

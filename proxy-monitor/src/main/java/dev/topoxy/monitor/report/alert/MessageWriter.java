@@ -3,6 +3,7 @@ package dev.topoxy.monitor.report.alert;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Severity;
 import dev.topoxy.monitor.report.alert.Announcement.Event;
@@ -10,8 +11,10 @@ import dev.topoxy.monitor.report.alert.Announcement.Incident;
 import java.nio.charset.StandardCharsets;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -29,6 +32,8 @@ record MessageWriter(String cluster, Optional<PageLinks> page) {
     private static final int MAX_NAME_CHARS = 150;
     private static final int MAX_TITLE_CHARS = 300;
     private static final int MAX_TEXT_CHARS = 1_200;
+    private static final int MAX_OTHER_CAUTIONS = 5;
+    private static final int MAX_CAUTION_CHARS = 500;
 
     /** The maximum length of the JSON array {@code problems}. */
     private static final int MAX_LISTED = 50;
@@ -53,10 +58,22 @@ record MessageWriter(String cluster, Optional<PageLinks> page) {
         json.put("kind", word(problem.kind()));
         json.put("severity", word(incident.severity()));
         json.put("title", ChatText.shorten(problem.title(), MAX_TITLE_CHARS));
-        json.put("text", ChatText.shorten(problem.text(), MAX_TEXT_CHARS));
+        json.put("text", ChatText.textOf(problem, MAX_TEXT_CHARS));
+        putUnlessEmpty(json, "evidence", problem.evidence());
+        putUnlessEmpty(json, "nextStep", problem.nextStep());
+        putUnlessEmpty(
+                json,
+                "caution",
+                incident.cautioning().stream().map(Problem::caution).distinct().collect(Collectors.joining(" ")));
         problem.command().ifPresent(command -> json.put("command", command));
         json.put("since", problem.since().truncatedTo(ChronoUnit.SECONDS).toString());
         page.ifPresent(links -> json.put("url", links.to(cluster, incident.application())));
+    }
+
+    private static void putUnlessEmpty(ObjectNode json, String field, String text) {
+        if (!text.isEmpty()) {
+            json.put(field, ChatText.shorten(text, MAX_TEXT_CHARS));
+        }
     }
 
     private static String word(Enum<?> constant) {
@@ -71,7 +88,8 @@ record MessageWriter(String cluster, Optional<PageLinks> page) {
                     + link(page.map(PageLinks::overview));
         }
         if (incidents.size() > 1 && (event == Event.ENDED || incidents.stream().allMatch(Incident::isOutage))) {
-            return paragraph(event, incidents, page.map(PageLinks::overview));
+            return paragraph(event, incidents, page.map(PageLinks::overview))
+                    + (event == Event.ENDED ? "" : otherCautions(incidents, 1));
         }
         List<String> paragraphs = new ArrayList<>();
         for (Incident each : incidents.stream().limit(MAX_EXPLAINED).toList()) {
@@ -81,7 +99,37 @@ record MessageWriter(String cluster, Optional<PageLinks> page) {
             paragraphs.add("Also affected: " + names(incidents.subList(MAX_EXPLAINED, incidents.size()))
                     + link(page.map(PageLinks::overview)));
         }
-        return String.join("\n\n", paragraphs);
+        return String.join("\n\n", paragraphs) + (event == Event.ENDED ? "" : otherCautions(incidents, MAX_EXPLAINED));
+    }
+
+    /**
+     * Returns a paragraph for each caution that the explanations lack.
+     *
+     * @param explained the number of incidents at the start of the list whose problem is explained
+     */
+    private static String otherCautions(List<Incident> incidents, int explained) {
+        Map<String, List<String>> applicationsByCaution = new LinkedHashMap<>();
+        for (int i = 0; i < incidents.size(); i++) {
+            Incident incident = incidents.get(i);
+            for (Problem problem : incident.cautioning()) {
+                if (i >= explained || !problem.isSameAs(incident.problem())) {
+                    applicationsByCaution
+                            .computeIfAbsent(problem.caution(), first -> new ArrayList<>())
+                            .add(incident.application() + " (" + problem.title() + ")");
+                }
+            }
+        }
+        int more = applicationsByCaution.size() - MAX_OTHER_CAUTIONS;
+        return applicationsByCaution.entrySet().stream()
+                        .limit(MAX_OTHER_CAUTIONS)
+                        .map(each -> "\n\n⚠️ Caution for "
+                                + ChatText.escape(HumanReadable.names(each.getValue()), MAX_TITLE_CHARS) + ": "
+                                + ChatText.escape(each.getKey(), MAX_CAUTION_CHARS))
+                        .collect(Collectors.joining())
+                + (more > 0
+                        ? "\n\n⚠️ Topoxy shows " + HumanReadable.plural(more, "more caution")
+                                + ". Read them before you act."
+                        : "");
     }
 
     /** Explains the problem of the first application, which the others share. */
@@ -100,7 +148,7 @@ record MessageWriter(String cluster, Optional<PageLinks> page) {
             default -> "";
         };
         return (isCritical ? "🔴 Critical" : "🟠 Warning") + note + ": " + who + "\n"
-                + title + ". " + ChatText.escape(problem.text(), MAX_TEXT_CHARS)
+                + title + ". " + ChatText.escape(ChatText.textOf(problem, MAX_TEXT_CHARS))
                 + problem.command()
                         .flatMap(ChatText::verbatim)
                         .map(command -> "\n```\n" + command + "\n```")

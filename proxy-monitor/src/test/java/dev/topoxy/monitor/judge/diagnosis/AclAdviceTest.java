@@ -62,7 +62,7 @@ class AclAdviceTest {
                 new Failure.Source(ClientRole.OTHER, "bob", "adminclient-1", HOST),
                 scene.instant());
 
-        assertThat(new ErrorText("shop", failure).advice()).contains("Describe (for a tool)");
+        assertThat(new ErrorText("shop", failure).advice().whole()).contains("Describe (for a tool)");
     }
 
     @Test

@@ -157,8 +157,10 @@ class AdviceTest {
         thread(2, Activity.WAITING_FOR_BROKER, Activity.UNKNOWN, Activity.UNKNOWN);
         Application shop = shop().build();
 
-        assertThat(Advice.forSilent(shop, "m1"::equals, NOW.minus(WAITED))).contains("waiting for broker 2");
-        assertThat(Advice.forSilent(shop, "m2"::equals, NOW.minus(WAITED))).contains("If it hangs");
+        assertThat(Advice.forSilent(shop, "m1"::equals, NOW.minus(WAITED)).whole())
+                .contains("waiting for broker 2");
+        assertThat(Advice.forSilent(shop, "m2"::equals, NOW.minus(WAITED)).whole())
+                .contains("If it hangs");
     }
 
     @Test

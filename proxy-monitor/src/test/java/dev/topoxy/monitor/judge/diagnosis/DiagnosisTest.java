@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.filters.deploy.Deployment;
+import dev.topoxy.filters.deploy.WaitReason;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.group.Rebalance.Cause;
@@ -399,6 +400,7 @@ class DiagnosisTest {
                 false,
                 NOW.minusSeconds(240),
                 NOW,
+                Optional.of(WaitReason.RUNNING_VERSION).filter(any -> state == Deployment.State.WAITING),
                 List.of("m1"),
                 List.of("shop-0"),
                 List.of(),

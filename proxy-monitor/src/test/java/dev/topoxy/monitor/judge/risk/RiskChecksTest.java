@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.monitor.judge.risk.Risk.Kind;
-import dev.topoxy.monitor.judge.risk.StubbedTopics.Batch;
 import dev.topoxy.monitor.judge.risk.UncheckedRisks.Cause;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.share.fleet.Mode;
+import dev.topoxy.monitor.testkit.StubbedTopics.Batch;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -15,6 +15,7 @@ import dev.topoxy.monitor.share.fleet.Mode;
 import dev.topoxy.monitor.share.fleet.SharedSection;
 import dev.topoxy.monitor.testkit.Clocks;
 import dev.topoxy.monitor.testkit.Offsets;
+import dev.topoxy.monitor.testkit.StubbedTopics;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

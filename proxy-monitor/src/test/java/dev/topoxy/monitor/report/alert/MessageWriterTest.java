@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.topoxy.monitor.judge.diagnosis.Caution;
+import dev.topoxy.monitor.judge.diagnosis.FindingText;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Severity;
@@ -21,6 +23,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class MessageWriterTest {
@@ -139,8 +142,36 @@ class MessageWriterTest {
         assertThat(message.path("problems")).hasSize(50);
     }
 
+    @Test
+    void a_caution_survives_a_long_text_another_leading_problem_and_many_applications() throws IOException {
+        String caution = Caution.LOCAL_STATE.template();
+        Problem lost = Problem.of(
+                Kind.CHANGELOG_LOST,
+                "Lost",
+                FindingText.of("x".repeat(5_000)).nextStep("Check.").caution(Caution.LOCAL_STATE),
+                SINCE);
+        Incident stopped = incident("a", STOPPED);
+        Incident both = new Incident("b", Severity.CRITICAL, STOPPED, List.of(lost));
+
+        JsonNode alone = write(Event.STARTED, List.of(incident("b", lost)));
+
+        assertThat(alone.path("text").asText()).containsOnlyOnce(caution).hasSizeLessThan(1_500);
+        assertThat(alone.at("/problems/0/text").asText()).endsWith(caution);
+        assertThat(alone.at("/problems/0/nextStep").asText()).isEqualTo("Check.");
+        assertThat(write(Event.STARTED, List.of(both)).at("/problems/0/caution").asText())
+                .isEqualTo(caution);
+        assertThat(text(Event.STARTED, List.of(both))).contains("b (Lost): " + caution);
+        assertThat(text(Event.ONGOING, List.of(stopped, stopped, stopped, incident("d", lost))))
+                .contains("d (Lost): " + caution);
+        assertThat(text(Event.ENDED, List.of(both))).doesNotContain(caution);
+    }
+
     private static Incident incident(String name, Problem problem) {
-        return new Incident(name, Severity.CRITICAL, problem);
+        return new Incident(
+                name,
+                Severity.CRITICAL,
+                problem,
+                Stream.of(problem).filter(each -> !each.caution().isEmpty()).toList());
     }
 
     private String text(Event event, List<Incident> incidents) throws IOException {

@@ -1,10 +1,9 @@
-package dev.topoxy.monitor.judge.risk;
+package dev.topoxy.monitor.testkit;
 
 import dev.topoxy.monitor.observe.offset.CleanupPolicy;
 import dev.topoxy.monitor.observe.offset.LogSettings;
 import dev.topoxy.monitor.observe.offset.RequestedTopics;
 import dev.topoxy.monitor.observe.offset.TopicQueries;
-import dev.topoxy.monitor.testkit.FakeQueries;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,26 +20,26 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /** Brokers whose topics a test sets, and that note each batch of questions. */
-final class StubbedTopics implements FakeQueries, TopicQueries {
+public final class StubbedTopics implements FakeQueries, TopicQueries {
 
     /** One batch, with the number of its questions. */
-    record Batch(String subject, int size) {}
+    public record Batch(String subject, int size) {}
 
-    final Map<String, Map<String, String>> configs = new HashMap<>();
-    final Map<String, RequestedTopics> requested = new HashMap<>();
-    final Map<TopicPartition, Long> bytes = new HashMap<>();
+    public final Map<String, Map<String, String>> configs = new HashMap<>();
+    public final Map<String, RequestedTopics> requested = new HashMap<>();
+    public final Map<TopicPartition, Long> bytes = new HashMap<>();
 
     /** The error for all questions about a subject. */
-    final Map<String, Throwable> errors = new HashMap<>();
+    public final Map<String, Throwable> errors = new HashMap<>();
 
-    final List<Batch> asked = new ArrayList<>();
-    final Set<Instant> searchedTimes = new HashSet<>();
-    Optional<String> whyUnavailable = Optional.empty();
-    int brokers = 3;
-    int replicas = 3;
+    public final List<Batch> asked = new ArrayList<>();
+    public final Set<Instant> searchedTimes = new HashSet<>();
+    public Optional<String> whyUnavailable = Optional.empty();
+    public int brokers = 3;
+    public int replicas = 3;
 
     /** The timestamp of offset 0 in each partition. Each further record is a second younger. */
-    Instant firstRecord = Instant.MAX;
+    public Instant firstRecord = Instant.MAX;
 
     private <K, V> Answers<K, V> answer(String subject, Set<K> keys, Function<K, V> value) {
         if (whyUnavailable.isPresent()) {
