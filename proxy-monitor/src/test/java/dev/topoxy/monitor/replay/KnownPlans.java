@@ -11,6 +11,7 @@ final class KnownPlans {
     private static final List<String> HARD = List.of(
             "batches-too-large:29549", // a proxy that may not ask only sees a batch at the next fetch
             "batches-too-large:59549", // a gateway restarts while the backlog still grows
+            "batches-too-large:89549", // a gateway without a store restarts between two batches
             "blocked-processor:374", // a restarted proxy has not seen the last commit
             "brokers-down:939", // the brokers return just after a restart, and the proxy may not ask
             "closed-a:270", // a restarted proxy may not ask about a stopped application

@@ -16,14 +16,14 @@ import java.util.function.Consumer;
  * What holds for each proxy at each moment, in every plan. Times are in milliseconds.
  *
  * <ol>
- *   <li>An application is never healthy while records are overdue and are not being caught up.
+ *   <li>An application is never healthy while records are overdue and are not being caught up, whatever the proxy has missed.
  *   <li>After three minutes of that within the proxy's sight, it has an alarm.
  *   <li>During a fault, each alarm is its cause, an effect of it, or says truly that records wait.
  *   <li>Without a fault, no alarm says anything else. {@link Expectations} forbids that one, too.
  * </ol>
  *
- * <p>The first two know only the brokers' offsets, and what a proxy can have seen of them. None looks at a text, or at what
- * a proxy believes to know.
+ * <p>The first knows only the brokers' offsets, and the second also what a proxy can have seen of them. None looks at a
+ * text, or at what a proxy believes to know.
  */
 final class Laws {
 
@@ -68,13 +68,10 @@ final class Laws {
     }
 
     private void checkHealthy(Shown shown) {
-        if (shown.is(Status.HEALTHY) && isNeglectedSince(lately(shown), shown)) {
+        if (shown.is(Status.HEALTHY)
+                && backlog.isNeglected(lately(shown), shown.at() + TRUTH_DELAY, sight.watchedFrom(shown))) {
             violations.accept(shown.violates(Violation.Type.WRONG_HEALTHY, "another status while records are overdue"));
         }
-    }
-
-    private boolean isNeglectedSince(long time, Shown shown) {
-        return backlog.isNeglected(time, shown.at() + TRUTH_DELAY, sight.watchedFrom(shown));
     }
 
     /** Returns the earliest time that a verdict may still be about. */
@@ -83,7 +80,8 @@ final class Laws {
     }
 
     private void checkSilence(Shown shown) {
-        if (!isNeglectedSince(shown.at(), shown) || !sight.showsOffsets(shown)) {
+        if (!backlog.isVisiblyNeglected(shown.at(), shown.at() + TRUTH_DELAY, sight.watchedFrom(shown))
+                || !sight.showsOffsets(shown)) {
             neglectSeenSince.remove(shown.proxy());
             return;
         }

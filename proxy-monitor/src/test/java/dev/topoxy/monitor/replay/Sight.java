@@ -180,7 +180,7 @@ final class Sight {
     boolean hasMissedHistory(Shown shown) {
         long lately = shown.at() - Laws.NOTICING - summaryDelay();
         return tape.backlog().isNeglected(shown.at(), shown.at(), 0)
-                && !tape.backlog().isNeglected(lately, shown.at(), watchedFrom(shown));
+                && !tape.backlog().isVisiblyNeglected(lately, shown.at(), watchedFrom(shown));
     }
 
     /** Returns the time before which a proxy knows nothing, not even from a store. */

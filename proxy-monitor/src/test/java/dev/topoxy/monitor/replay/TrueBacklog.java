@@ -93,8 +93,11 @@ final class TrueBacklog {
     private final List<Input> inputs;
     private final long overdueAfter;
 
-    /** The seconds with neglected records, by the time from which they are watched. */
-    private final Map<Long, BitSet> neglect = new HashMap<>();
+    /** The times from which the topics of the application, and the course of their lag, are known. */
+    private record Knowledge(long topicsFrom, long lagFrom) {}
+
+    /** The seconds with neglected records. */
+    private final Map<Knowledge, BitSet> neglect = new HashMap<>();
 
     TrueBacklog(Recording recording) {
         this.recording = recording;
@@ -140,18 +143,27 @@ final class TrueBacklog {
     /**
      * Returns whether records were overdue, and were not being caught up, during a whole period.
      *
-     * @param watchedFrom what has happened before this time does not count
+     * @param watchedFrom a topic that the application had left by this time is not its input
      */
     boolean isNeglected(long from, long until, long watchedFrom) {
-        BitSet seconds = neglect.computeIfAbsent(watchedFrom, this::findNeglect);
+        return isNeglected(from, until, new Knowledge(watchedFrom, 0));
+    }
+
+    /** Returns whether the neglect also shows without what has happened before a time. */
+    boolean isVisiblyNeglected(long from, long until, long watchedFrom) {
+        return isNeglected(from, until, new Knowledge(watchedFrom, watchedFrom));
+    }
+
+    private boolean isNeglected(long from, long until, Knowledge knowledge) {
+        BitSet seconds = neglect.computeIfAbsent(knowledge, this::findNeglect);
         return from >= 0
                 && IntStream.rangeClosed((int) from / SECOND, (int) Math.min(until, recording.length()) / SECOND)
                         .allMatch(seconds::get);
     }
 
-    private BitSet findNeglect(long watchedFrom) {
+    private BitSet findNeglect(Knowledge knowledge) {
         List<Input> known = inputs.stream()
-                .filter(input -> !wasLeftBy(watchedFrom, input.partition.topic()))
+                .filter(input -> !wasLeftBy(knowledge.topicsFrom, input.partition.topic()))
                 .toList();
         BitSet seconds = new BitSet();
         Wait wait = new Wait();
@@ -161,13 +173,13 @@ final class TrueBacklog {
                     .filter(input -> input.hasOverdue(overdueAfter, time))
                     .toList();
             boolean commits = known.stream().anyMatch(input -> input.at(time).committedAt > time - overdueAfter);
-            if (overdue.isEmpty() || !commits || time < watchedFrom) {
+            if (overdue.isEmpty() || !commits || time < knowledge.lagFrom) {
                 wait = new Wait();
             }
             boolean hasLostGround =
                     wait.add(known.stream().mapToLong(input -> input.lag(time)).sum(), time);
             double growth = overdue.stream()
-                    .mapToDouble(input -> input.growth(overdueAfter, time, watchedFrom))
+                    .mapToDouble(input -> input.growth(overdueAfter, time, knowledge.lagFrom))
                     .sum();
             seconds.set((int) time / SECOND, !overdue.isEmpty() && (growth >= 0 || hasLostGround));
         }

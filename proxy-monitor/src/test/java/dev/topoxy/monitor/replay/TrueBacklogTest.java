@@ -59,12 +59,13 @@ class TrueBacklogTest {
     }
 
     @Test
-    void a_batch_that_came_before_the_watching_began_does_not_count() {
+    void a_batch_that_came_before_the_watching_began_counts_but_does_not_show() {
         TrueBacklog batches = reader(10, 5, everyFiveMinutes(6_000));
 
-        assertThat(batches.isNeglected(620_000, 620_000, 603_000)).isFalse();
-        assertThat(batches.isNeglected(902_000, END, 603_000)).isTrue();
-        assertThat(reader(95, 30, second -> 100).isNeglected(1_203_000, END, 1_203_000))
+        assertThat(batches.isNeglected(620_000, 620_000, 603_000)).isTrue();
+        assertThat(batches.isVisiblyNeglected(620_000, 620_000, 603_000)).isFalse();
+        assertThat(batches.isVisiblyNeglected(902_000, END, 603_000)).isTrue();
+        assertThat(reader(95, 30, second -> 100).isVisiblyNeglected(1_203_000, END, 1_203_000))
                 .isTrue();
     }
 

@@ -163,12 +163,13 @@ final class GroupProgress {
                         // waited at its start.
                         start -> group.hasEndedCleanly()
                                 && (start <= createdAt
-                                        || figures.stream().allMatch(each -> each.isProcessedUntil(start))));
+                                        || figures.stream()
+                                                .allMatch(each -> each.overdue().isProcessedUntil(start))));
 
         boolean mayWait = earlier.isEmpty() && !DiagnosisTimeouts.OFFSETS.isOverAfter(followedFor);
         return new Result(
                 snapshot(figures, group, rhythm, read.size() < selected.size()),
-                sources -> new MissingOffsets(group, rhythm, sources).questions(figures, mayWait),
+                sources -> new OffsetsToQuery(group, rhythm, sources).questions(figures, mayWait),
                 read.isEmpty() && !group.hasMembers() && selection.hasLostCommits(),
                 () -> takeUndated(figures));
     }
@@ -232,7 +233,7 @@ final class GroupProgress {
             }
             long stood = untilMove(progress, waitingSince);
             if (stood >= timeout) {
-                progress.resume();
+                progress.resume(waitingSince, group);
             } else if (stood >= rhythm.blockedAfter(false).toMillis()) {
                 // The group may simply commit rarely, so keep the rate of its fetches, and only forget the rate of its
                 // commits.
@@ -247,7 +248,9 @@ final class GroupProgress {
         PartitionFigures figures = new PartitionFigures(partition, position, progress, group, rhythm, baselines);
         String topic = partition.facts().topic();
         PartitionConditions.note(figures, position, move, group);
+        // The delay of a group that falls behind is not intended, even if it is the first one that this proxy has seen.
         if (delay.isPresent()
+                && progress.catchUp().filter(CatchUp::hasLostGround).isEmpty()
                 && figures.rates().trend().filter(PartitionOffsets.Trend::grows).isEmpty()) {
             baselines.processed(topic, delay.getAsLong(), progress.movedAt());
         }
@@ -256,7 +259,7 @@ final class GroupProgress {
                 .fetch()
                 .flatMap(progress::takeCommittedTransaction)
                 .ifPresent(ended -> baselines.transactionCommitted(topic, ended.from(), ended.to()));
-        if (figures.isKnown()) {
+        if (figures.freshness().isKnown()) {
             Optional.ofNullable(earlier.remove(partition.name())).ifPresent(waiting -> waiting.extend(progress, group));
         }
         return figures;
@@ -350,7 +353,7 @@ final class GroupProgress {
     /** Returns whether the brokers show commits or members, although no live member uses a proxy. */
     private static boolean runsElsewhere(List<PartitionFigures> all, GroupSituation group, CommitRhythm rhythm) {
         Stream<Long> commits = all.stream()
-                .filter(PartitionFigures::advancesElsewhere)
+                .filter(each -> each.reader().advancesElsewhere())
                 .map(each -> each.progress().advancedAt());
         Optional<Long> members = group.facts()
                 .members()

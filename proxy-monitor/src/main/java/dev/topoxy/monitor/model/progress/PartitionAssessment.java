@@ -45,7 +45,7 @@ record PartitionAssessment(
     private PartitionState state() {
         if (isUnattended()) {
             return group.isRebalancing() ? PartitionState.REBALANCING : PartitionState.UNATTENDED;
-        } else if (figures.isRestoring()) {
+        } else if (figures.reader().isRestoring()) {
             return PartitionState.RESTORING;
         } else if (isBlocked()) {
             return PartitionState.BLOCKED;
@@ -58,7 +58,7 @@ record PartitionAssessment(
         } else if (isHeld()) {
             return PartitionState.HELD;
         } else if (backlog.get().overdue() == 0) {
-            return figures.mayHaveWaitedLong() || figures.hasStoppedFetching()
+            return figures.lag().mayHaveWaitedLong() || figures.overdue().hasStoppedFetching()
                     ? PartitionState.UNKNOWN
                     : PartitionState.CURRENT;
         } else if (group.isRebalancing()) {
@@ -68,8 +68,8 @@ record PartitionAssessment(
     }
 
     private boolean isUnattended() {
-        return figures.memberIs(MemberState.SILENT)
-                ? !figures.advancesElsewhere()
+        return figures.reader().memberIs(MemberState.SILENT)
+                ? !figures.reader().advancesElsewhere()
                 : group.hasHadMembers() && !group.hasLiveMembers() && !groupRunsElsewhere;
     }
 
@@ -87,32 +87,32 @@ record PartitionAssessment(
      */
     private boolean isBlocked() {
         Duration timeout = rhythm.blockedAfter(figures.partition().isFetched(group));
-        return group.isCurrent(figures.commitKnownAt())
-                && figures.hasRecordsForCertain()
-                && figures.unprocessedFor().compareTo(timeout) >= 0
-                && figures.memberWithoutProgress().compareTo(timeout) >= 0
-                && figures.ageMillis()
+        return group.isCurrent(figures.freshness().commitKnownAt())
+                && figures.lag().hasRecordsForCertain()
+                && figures.lag().unprocessedFor().compareTo(timeout) >= 0
+                && figures.reader().memberWithoutProgress().compareTo(timeout) >= 0
+                && figures.lag().ageMillis()
                         >= figures.normalDelay().orElse(Duration.ZERO).toMillis();
     }
 
     private boolean isHeld() {
         return backlog.isPresent()
-                && figures.hasFetchedAll()
+                && figures.reader().hasFetchedAll()
                 && figures.transactionAge().compareTo(figures.transactionAgeLimit()) >= 0;
     }
 
     private boolean isRead() {
-        return figures.hasLiveMember()
-                ? figures.hasBegunToRead()
-                : figures.isReadWithoutMember() || figures.memberCommits();
+        return figures.reader().hasLiveMember()
+                ? figures.reader().hasBegunToRead()
+                : figures.reader().isReadWithoutMember() || figures.reader().memberCommits();
     }
 
     private String whyUnknown() {
         if (backlog.isPresent()) {
             if (backlog.get().overdue() == 0) {
-                return figures.hasStoppedFetching() ? NOT_FETCHED : NO_COMMIT_YET;
+                return figures.overdue().hasStoppedFetching() ? NOT_FETCHED : NO_COMMIT_YET;
             }
-            return figures.hasLiveMember() ? NOT_BEGUN : NO_MEMBER;
+            return figures.reader().hasLiveMember() ? NOT_BEGUN : NO_MEMBER;
         }
         return whyOffsetsStayUnknown().orElse(NO_OFFSETS);
     }
@@ -120,7 +120,9 @@ record PartitionAssessment(
     /** Returns why the offsets are unknown. Returns empty if they are known, or will be known soon. */
     Optional<String> whyOffsetsStayUnknown() {
         ObservedPartition facts = figures.partition().facts();
-        boolean isUncommitted = facts.commit().isPresent() && facts.log().isPresent() && !figures.isKnown();
+        boolean isUncommitted = facts.commit().isPresent()
+                && facts.log().isPresent()
+                && !figures.freshness().isKnown();
         return group.whyUnknown()
                 .or(() -> Optional.of(UNCOMMITTED).filter(any -> isUncommitted))
                 .filter(any -> backlog.isEmpty());
@@ -133,8 +135,10 @@ record PartitionAssessment(
         PartitionProgress progress = figures.progress();
         PartitionRates rates = figures.rates();
         ClockReading now = group.now();
-        Optional<Instant> unknownSince = backlog.isEmpty() && figures.isKnown()
-                ? now.toOptional(Math.min(figures.endKnownAt(), figures.commitKnownAt()))
+        Optional<Instant> unknownSince = backlog.isEmpty()
+                        && figures.freshness().isKnown()
+                ? now.toOptional(Math.min(
+                        figures.freshness().endKnownAt(), figures.freshness().commitKnownAt()))
                 : Optional.empty();
         // Without a member or a fetch, no processing rate is shown, because a tool may be moving the offset.
         boolean hasReader = group.hasHadMembers() || facts.fetch().isPresent();
@@ -158,7 +162,10 @@ record PartitionAssessment(
                 rates.memberAdvances() ? rates.trend() : Optional.empty(),
                 timeliness,
                 state == PartitionState.BLOCKED
-                        ? Optional.of(new Blockage(progress.offset(), figures.records(), figures.stalled()))
+                        ? Optional.of(new Blockage(
+                                progress.offset(),
+                                figures.lag().records(),
+                                figures.lag().stalled()))
                         : Optional.empty(),
                 state == PartitionState.HELD ? facts.log().map(log -> openTransaction(facts, log)) : Optional.empty(),
                 facts.loss());

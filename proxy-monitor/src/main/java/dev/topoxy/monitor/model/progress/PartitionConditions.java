@@ -27,27 +27,33 @@ final class PartitionConditions {
         progress.note(Condition.COMMIT_UNDECIDED, offeredAt > confirmedAt, offeredAt);
         progress.notBefore(Condition.COMMIT_UNDECIDED, confirmedAt);
 
-        boolean isWaiting = figures.hasReadableRecords();
+        boolean isWaiting = figures.lag().hasReadableRecords();
         facts.log().ifPresent(log -> progress.sample(log, isWaiting, move, group));
-        progress.note(Condition.WAITING, isWaiting, figures.endKnownAt());
+        progress.note(Condition.WAITING, isWaiting, figures.freshness().endKnownAt());
         if (move == Move.ADVANCED || move == Move.JUMPED) {
-            long currentFrom =
-                    figures.endKnownAt() - DiagnosisTimeouts.OFFSETS.duration().toMillis();
+            long currentFrom = figures.freshness().endKnownAt()
+                    - DiagnosisTimeouts.OFFSETS.duration().toMillis();
             progress.notBefore(Condition.WAITING, Math.max(progress.movedAt(), currentFrom));
         }
 
         long now = group.observedUntil();
         long start = facts.log().map(log -> log.start().orElse(0)).orElse(0L);
-        boolean hasRecords = figures.readableEnd() > Math.max(start, position.seek());
+        boolean hasRecords = figures.partition().readableEnd() > Math.max(start, position.seek());
         progress.note(Condition.BEFORE_FIRST_COMMIT, hasRecords && !group.commits(), now);
         progress.note(Condition.FETCHED, figures.partition().isFetched(group), now);
         facts.fetch().ifPresent(fetch -> progress.sampleFetch(group.now().toMillis(fetch.at()), fetch.offset()));
 
-        boolean isRead = ((figures.hasLiveMember() && figures.hasBegunToRead()) || figures.isReadWithoutMember())
-                && !figures.isRestoring();
-        progress.note(Condition.READING, isRead && !figures.memberIs(MemberState.JOINING) && !figures.isIdle(), now);
-        boolean isOverdue = group.isCurrent(figures.commitKnownAt())
-                && figures.behind(Duration.ZERO) > ProcessedOffset.LIKELY_MARKERS;
+        boolean isRead = ((figures.reader().hasLiveMember() && figures.reader().hasBegunToRead())
+                        || figures.reader().isReadWithoutMember())
+                && !figures.reader().isRestoring();
+        progress.note(
+                Condition.READING,
+                isRead
+                        && !figures.reader().memberIs(MemberState.JOINING)
+                        && !figures.reader().isIdle(),
+                now);
+        boolean isOverdue = group.isCurrent(figures.freshness().commitKnownAt())
+                && figures.overdue().behind(Duration.ZERO) > ProcessedOffset.LIKELY_MARKERS;
         progress.note(Condition.OVERDUE, isRead && isOverdue, now);
     }
 }

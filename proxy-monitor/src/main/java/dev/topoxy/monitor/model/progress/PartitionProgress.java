@@ -120,7 +120,8 @@ final class PartitionProgress {
         isMemberGuessed = partition.isGuessed();
         if (readAt != ClockReading.NEVER
                 && DiagnosisTimeouts.BLOCKED.isOverAfter(Duration.ofMillis(partition.readAt() - readAt))) {
-            returned();
+            // A member that has kept the partition was only busy.
+            returned((memberId.isEmpty() || memberSince > readAt) && wasObservedAway(readAt, group));
         }
         readAt = partition.readAt();
 
@@ -206,19 +207,27 @@ final class PartitionProgress {
      * Records the end of a stall. The rates are measured again from here, because the stall says nothing about how fast
      * the group catches up.
      */
-    void resume() {
+    void resume(long stalledSince, GroupSituation group) {
         measureAnew();
         baseOffset = -1;
-        returned();
+        returned(wasObservedAway(stalledSince, group));
+    }
+
+    /** Returns whether a time without progress was long even without a pause of a proxy, which holds up its clients. */
+    private static boolean wasObservedAway(long since, GroupSituation group) {
+        return DiagnosisTimeouts.BLOCKED.isOverAfter(group.observedSince(since));
     }
 
     /**
-     * Gives a consumer that has returned after an outage time to catch up, so that the backlog of the outage does not
-     * raise an alarm at once.
+     * Gives a consumer that makes progress again time to catch up, so that the backlog does not raise an alarm at once.
+     *
+     * @param hadOutage whether the consumer itself was down or stuck
      */
-    private void returned() {
+    private void returned(boolean hadOutage) {
         lateTime.lowerAfterReturn();
-        catchUp = Optional.empty();
+        if (hadOutage) {
+            catchUp = catchUp.flatMap(CatchUp::afterOutage);
+        }
     }
 
     Optional<CatchUp> catchUp() {

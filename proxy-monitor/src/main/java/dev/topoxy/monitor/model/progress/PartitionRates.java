@@ -45,8 +45,9 @@ final class PartitionRates {
 
     /** Returns whether its member commits, or fetches new records and may not be due to commit them. */
     boolean memberAdvances() {
-        return figures.memberCommits()
-                || (figures.fetchesShowProgress() && fetchedPerSecond().orElse(0) > 0);
+        return figures.reader().memberCommits()
+                || (figures.overdue().fetchesShowProgress()
+                        && fetchedPerSecond().orElse(0) > 0);
     }
 
     /**
@@ -58,29 +59,32 @@ final class PartitionRates {
             return false;
         }
         // Use the end of the log at the last commit, which removes the sawtooth from the growth.
-        long endAtCommit = progress.advancedAt() == ClockReading.NEVER || figures.fetchesShowProgress()
-                ? figures.readableEnd()
-                : (long) progress.ends().at(progress.advancedAt());
+        long endAtCommit =
+                progress.advancedAt() == ClockReading.NEVER || figures.overdue().fetchesShowProgress()
+                        ? figures.partition().readableEnd()
+                        : (long) progress.ends().at(progress.advancedAt());
         long arrived = Math.max(0, endAtCommit - progress.baseEnd());
         long processed = Math.max(0, progress.offset() - progress.baseOffset());
         double perSecond = Math.max(
                 growthPerSecond(DiagnosisTimeouts.WAITING.duration().toMillis()).orElse(0),
                 progressPerSecond().orElse(0));
         return arrived - processed <= BEYOND_CHANCE * Math.sqrt((double) (arrived + processed))
-                && (perSecond == 0 ? figures.ageMillis() / 1e3 : figures.records() / perSecond)
+                && (perSecond == 0
+                                ? figures.lag().ageMillis() / 1e3
+                                : figures.lag().records() / perSecond)
                         < DiagnosisTimeouts.USUAL_DELAY.duration().toSeconds();
     }
 
     OptionalDouble consumedPerSecond() {
-        if (!group.isCurrent(figures.commitKnownAt())) {
+        if (!group.isCurrent(figures.freshness().commitKnownAt())) {
             return OptionalDouble.empty();
-        } else if (figures.fetchesShowProgress() && rhythm.isRare()) {
+        } else if (figures.overdue().fetchesShowProgress() && rhythm.isRare()) {
             return fetchedPerSecond();
         } else if (isBetweenRareCommits()) {
             return OptionalDouble.empty();
         }
-        boolean hasStopped = !figures.hasLiveMember()
-                && !figures.advancesElsewhere()
+        boolean hasStopped = !figures.reader().hasLiveMember()
+                && !figures.reader().advancesElsewhere()
                 && isLate(Math.max(progress.readAt(), progress.advancedAt()));
         return hasStopped ? OptionalDouble.of(0) : progressPerSecond();
     }
@@ -90,11 +94,11 @@ final class PartitionRates {
      * during that time.
      */
     private boolean isBetweenRareCommits() {
-        return figures.stalled().compareTo(rhythm.isKnown() ? rhythm.late() : Duration.ZERO) > 0
+        return figures.lag().stalled().compareTo(rhythm.isKnown() ? rhythm.late() : Duration.ZERO) > 0
                 && isLate(progress.advancedAt())
                 && figures.partition().isFetched(group)
                 && progress.holds(Condition.READING)
-                && figures.unprocessedFor().compareTo(rhythm.blockedAfter(true)) < 0;
+                && figures.lag().unprocessedFor().compareTo(rhythm.blockedAfter(true)) < 0;
     }
 
     private boolean isLate(long time) {
@@ -107,7 +111,7 @@ final class PartitionRates {
      */
     private OptionalDouble progressPerSecond() {
         OffsetCurve positions = progress.positions();
-        if (figures.stalled().compareTo(rhythm.blockedAfter(false)) >= 0) {
+        if (figures.lag().stalled().compareTo(rhythm.blockedAfter(false)) >= 0) {
             return OptionalDouble.of(0);
         }
         long dueAt = group.observedUntil() - rhythm.late().toMillis();
@@ -124,17 +128,19 @@ final class PartitionRates {
      * records, only its last commits show the rate.
      */
     private OptionalDouble workedOffPerSecond() {
-        if (!figures.fetchesShowProgress()) {
+        if (!figures.overdue().fetchesShowProgress()) {
             return progressPerSecond();
         }
-        return figures.unfetched(Duration.ZERO) > 0
+        return figures.overdue().unfetched(Duration.ZERO) > 0
                 ? fetchedPerSecond()
                 : inRecords(progress.positions()
                         .perSecond(rhythm.window(), progress.positions().lastTime()));
     }
 
     OptionalDouble arrivingPerSecond() {
-        return group.isCurrent(figures.endKnownAt()) ? growthPerSecond(rhythm.window()) : OptionalDouble.empty();
+        return group.isCurrent(figures.freshness().endKnownAt())
+                ? growthPerSecond(rhythm.window())
+                : OptionalDouble.empty();
     }
 
     private OptionalDouble growthPerSecond(long window) {
@@ -154,7 +160,8 @@ final class PartitionRates {
      */
     private OptionalDouble averageInputPerSecond() {
         return growthPerSecond(Math.min(
-                DiagnosisTimeouts.WAITING.duration().toMillis(), Math.max(SHORTEST_TREND_MS, figures.ageMillis() / 3)));
+                DiagnosisTimeouts.WAITING.duration().toMillis(),
+                Math.max(SHORTEST_TREND_MS, figures.lag().ageMillis() / 3)));
     }
 
     /**
@@ -162,7 +169,9 @@ final class PartitionRates {
      * the current backlog.
      */
     CatchUp catchUp() {
-        return progress.catchUp().orElse(new CatchUp(figures.records(), figures.records(), figures.records()));
+        return progress.catchUp()
+                .orElseGet(() ->
+                        CatchUp.from(figures.lag().records(), figures.lag().mayHavePiledUpUnseen()));
     }
 
     /** Returns the recent rates of input and processing. An unknown rate is replaced by its worst case. */
@@ -182,15 +191,29 @@ final class PartitionRates {
         OffsetCurve ends = progress.ends();
         Trend proven = provenRates();
         Duration lastStep = Duration.ofMillis(ends.lastTime() - ends.timeOfPoint(1));
-        if (group.isCurrent(figures.endKnownAt()) && !DiagnosisTimeouts.OFFSETS.isOverAfter(lastStep)) {
+        if (group.isCurrent(figures.freshness().endKnownAt()) && !DiagnosisTimeouts.OFFSETS.isOverAfter(lastStep)) {
             return proven;
         }
-        double steady = IntStream.range(0, PartitionProgress.STEADY_STEPS)
+        return new Trend(Duration.ZERO, steadyInputPerSecond(), proven.consumedPerSecond());
+    }
+
+    /** Returns the rate that the input has reached in each of the last steps between the samples of the log. */
+    double steadyInputPerSecond() {
+        OffsetCurve ends = progress.ends();
+        return IntStream.range(0, PartitionProgress.STEADY_STEPS)
                 .mapToObj(back ->
                         ends.perSecond(ends.timeOfPoint(back) - ends.timeOfPoint(back + 1), ends.timeOfPoint(back)))
                 .flatMapToDouble(step -> inRecords(step).stream())
-                .reduce(proven.arrivingPerSecond(), Math::min);
-        return new Trend(Duration.ZERO, steady, proven.consumedPerSecond());
+                .reduce(provenRates().arrivingPerSecond(), Math::min);
+    }
+
+    /** Returns the rate of processing, beside the average rate at which the waiting records have arrived. */
+    Trend ratesOfWholeWait() {
+        double arrived = figures.lag().records()
+                * recordShare
+                * 1_000
+                / Math.max(1, figures.lag().ageMillis());
+        return new Trend(Duration.ZERO, arrived, workedOffPerSecond().orElse(0));
     }
 
     /** Returns the recent rates while records are overdue. */

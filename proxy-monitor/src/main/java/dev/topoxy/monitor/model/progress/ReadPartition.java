@@ -41,4 +41,14 @@ record ReadPartition(ObservedPartition facts, Optional<Member> member, boolean i
                 .filter(commit -> commit.offset() < 0 && group.now().toMillis(commit.since()) > readAt)
                 .isPresent();
     }
+
+    /** Returns the last known end of the log, or -1. */
+    long end() {
+        return facts.log().map(ObservedPartition.Log::end).orElse(-1L);
+    }
+
+    /** Returns the last known offset up to which the group can read, or -1. */
+    long readableEnd() {
+        return facts.log().map(ObservedPartition.Log::readableEnd).orElse(-1L);
+    }
 }

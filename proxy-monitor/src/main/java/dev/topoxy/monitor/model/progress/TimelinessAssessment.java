@@ -46,6 +46,11 @@ final class TimelinessAssessment {
                 .toList();
         boolean gains = shrinks(late.stream().map(each -> each.rates().provenRates()));
         boolean isOnTarget = followWait(judged, gains);
+        if (gains && mayLackTrough(ofMember) && outpacesUsualInput(late)) {
+            ofMember.stream()
+                    .map(PartitionFigures::progress)
+                    .forEach(each -> each.catchUp(each.catchUp().map(CatchUp::proven)));
+        }
         boolean mayCatchUp =
                 isOnTarget && shrinks(late.stream().map(each -> each.rates().possibleRates()));
         // A delay that the operator has declared is a hard limit, even if the member is catching up.
@@ -56,12 +61,34 @@ final class TimelinessAssessment {
             } else if (isOnTarget && gains) {
                 // Until a group is known to commit rarely, its fetches prove nothing. A client that hangs may fetch
                 // ahead.
-                judged.put(each, each.memberCommits() || rhythm.isRare() ? Timeliness.CATCHING_UP : Timeliness.UNKNOWN);
+                boolean isProven = (each.reader().memberCommits() || rhythm.isRare()) && !mayLackTrough(ofMember);
+                judged.put(each, isProven ? Timeliness.CATCHING_UP : Timeliness.UNKNOWN);
             } else if (mayCatchUp || each.rates().mayBeConstantDelay()) {
                 judged.put(each, Timeliness.UNKNOWN);
             }
         }
         return judged;
+    }
+
+    private static boolean mayLackTrough(List<PartitionFigures> ofMember) {
+        return ofMember.stream()
+                .anyMatch(each ->
+                        each.progress().catchUp().filter(CatchUp::mayLackTrough).isPresent());
+    }
+
+    /**
+     * Returns whether the member is faster than the input has been over the whole wait, and this is no lull: records
+     * keep arriving at half that rate or more.
+     */
+    private static boolean outpacesUsualInput(List<PartitionFigures> late) {
+        double steady = late.stream()
+                .mapToDouble(each -> each.rates().steadyInputPerSecond())
+                .sum();
+        return late.stream()
+                .map(each -> each.rates().ratesOfWholeWait())
+                .reduce(Trend::plus)
+                .filter(usual -> usual.shrinks() && 2 * steady >= usual.arrivingPerSecond())
+                .isPresent();
     }
 
     private static boolean shrinks(Stream<Trend> rates) {
@@ -77,13 +104,16 @@ final class TimelinessAssessment {
             ofMember.keySet().forEach(each -> each.progress().catchUp(Optional.empty()));
             return false;
         }
-        List<PartitionFigures> known =
-                ofMember.keySet().stream().filter(PartitionFigures::isKnown).toList();
-        long lag = known.stream().mapToLong(PartitionFigures::records).sum();
-        CatchUp all = known.stream().map(each -> each.rates().catchUp()).reduce(new CatchUp(0, 0, 0), CatchUp::plus);
+        List<PartitionFigures> known = ofMember.keySet().stream()
+                .filter(each -> each.freshness().isKnown())
+                .toList();
+        long lag = known.stream().mapToLong(each -> each.lag().records()).sum();
+        CatchUp all = known.stream().map(each -> each.rates().catchUp()).reduce(CatchUp.from(0, false), CatchUp::plus);
         long target = 0;
         for (PartitionFigures each : known) {
-            CatchUp next = each.rates().catchUp().after(each.records(), all, lag, gains);
+            CatchUp next = each.rates()
+                    .catchUp()
+                    .after(each.lag().records(), all, lag, gains, each.lag().mayHavePiledUpUnseen());
             each.progress().catchUp(Optional.of(next));
             target += next.target();
         }
@@ -92,30 +122,30 @@ final class TimelinessAssessment {
 
     private Timeliness byWait(PartitionFigures figures) {
         Duration allowed = Collections.max(List.of(figures.normalDelay().orElse(Duration.ZERO), pause));
-        if (!group.isCurrent(figures.commitKnownAt())) {
+        if (!group.isCurrent(figures.freshness().commitKnownAt())) {
             return Timeliness.UNKNOWN;
-        } else if (!figures.isKnown()) {
-            return figures.growsUnread(allowed) ? Timeliness.LATE : Timeliness.UNKNOWN;
+        } else if (!figures.freshness().isKnown()) {
+            return figures.overdue().growsUnread(allowed) ? Timeliness.LATE : Timeliness.UNKNOWN;
         } else if (figures.transactionAge().minus(allowed).compareTo(figures.transactionAgeLimit()) >= 0) {
             return Timeliness.LATE;
-        } else if (figures.ageMillis() < allowed.toMillis()) {
-            return figures.isAgeUnknown() ? Timeliness.UNKNOWN : Timeliness.ON_TIME;
+        } else if (figures.lag().ageMillis() < allowed.toMillis()) {
+            return figures.lag().isAgeUnknown() ? Timeliness.UNKNOWN : Timeliness.ON_TIME;
         }
-        long behind = figures.behind(allowed);
+        long behind = figures.overdue().behind(allowed);
         if (behind == 0) {
             // The consumer has fetched all due records. Allow a margin for a group that commits rarely, because its
             // first commits only show a part of its long interval.
             Duration margin = rhythm.isRare() ? rhythm.interval().dividedBy(2) : Duration.ZERO;
-            return figures.overdue(allowed.plus(margin)) == 0 ? Timeliness.ON_TIME : Timeliness.UNKNOWN;
+            return figures.overdue().count(allowed.plus(margin)) == 0 ? Timeliness.ON_TIME : Timeliness.UNKNOWN;
         } else if (behind <= ProcessedOffset.LIKELY_MARKERS
                 && (figures.partition().isFetched(group)
-                        ? figures.hasFetchedAll()
+                        ? figures.reader().hasFetchedAll()
                         : group.application().hasRecentGap())) {
             // So few offsets are not a backlog. Clients do not commit past a transaction marker, and some clients
             // commit an offset that is one too low.
-            return figures.memberCommits() ? Timeliness.ON_TIME : Timeliness.UNKNOWN;
+            return figures.reader().memberCommits() ? Timeliness.ON_TIME : Timeliness.UNKNOWN;
         }
-        return figures.mayBeNoRecords() || mayCommitLater(figures) ? Timeliness.UNKNOWN : Timeliness.LATE;
+        return figures.lag().mayBeNoRecords() || mayCommitLater(figures) ? Timeliness.UNKNOWN : Timeliness.LATE;
     }
 
     /**
@@ -124,10 +154,11 @@ final class TimelinessAssessment {
      * commit.
      */
     private boolean mayCommitLater(PartitionFigures figures) {
-        boolean mayFetchUnseen = (group.application().hasRecentGap() && !figures.memberCommits())
-                || (!group.hasHadMembers()
-                        && figures.partition().facts().fetch().isEmpty());
-        return mayFetchUnseen && figures.stalled().compareTo(rhythm.blockedAfter(true)) < 0;
+        boolean mayFetchUnseen =
+                (group.application().hasRecentGap() && !figures.reader().memberCommits())
+                        || (!group.hasHadMembers()
+                                && figures.partition().facts().fetch().isEmpty());
+        return mayFetchUnseen && figures.lag().stalled().compareTo(rhythm.blockedAfter(true)) < 0;
     }
 
     /**
@@ -135,8 +166,8 @@ final class TimelinessAssessment {
      * step of catching up.
      */
     private boolean awaitsAdvancingRestore(PartitionFigures figures) {
-        Restore.Role role = figures.isRestoring() ? Restore.Role.ACTIVE : Restore.Role.GLOBAL;
-        return !DiagnosisTimeouts.BUSY.isOverAfter(figures.stalled())
+        Restore.Role role = figures.reader().isRestoring() ? Restore.Role.ACTIVE : Restore.Role.GLOBAL;
+        return !DiagnosisTimeouts.BUSY.isOverAfter(figures.lag().stalled())
                 && group.application().restores().of(role).stream()
                         .anyMatch(restore -> restore.timeLeft().isPresent());
     }

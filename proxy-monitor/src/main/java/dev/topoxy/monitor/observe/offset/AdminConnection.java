@@ -4,6 +4,7 @@ import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.support.Backoff;
 import dev.topoxy.filters.support.FeatureLoggers;
 import dev.topoxy.filters.support.KafkaAccess;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -66,15 +67,17 @@ public final class AdminConnection implements AutoCloseable {
     private @Nullable KafkaAccess answered;
     private long usedAt;
 
-    private record Open(KafkaAccess access, Admin admin) {}
+    /** @param login the {@code sasl.*} settings with which the client was created */
+    private record Open(KafkaAccess access, int generation, Map<String, Object> login, Admin admin) {}
 
     private record Failure(KafkaAccess access, String reason, int attempt, long retryAt) {}
 
     /**
-     * Creates a connection with the short timeout that suits a running proxy, which repeats its queries soon anyway.
+     * Creates a connection for a running proxy. Its timeout is short, because the proxy repeats its queries soon anyway,
+     * but leaves a sidecar that is short of CPU the time to log in.
      */
     public AdminConnection(String cluster, LongSupplier nanoTime) {
-        this(cluster, Duration.ofSeconds(5), nanoTime);
+        this(cluster, Duration.ofSeconds(10), nanoTime);
     }
 
     /**
@@ -143,7 +146,7 @@ public final class AdminConnection implements AutoCloseable {
 
     private void connect(KafkaAccess current) {
         try {
-            open = new Open(current, current.admin(settings));
+            open = new Open(current, current.generation(), loginOf(current), current.admin(settings));
             check();
         } catch (KafkaException e) {
             fail(current, e);
@@ -189,12 +192,33 @@ public final class AdminConnection implements AutoCloseable {
                 cause.toString());
     }
 
-    /** Closes the client if it has not been used for a while, or if its settings are no longer valid. */
+    /** Closes the client if it has not been used for a while, if its settings have changed, or after a failover. */
     synchronized void closeIfIdle() {
         Open current = open;
         if (current != null
-                && (nanoTime.getAsLong() - usedAt > IDLE_NANOS || !access.equals(Optional.of(current.access)))) {
+                && (nanoTime.getAsLong() - usedAt > IDLE_NANOS
+                        || !access.equals(Optional.of(current.access))
+                        || current.generation != current.access.generation())) {
             close();
+        }
+    }
+
+    /**
+     * Closes the client if its password has been replaced. Call this when a broker has rejected the login. A check would
+     * not notice, as long as another broker answers on an older connection.
+     */
+    synchronized void closeIfLoginChanged() {
+        Open current = open;
+        if (current != null && !current.login.equals(loginOf(current.access))) {
+            close();
+        }
+    }
+
+    private static Map<String, Object> loginOf(KafkaAccess access) {
+        try {
+            return access.login().isPresent() ? access.login().get().settings() : Map.of();
+        } catch (IOException reportedByTheNextClient) {
+            return Map.of();
         }
     }
 

@@ -256,6 +256,9 @@ public final class AdminQueries implements BrokerQueries {
                 return Answers.none();
             }
         }
+        if (errors.values().stream().anyMatch(AuthenticationException.class::isInstance)) {
+            connection.closeIfLoginChanged();
+        }
         if (values.isEmpty()
                 && errors.values().stream()
                         .anyMatch(error ->

@@ -39,7 +39,8 @@ final class GroupMetrics {
     private final transient LatestReports<MemberMetrics> members;
     private final transient LatestReports<ProcessMetrics> processes;
     private final GroupTotals totals = new GroupTotals();
-    private final HistoryBuffer history;
+    private final transient String groupId;
+    private final HistoryBuffer history = HistoryBuffer.forReports();
     private final long createdNanos;
 
     /** The age at which a report expires. It grows if the brokers ask for metrics less often than Topoxy would. */
@@ -72,7 +73,7 @@ final class GroupMetrics {
         this.clock = clock;
         members = new LatestReports<>(share, expiry.plus(MAX_SILENCE), clock::nanoTime);
         processes = new LatestReports<>(share, expiry.plus(MAX_SILENCE), clock::nanoTime);
-        history = new HistoryBuffer(groupId);
+        this.groupId = groupId;
         createdNanos = clock.nanoTime();
         sampledNanos = createdNanos;
         receivedNanos = longAgo();
@@ -257,7 +258,11 @@ final class GroupMetrics {
     MetricsHistory history() {
         long now = clock.nanoTime();
         advanceHistory(now);
-        return history.read(clock.instant().minusNanos(now - sampledNanos));
+        return history.read(sampledStep(), clock.instant().minusNanos(now - sampledNanos));
+    }
+
+    private long sampledStep() {
+        return (sampledNanos - createdNanos) / HistoryBuffer.STEP.toNanos();
     }
 
     /** Adds the values that are due to the history. Must be called before the reports change. */
@@ -269,7 +274,8 @@ final class GroupMetrics {
             MetricsReports reports = isCompleteAt(sampledNanos)
                     ? matching(report -> !report.isOlderThan(sampledNanos - expiryNanos))
                     : MetricsReports.NONE;
-            history.add(ApplicationMetricsBuilder.build(reports, nanos -> Instant.EPOCH));
+            ApplicationMetrics metrics = ApplicationMetricsBuilder.build(reports, nanos -> Instant.EPOCH);
+            history.put(sampledStep(), MetricsSample.reported(groupId, metrics));
         }
     }
 

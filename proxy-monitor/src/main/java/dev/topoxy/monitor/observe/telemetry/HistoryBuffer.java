@@ -1,9 +1,5 @@
 package dev.topoxy.monitor.observe.telemetry;
 
-import dev.topoxy.filters.topology.InternalTopics;
-import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Direction;
-import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Lag;
-import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Latency;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -13,21 +9,25 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.DoubleStream;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Records the throughput, lag and latency of one group for the last hour, with one value every ten seconds. All memory
- * is allocated when the buffer is created. Not thread-safe.
+ * Records the throughput, lag and latency of one group for the last hour, with one value for each step of ten seconds.
+ * The caller numbers the steps. Each series is a ring, in which NaN stands for an unknown value. Thread-safe.
  */
-final class HistoryBuffer {
+public final class HistoryBuffer {
 
     /** Time between two values. */
-    static final Duration STEP = Duration.ofSeconds(10);
+    public static final Duration STEP = Duration.ofSeconds(10);
 
     /** Number of values, which is enough for one hour. */
     static final int LENGTH = 360;
+
+    /** The hour that is read may end one step before the latest. */
+    private static final int RING = LENGTH + 1;
 
     private static final int MAX_TOPICS = 4;
 
@@ -37,94 +37,147 @@ final class HistoryBuffer {
      */
     private static final int REPLACE_FACTOR = 2;
 
-    private final String internalTopicPrefix;
     private final float[] consumed = unknown();
     private final float[] produced = unknown();
     private final float[] lag = unknown();
-    private final float[] latency = unknown();
+    private final float @Nullable [] latency;
     private final Map<String, float[]> lagByTopic = new LinkedHashMap<>();
-    private final Deque<float[]> spareSeries = new ArrayDeque<>();
+    private final Deque<float[]> spareSeries = new ArrayDeque<>(MAX_TOPICS);
 
-    HistoryBuffer(String groupId) {
-        internalTopicPrefix = groupId + "-";
-        Stream.generate(HistoryBuffer::unknown).limit(MAX_TOPICS).forEach(spareSeries::add);
+    /** The topic of a group that has had no other. It needs no series, because the total is its lag. */
+    private @Nullable String onlyTopic;
+
+    private long lastStep = Long.MIN_VALUE;
+    private boolean isLastRepeated;
+
+    private HistoryBuffer(float @Nullable [] latency) {
+        this.latency = latency;
+    }
+
+    /** Returns a buffer for what Topoxy observes. It has no latency, and grows with the topics. */
+    public static HistoryBuffer forObservations() {
+        return new HistoryBuffer(null);
+    }
+
+    /** Returns a buffer for what clients report. It has its full size from the start. */
+    static HistoryBuffer forReports() {
+        var buffer = new HistoryBuffer(unknown());
+        Stream.generate(HistoryBuffer::unknown).limit(MAX_TOPICS).forEach(buffer.spareSeries::add);
+        return buffer;
     }
 
     private static float[] unknown() {
-        float[] values = new float[LENGTH];
+        float[] values = new float[RING];
         Arrays.fill(values, Float.NaN);
         return values;
     }
 
-    /** Appends the metrics at the next step, and removes the oldest ones. */
-    void add(ApplicationMetrics metrics) {
-        append(consumed, recordsPerSecond(metrics, Direction.CONSUMED));
-        append(produced, recordsPerSecond(metrics, Direction.PRODUCED));
-        append(lag, sum(metrics.lags().stream().mapToDouble(Lag::records)));
-        append(
-                latency,
-                metrics.latencies().stream().mapToDouble(Latency::max).max().orElse(Double.NaN));
-        Map<String, Double> lags = metrics.lags().stream()
-                .collect(Collectors.groupingBy(Lag::topic, Collectors.summingDouble(Lag::records)));
-        lagByTopic.forEach((topic, values) -> append(values, lags.getOrDefault(topic, Double.NaN)));
+    private static int index(long step) {
+        return Math.floorMod(step, RING);
+    }
+
+    /** Records the known values of a sample for the latest step or a later one. Returns whether a series was added. */
+    public synchronized boolean put(long step, MetricsSample sample) {
+        for (long begun = Math.max(lastStep + 1, step - LENGTH); begun <= step; begun++) {
+            int index = index(begun);
+            forEachSeries(values -> values[index] = Float.NaN);
+        }
+        lastStep = step;
+        isLastRepeated = false;
+        int topics = lagByTopic.size();
+        putTopics(sample.lagByTopic());
+        putLatest(consumed, sample.consumed());
+        putLatest(produced, sample.produced());
+        putLatest(lag, sample.lag());
+        putLatest(latency, sample.latency());
+        return lagByTopic.size() > topics;
+    }
+
+    private void putLatest(float @Nullable [] values, double value) {
+        if (values != null && !Double.isNaN(value)) {
+            values[index(lastStep)] = (float) value;
+        }
+    }
+
+    private void forEachSeries(Consumer<float[]> action) {
+        action.accept(consumed);
+        action.accept(produced);
+        action.accept(lag);
+        if (latency != null) {
+            action.accept(latency);
+        }
+        lagByTopic.values().forEach(action);
+    }
+
+    private void putTopics(Map<String, Double> lags) {
+        if (lags.isEmpty()) {
+            return;
+        }
+        if (lagByTopic.isEmpty() && lags.size() == 1 && (onlyTopic == null || lags.containsKey(onlyTopic))) {
+            onlyTopic = lags.keySet().iterator().next();
+            return;
+        }
+        if (onlyTopic != null) {
+            System.arraycopy(lag, 0, seriesOf(onlyTopic), 0, RING);
+            onlyTopic = null;
+        }
         lags.entrySet().stream()
                 .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
-                .limit(MAX_TOPICS)
-                .filter(topic -> !lagByTopic.containsKey(topic.getKey()))
-                .toList()
-                .forEach(topic -> follow(topic.getKey(), topic.getValue()));
+                .forEach(topic -> {
+                    if (lagByTopic.containsKey(topic.getKey()) || makeRoom(topic.getValue(), lags)) {
+                        putLatest(seriesOf(topic.getKey()), topic.getValue());
+                    }
+                });
     }
 
-    private static void append(float[] values, double value) {
-        System.arraycopy(values, 1, values, 0, LENGTH - 1);
-        values[LENGTH - 1] = (float) value;
-    }
-
-    private double recordsPerSecond(ApplicationMetrics metrics, Direction direction) {
-        return sum(metrics.flows().stream()
-                .filter(flow -> flow.direction() == direction && !isInternal(flow.topic()))
-                .flatMapToDouble(flow -> flow.records().stream()));
-    }
-
-    private boolean isInternal(String topic) {
-        return topic.startsWith(internalTopicPrefix) && InternalTopics.looksInternal(topic);
-    }
-
-    /** Returns the sum, or {@link Double#NaN} if there are no values. */
-    private static double sum(DoubleStream values) {
-        return values.reduce(Double::sum).orElse(Double.NaN);
-    }
-
-    /**
-     * Starts to record the lag of a topic. Uses a spare series, or replaces the series of a topic with far less lag.
-     */
-    private void follow(String topic, double records) {
-        float[] values = spareSeries.poll();
-        if (values == null) {
-            var lowest = Collections.min(lagByTopic.entrySet(), Comparator.comparingDouble(HistoryBuffer::lastLag));
-            if (lastLag(lowest) >= records / REPLACE_FACTOR) {
-                return;
+    /** Returns whether there is room for another topic, if need be in the place of one with far less lag. */
+    private boolean makeRoom(double records, Map<String, Double> lags) {
+        if (lagByTopic.size() == MAX_TOPICS) {
+            String lowest =
+                    Collections.min(lagByTopic.keySet(), Comparator.comparing(topic -> lags.getOrDefault(topic, -1.0)));
+            if (REPLACE_FACTOR * lags.getOrDefault(lowest, -1.0) < records) {
+                lagByTopic.remove(lowest);
             }
-            lagByTopic.remove(lowest.getKey());
-            values = unknown();
         }
-        append(values, records);
-        lagByTopic.put(topic, values);
+        return lagByTopic.size() < MAX_TOPICS;
     }
 
-    private static double lastLag(Map.Entry<String, float[]> topic) {
-        float value = topic.getValue()[LENGTH - 1];
-        return Float.isNaN(value) ? -1 : value;
+    private float[] seriesOf(String topic) {
+        return lagByTopic.computeIfAbsent(topic, first -> spareSeries.isEmpty() ? unknown() : spareSeries.remove());
+    }
+
+    /** Gives a step that has just begun the values that were measured in the step before it. */
+    public synchronized void repeat(long step) {
+        if (!isLastRepeated && step == lastStep + 1) {
+            forEachSeries(values -> values[index(step)] = values[index(step - 1)]);
+            lastStep = step;
+            isLastRepeated = true;
+        }
     }
 
     /**
-     * Returns a copy of all values.
+     * Returns a copy of the hour that ends with a step.
      *
-     * @param end time of the last value
+     * @param end the time of that step
      */
-    MetricsHistory read(Instant end) {
-        Map<String, float[]> topics = new LinkedHashMap<>();
-        lagByTopic.forEach((topic, values) -> topics.put(topic, values.clone()));
-        return new MetricsHistory(end, STEP, consumed.clone(), produced.clone(), lag.clone(), latency.clone(), topics);
+    public synchronized MetricsHistory read(long step, Instant end) {
+        Map<String, float[]> topics = new TreeMap<>();
+        lagByTopic.forEach((topic, values) -> topics.put(topic, hour(values, step)));
+        if (onlyTopic != null) {
+            topics.put(onlyTopic, hour(lag, step));
+        }
+        return new MetricsHistory(
+                end, STEP, hour(consumed, step), hour(produced, step), hour(lag, step), hour(latency, step), topics);
+    }
+
+    /** Returns the values of the hour that ends with a step, oldest first. */
+    private float[] hour(float @Nullable [] values, long endStep) {
+        float[] hour = new float[LENGTH];
+        for (int i = 0; i < LENGTH; i++) {
+            long step = endStep - LENGTH + 1 + i;
+            boolean isKept = step <= lastStep && step + LENGTH >= lastStep;
+            hour[i] = values != null && isKept ? values[index(step)] : Float.NaN;
+        }
+        return hour;
     }
 }

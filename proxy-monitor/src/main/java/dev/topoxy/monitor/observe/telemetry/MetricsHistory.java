@@ -24,4 +24,10 @@ public record MetricsHistory(
         float[] produced,
         float[] lag,
         float[] latency,
-        Map<String, float[]> lagByTopic) {}
+        Map<String, float[]> lagByTopic) {
+
+    /** Returns this history with the latency of another. */
+    public MetricsHistory withLatencyOf(MetricsHistory other) {
+        return new MetricsHistory(end, interval, consumed, produced, lag, other.latency, lagByTopic);
+    }
+}

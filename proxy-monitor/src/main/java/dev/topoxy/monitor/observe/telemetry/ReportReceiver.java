@@ -45,7 +45,7 @@ record ReportReceiver(
                     .knownBrokerApis()
                     .filter(TelemetryFilter::hasReceiver)
                     .isEmpty()) {
-                receive(request, client, group -> GroupQueries.hasReadAccess(connection, group));
+                receive(request, client, group -> GroupQueries.hasReadAccessAtAnyBroker(connection, group));
             } else if (response.errorCode() == Errors.NONE.code()) {
                 // The broker has accepted this user's heartbeats, which proves that the user has READ on the group.
                 receive(request, client, group -> CompletableFuture.completedFuture(isUserKnown(client)));

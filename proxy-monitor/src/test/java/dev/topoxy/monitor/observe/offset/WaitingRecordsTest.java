@@ -218,6 +218,71 @@ class WaitingRecordsTest {
         world.run(600, () -> assertThat(status()).as("at %s", world.now()).isEqualTo(Status.CRITICAL));
     }
 
+    /** The last case is a stall on a busy machine, which is too short to be noticed as a pause. */
+    @ParameterizedTest
+    @CsvSource({"620, 5, 70", "760, 30, 70", "580, 5, 400", "740, 50, 15"})
+    void nor_is_a_pause(int pauseAfter, int commitInterval, int length) {
+        readingBatches(6_000, commitInterval);
+        world.run(pauseAfter);
+        assertThat(status()).isEqualTo(Status.CRITICAL);
+        world.proxy.groups.pauses().tick();
+
+        world.pause(length);
+
+        world.run(600, () -> {
+            world.proxy.groups.pauses().tick();
+            assertThat(status()).as("at %s", world.now()).isEqualTo(Status.CRITICAL);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6000, 620, 0, true", "6000, 760, 0, false", "3600, 500, 0, true", "3600, 500, 2, true"})
+    void a_proxy_that_has_forgotten_the_earlier_batches_calls_no_lull_healthy(
+            int size, int restartAfter, int trickle, boolean mayQuery) {
+        readingBatches(size, 5);
+        world.input = world.input.andThen(second -> world.log(0).append(trickle));
+        world.run(restartAfter);
+
+        world.whyUnavailable = Optional.of("No login.").filter(any -> !mayQuery);
+        world.restartProxy();
+
+        world.run(30);
+        world.run(2_400, () -> assertThat(status()).as("at %s", world.now()).isNotEqualTo(Status.HEALTHY));
+        if (mayQuery) {
+            assertThat(status()).isEqualTo(Status.CRITICAL);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_reader_that_outpaces_a_steady_input_is_healthy_again_soon_after_a_gap(boolean isRestart) {
+        SimulatedConsumer consumer = running(0, 1);
+        world.run(120);
+        consumer.blocked = true;
+        world.run(1_800);
+        consumer.blocked = false;
+        consumer.speed = 20;
+        world.run(180);
+        assertThat(status()).isEqualTo(Status.HEALTHY);
+
+        if (isRestart) {
+            world.restartProxy();
+        } else {
+            world.proxy.groups.pauses().tick();
+            world.pause(300);
+        }
+
+        world.run(90, () -> {
+            world.proxy.groups.pauses().tick();
+            assertThat(world.problems()).as("at %s", world.now()).isEmpty();
+        });
+        assertThat(world.toolLag()).isGreaterThan(5_000);
+        world.run(600, () -> {
+            world.proxy.groups.pauses().tick();
+            assertThat(status()).as("at %s", world.now()).isEqualTo(Status.HEALTHY);
+        });
+    }
+
     /** The consumer only fetches when its buffer is almost empty, so minutes pass without news of the log's end. */
     @ParameterizedTest
     @ValueSource(ints = {1_500, 6_000})
