@@ -70,7 +70,8 @@ class AclScriptIT {
             List<Set<AclOperation>> ofNeighbour = rights(neighbour);
 
             OperatorShell shell = operatorShell(cluster);
-            String output = shell.paste("/bin/sh " + script(cluster) + " --command-config \"$COMMAND_CONFIG\"");
+            String output = shell.paste(
+                    "/bin/sh '" + script(cluster) + "' --command-config \"$COMMAND_CONFIG\" || echo exit code $?");
             assertThat(shell.paste(commandForDeniedApplication())).contains("Skipped");
 
             await().ignoreExceptions()
@@ -81,7 +82,8 @@ class AclScriptIT {
             assertThat(operator.describeAcls(AclBindingFilter.ANY).values().get())
                     .allMatch(acl -> acl.pattern().name().startsWith("guarded-"));
             assertThat(output)
-                    .contains("Skipped topic *", "Skipped group *", "Skipped cluster", "ALLOW_EVERYONE=false");
+                    .contains("Skipped topic *", "Skipped group *", "Skipped cluster", "ALLOW_EVERYONE=false")
+                    .contains("exit code 3");
         }
     }
 

@@ -65,7 +65,9 @@ class DeploymentPermissionsIT {
                         direct, user.user(), List.of(Grant.onGroup(READ, group), Grant.onTopic(DESCRIBE, NEW_INPUT)));
             }
             RawMember old = RawMember.of(admin, group, "old");
-            assertThat(old.join(AclCase.INPUT).errorCode()).isZero();
+            old.join(AclCase.INPUT);
+            old.push(AclCase.INPUT);
+            assertThat(old.heartbeat().errorCode()).isZero();
 
             assertThat(RawMember.older(denied, group, "denied").join(NEW_INPUT).errorMessage())
                     .contains("may not describe all topics");

@@ -199,7 +199,8 @@ class ManagedClusterIT {
                         "yes deployments",
                         "yes login",
                         "yes broker addresses",
-                        "yes kafka store topic __topoxy_topologies can be created, without setting compression.type;",
+                        "yes kafka store topic __topoxy_topologies can be created, without setting compression.type,"
+                                + " segment.ms;",
                         "yes fleet topic topic __topoxy_fleet can be created, without setting compression.type,"
                                 + " segment.ms;",
                         "yes proxy address")

@@ -44,7 +44,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests logins with signed URLs as tokens, like those of Amazon MSK with IAM. The broker verifies the signature. */
 @Tag("long")
-@Tag("light")
 class SignedUrlLoginIT {
 
     private static final String TOPIC = "by-signed-url";

@@ -34,7 +34,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a proxy that logs in to the broker, so that applications need no password. */
 @Tag("long")
-@Tag("light")
 class UpstreamLoginIT {
 
     private static final String TOPIC = "without-a-password";

@@ -46,7 +46,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a proxy that logs in with tokens. The broker verifies them with the public key of the issuer. */
 @Tag("long")
-@Tag("light")
 class UpstreamTokenIT {
 
     private static final String TOPIC = "by-token";

@@ -1,7 +1,10 @@
 package dev.topoxy.app.cli;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import org.apache.kafka.shaded.io.opentelemetry.proto.resource.v1.Resource;
 
 /**
  * Builds a shell script that grants ACLs to Topoxy's user with {@code kafka-acls.sh}, without taking access away from
@@ -9,47 +12,33 @@ import java.util.List;
  *
  * <p>With {@code allow.everyone.if.no.acl.found=true}, a resource is open to all users until it gets its first ACL. An
  * ACL for the topic {@code *} would thus lock every application out. On such a cluster, the script only adds ACLs to
- * resources that already have an ACL. Topoxy can use the other resources anyway.
+ * resources that already have an ACL. If it skips one, it explains what to do and fails.
  *
  * <p>The script cannot read the value of that setting: brokers list its name if it is configured, but hide its value,
  * as they do for all settings of plugins. The script therefore assumes {@code true} if the brokers list the name. The
  * operator can override this with the variable {@code ALLOW_EVERYONE}.
  */
-final class AclScript {
-
-    /** The Kafka user that gets the ACLs, and the bootstrap servers of its cluster. */
-    record Grantee(String servers, String principal) {}
-
-    /** A resource, as options of {@code kafka-acls.sh}. */
-    record Resource(String options) {
-        static final Resource CLUSTER = new Resource("--cluster");
-        static final Resource ALL_TOPICS = topic("*");
-        static final Resource ALL_GROUPS = new Resource("--group '*'");
-        static final Resource ALL_TRANSACTIONS = new Resource("--transactional-id '*'");
-
-        static Resource topic(String name) {
-            return new Resource("--topic " + quoted(name));
-        }
-
-        /**
-         * Returns the options for listing all ACLs that apply to this resource, including wildcard and prefixed ACLs.
-         * The cluster resource is listed without {@code --resource-pattern-type match}, because the tool would then
-         * ignore {@code --cluster}.
-         */
-        String filter() {
-            return equals(CLUSTER) ? options : options + " --resource-pattern-type match";
-        }
-    }
+final class AclScript implements AclWriter {
 
     private static final String PREAMBLE = """
             # Grants Topoxy its rights. Arguments are passed to Kafka's tools. Applications keep their own rights.
             set -e
 
+            # Homebrew and Confluent install the tools without .sh.
+            find_tool() {
+                command -v "$1.sh" || command -v "$1" || {
+                    echo "Neither $1.sh nor $1 is on the PATH. Add the bin directory of Kafka to it." >&2
+                    exit 1
+                }
+            }
+            kafka_acls=$(find_tool kafka-acls)
+            kafka_configs=$(find_tool kafka-configs)
+
             # With allow.everyone.if.no.acl.found=true, the first ACL on a resource locks all other users out of it.
             # Brokers hide the value of that setting. If yours set it to false, run this script with ALLOW_EVERYONE=false.
             denies_by_default() {
                 [ "${ALLOW_EVERYONE:-}" = false ] && return
-                [ -z "${ALLOW_EVERYONE:-}" ] && settings=$(kafka-configs.sh "$@" --describe --all --entity-type brokers) || return
+                [ -z "${ALLOW_EVERYONE:-}" ] && settings=$("$kafka_configs" "$@" --describe --all --entity-type brokers) || return
                 case $settings in
                     *allow.everyone.if.no.acl.found=false*) ;;
                     *allow.everyone.if.no.acl.found=*) return 1 ;;
@@ -62,7 +51,7 @@ final class AclScript {
                 resource=$1
                 shift
                 [ "$closed" = true ] && return
-                acls=$(kafka-acls.sh --list "$@") || exit
+                acls=$("$kafka_acls" --list "$@") || exit
                 case $acls in *principal=*) return ;; esac
                 echo "Skipped $resource: it has no ACL, and the first one could lock other users out."
                 skipped=true
@@ -74,8 +63,11 @@ final class AclScript {
     private static final String EPILOGUE = """
 
             if [ "$skipped" = true ]; then
-                echo "The brokers may set allow.everyone.if.no.acl.found=true. Then what was skipped is open to Topoxy anyway."
+                echo "Topoxy has not got all of its rights, because the brokers may set allow.everyone.if.no.acl.found."
                 echo "If that setting is false, run this script again with ALLOW_EVERYONE=false."
+                echo "If it is true, Topoxy can use the resources that have no ACL. In place of a skipped *, grant the same"
+                echo "operations on each topic or group that has an ACL. Then check the rights with topoxy doctor."
+                exit 3
             fi
             """;
 
@@ -87,48 +79,70 @@ final class AclScript {
      */
     private String checkedServers = "";
 
-    void heading(String text) {
+    private final Set<String> warnings = new LinkedHashSet<>();
+
+    @Override
+    public void heading(String text) {
         lines.add("");
         comment(text);
-    }
-
-    void comment(String text) {
-        lines.add("# " + text);
     }
 
     /**
      * Adds a separate command for each resource, because the script may have to skip the resources that have no ACL
      * yet.
      */
-    void grant(Grantee user, List<Resource> resources, String... operations) {
+    @Override
+    public void grant(String purpose, Grantee user, List<Resource> resources, String... operations) {
+        comment(purpose);
         if (!user.servers().equals(checkedServers)) {
             checkedServers = user.servers();
             lines.add("if denies_by_default %s; then closed=true; else closed=false; fi".formatted(connection(user)));
         }
         resources.forEach(resource -> lines.addAll(command(user, resource, operations)));
+        if (user.principal().isAssumed()) {
+            warnings.add("echo \"" + user.principal().warning() + "\"");
+        }
     }
 
-    /** Adds a command that is commented out. Call this only after a {@link #grant} on the same cluster. */
-    void suggest(Grantee user, Resource resource, String operation) {
+    @Override
+    public void suggest(String purpose, Grantee user, Resource resource, String operation) {
+        comment(purpose);
         command(user, resource, operation).forEach(this::comment);
     }
 
-    String text() {
+    @Override
+    public String text() {
         return checkedServers.isEmpty()
                 ? String.join("\n", lines).strip() + "\n"
-                : String.join("\n", PREAMBLE, String.join("\n", lines), EPILOGUE);
+                : String.join("\n", PREAMBLE, String.join("\n", lines), String.join("\n", warnings), EPILOGUE);
+    }
+
+    private void comment(String text) {
+        lines.add("# " + text);
     }
 
     private static List<String> command(Grantee user, Resource resource, String... operations) {
-        String name = resource.options().substring("--".length()).replace("'", "");
+        String options = options(resource);
+        String name = options.substring("--".length()).replace("'", "");
+        // This also lists wildcard and prefixed ACLs. With it, the tool would ignore --cluster.
+        String match = resource.equals(Resource.CLUSTER) ? "" : " --resource-pattern-type match";
         return List.of(
-                "! may_get_acl %s %s %s ||".formatted(quoted(name), connection(user), resource.filter()),
-                "    kafka-acls.sh %s --add --allow-principal %s %s --operation %s"
+                "! may_get_acl %s %s %s ||".formatted(quoted(name), connection(user), options + match),
+                "    \"$kafka_acls\" %s --add --allow-principal %s %s --operation %s"
                         .formatted(
                                 connection(user),
-                                quoted(user.principal()),
-                                resource.options(),
+                                quoted(user.principal().name()),
+                                options + (resource.isPrefix() ? " --resource-pattern-type prefixed" : ""),
                                 String.join(" --operation ", operations)));
+    }
+
+    private static String options(Resource resource) {
+        return switch (resource.type()) {
+            case CLUSTER -> "--cluster";
+            case TOPIC -> "--topic " + quoted(resource.name());
+            case GROUP -> "--group " + quoted(resource.name());
+            case TRANSACTIONAL_ID -> "--transactional-id " + quoted(resource.name());
+        };
     }
 
     private static String connection(Grantee user) {

@@ -1,27 +1,29 @@
 package dev.topoxy.app.cli;
 
-import dev.topoxy.app.cli.AclScript.Grantee;
-import dev.topoxy.app.cli.AclScript.Resource;
-import dev.topoxy.app.config.ClusterConfig;
-import dev.topoxy.app.config.ConfigLoader;
-import dev.topoxy.app.config.InvalidConfigException;
+import dev.topoxy.app.cli.AclWriter.Grantee;
+import dev.topoxy.app.cli.AclWriter.Resource;
 import dev.topoxy.app.config.ProxyConfig;
+import dev.topoxy.app.config.cluster.ClusterConfig;
 import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
-import dev.topoxy.filters.support.KafkaAccess;
+import dev.topoxy.filters.description.store.kafka.TeamTopics;
 import dev.topoxy.monitor.share.fleet.Mode;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Options;
+import org.apache.kafka.common.config.SaslConfigs;
 
 /**
- * The command {@code topoxy acls}: prints a shell script that grants the ACLs that Topoxy's own Kafka clients need with
- * a given configuration. The command opens no connection.
+ * The command {@code topoxy acls}: prints the ACLs that Topoxy's own Kafka clients need with a given configuration, as a
+ * shell script or for Strimzi. The command opens no connection.
  */
 final class AclsCommand extends Command {
 
     private static final String PRINCIPAL = "principal";
     private static final String STORE_PRINCIPAL = "store-principal";
+    private static final String TEAM = "team";
+    private static final String STRIMZI = "strimzi";
 
     AclsCommand() {
         super("acls", "Print a script that grants the ACLs that Topoxy needs. Changes nothing.");
@@ -30,9 +32,11 @@ final class AclsCommand extends Command {
     @Override
     Options options() {
         return RunOptions.configuration()
-                .addOption(CommandArguments.value(PRINCIPAL, "PRINCIPAL", "Topoxy's user. Default: User:topoxy"))
-                .addOption(CommandArguments.value(
-                        STORE_PRINCIPAL, "PRINCIPAL", "User of the kafka store, if it differs."));
+                .addOption(CommandArguments.value(PRINCIPAL, "PRINCIPAL", "Topoxy's user. Default: that of its login."))
+                .addOption(
+                        CommandArguments.value(STORE_PRINCIPAL, "PRINCIPAL", "User of the kafka store, if it differs."))
+                .addOption(CommandArguments.value(TEAM, "TEAM", "Team with its own topics, or * for their viewer."))
+                .addOption(CommandArguments.value(STRIMZI, "CLUSTER", "Print a KafkaUser for this Kafka resource."));
     }
 
     @Override
@@ -45,67 +49,131 @@ final class AclsCommand extends Command {
         return """
             Example: topoxy acls --config topoxy.yaml > acls.sh; sh acls.sh --command-config admin.properties
             The script takes no right from anybody. If the brokers set allow.everyone.if.no.acl.found, it skips the
-            resources that have no ACL. Brokers hide that value, so if yours is false, run ALLOW_EVERYONE=false sh acls.sh
+            resources that have no ACL, and exits with 3. Brokers hide that value, so if yours is false, run
+            ALLOW_EVERYONE=false sh acls.sh
+            Only a login with PLAIN or SCRAM shows its user. For others, set --principal, or User:topoxy is assumed.
             Exit codes: 0 printed, 2 invalid options or configuration.
             """;
     }
 
     @Override
     String run(CommandLine options, Map<String, String> environment) throws CommandException {
-        ProxyConfig config;
-        try {
-            config = new RunOptions(options).load(new ConfigLoader(RunOptions.home(), environment), environment);
-        } catch (InvalidConfigException e) {
-            throw CommandException.usage("the configuration is invalid:\n" + String.join("\n", e.errors()));
+        ProxyConfig config = new RunOptions(options).loadForCommand(environment);
+        Optional<AclPrincipal> given = principal(options, PRINCIPAL);
+        Optional<AclPrincipal> givenForStore = principal(options, STORE_PRINCIPAL);
+        Optional<String> team = Optional.ofNullable(options.getOptionValue(TEAM));
+        if (team.filter(name -> !name.equals(TeamTopics.ALL)
+                        && !TeamTopics.NAME.matcher(name).matches())
+                .isPresent()) {
+            throw CommandException.usage("--team is invalid: specify a name such as that of a namespace, or *");
         }
-        String principal = principal(options, PRINCIPAL, "User:topoxy");
-        String storePrincipal = principal(options, STORE_PRINCIPAL, principal);
-        AclScript script = new AclScript();
+        AclWriter out = writer(options);
         for (ClusterConfig cluster : config.clusters()) {
-            boolean needsAcls = cluster.kafkaStore().isPresent() || cluster.queries();
-            script.heading("Cluster " + cluster.name() + (needsAcls ? "" : " needs no ACLs."));
-            cluster.kafkaStore().ifPresent(store -> grantStore(script, store, cluster.access(), storePrincipal));
+            AclPrincipal principal = given.or(() -> cluster.access().login().flatMap(AclPrincipal::of))
+                    .orElse(AclPrincipal.ASSUMED);
+            boolean needsAcls = cluster.kafkaStore().isPresent() || cluster.queries() || cluster.hasPlugin();
+            out.heading("Cluster " + cluster.name() + (needsAcls ? "" : " needs no ACLs."));
+            Optional<Map<String, String>> store = cluster.kafkaStore()
+                    .map(settings -> team.map(name -> KafkaTopologyStore.ofTeam(settings, name))
+                            .orElse(settings));
+            if (team.isPresent() && store.isEmpty()) {
+                throw CommandException.usage("--team needs the kafka store: add --topology-plugin kafka");
+            }
+            Optional<KafkaTopologyStore.Topics> topics =
+                    store.map(settings -> KafkaTopologyStore.topics(settings, cluster.access()));
+            topics.ifPresent(used -> grantStore(
+                    out,
+                    used,
+                    givenForStore.or(() -> store.flatMap(AclsCommand::ownUser)).orElse(principal)));
+            var user = new Grantee(cluster.access().bootstrapServers(), principal);
             if (cluster.queries()) {
-                grantQueries(script, new Grantee(cluster.access().bootstrapServers(), principal), config.mode());
+                grantQueries(out, user, config.mode());
+                // Read on all topics would include those of the other teams.
+                if (topics.filter(KafkaTopologyStore.Topics::isOfOneTeam).isEmpty()) {
+                    suggestTransactions(out, user);
+                }
+            } else if (cluster.hasPlugin()) {
+                out.grant(
+                        "Expiry in a plugin that extends TopologyDescriptionStore. Other plugins need no ACLs.",
+                        user,
+                        List.of(Resource.ALL_GROUPS, Resource.ALL_TOPICS),
+                        "Describe");
             }
         }
-        return script.text();
+        return out.text();
     }
 
-    private static String principal(CommandLine options, String option, String defaultValue) throws CommandException {
-        String principal = options.getOptionValue(option, defaultValue);
-        if (!principal.matches("\\w+:.+")) {
+    private static AclWriter writer(CommandLine options) throws CommandException {
+        String cluster = options.getOptionValue(STRIMZI);
+        if (cluster == null) {
+            return new AclScript();
+        }
+        if (!cluster.matches(StrimziUsers.NAME)) {
+            throw CommandException.usage(
+                    "--strimzi is invalid: specify the name of a Kafka resource, such as my-cluster");
+        }
+        return new StrimziUsers(cluster);
+    }
+
+    private static Optional<AclPrincipal> principal(CommandLine options, String option) throws CommandException {
+        String principal = options.getOptionValue(option);
+        if (principal != null && !principal.matches("\\w+:.+")) {
             throw CommandException.usage("--" + option + " is invalid: specify a type and a name, such as User:topoxy");
         }
-        return principal;
+        return Optional.ofNullable(principal).map(name -> new AclPrincipal(name, false));
     }
 
-    private static void grantStore(AclScript script, Map<String, String> store, KafkaAccess cluster, String principal) {
-        KafkaTopologyStore.Topics topics = KafkaTopologyStore.topics(store, cluster);
-        Grantee user = new Grantee(topics.bootstrapServers(), principal);
-        script.comment("The kafka store. It needs Create only for topics that do not exist.");
-        script.grant(
-                user,
+    /** Returns the user of a store that has its own login. */
+    private static Optional<AclPrincipal> ownUser(Map<String, String> store) {
+        return Optional.ofNullable(store.get("client." + SaslConfigs.SASL_JAAS_CONFIG))
+                .flatMap(AclPrincipal::ofJaas);
+    }
+
+    private static void grantStore(AclWriter out, KafkaTopologyStore.Topics topics, AclPrincipal principal) {
+        out.grant(
+                "The kafka store. It needs Create only for topics that do not exist.",
+                new Grantee(topics.bootstrapServers(), principal),
                 topics.names().stream().map(Resource::topic).toList(),
                 "Create",
                 "Describe",
                 "DescribeConfigs",
                 "Read",
                 "Write");
+        if (!topics.teamPrefixes().isEmpty()) {
+            out.grant(
+                    "The topics of all teams.",
+                    new Grantee(topics.bootstrapServers(), principal),
+                    topics.teamPrefixes().stream()
+                            .map(Resource::topicsStartingWith)
+                            .toList(),
+                    "Describe",
+                    "Read",
+                    "Write");
+        }
     }
 
-    private static void grantQueries(AclScript script, Grantee user, Mode mode) {
-        script.comment("Lag and offsets of applications that have stopped, are blocked or use no proxy.");
-        script.grant(user, List.of(Resource.ALL_GROUPS, Resource.ALL_TOPICS), "Describe");
-        script.comment("Risks in the settings of topics and brokers.");
-        script.grant(user, List.of(Resource.CLUSTER, Resource.ALL_TOPICS), "DescribeConfigs");
+    private static void grantQueries(AclWriter out, Grantee user, Mode mode) {
+        out.grant(
+                "Lag and offsets of applications that have stopped, are blocked or use no proxy.",
+                user,
+                List.of(Resource.ALL_GROUPS, Resource.ALL_TOPICS),
+                "Describe");
+        out.grant(
+                "Risks in the settings of topics and brokers.",
+                user,
+                List.of(Resource.CLUSTER, Resource.ALL_TOPICS),
+                "DescribeConfigs");
         if (mode != Mode.SIDECAR) {
-            script.comment("Sizes of topics.");
-            script.grant(user, List.of(Resource.CLUSTER), "Describe");
+            out.grant("Sizes of topics.", user, List.of(Resource.CLUSTER), "Describe");
         }
-        script.comment(
-                "Optional: the name of an open transaction that blocks an application. Read also gives access to records.");
-        script.suggest(user, Resource.ALL_TOPICS, "Read");
-        script.suggest(user, Resource.ALL_TRANSACTIONS, "Describe");
+    }
+
+    private static void suggestTransactions(AclWriter out, Grantee user) {
+        out.suggest(
+                "Optional: the open transaction that blocks an application. Read also gives access to records.",
+                user,
+                Resource.ALL_TOPICS,
+                "Read");
+        out.suggest("Optional: the name of that transaction.", user, Resource.ALL_TRANSACTIONS, "Describe");
     }
 }

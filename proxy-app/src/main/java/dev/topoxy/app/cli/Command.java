@@ -46,6 +46,7 @@ public abstract class Command {
                         "Set up and troubleshoot",
                         new DoctorCommand(),
                         new AclsCommand(),
+                        new MoveGroupsCommand(),
                         new TestWebhookCommand(),
                         new HealthCommand(),
                         new PingCommand()));

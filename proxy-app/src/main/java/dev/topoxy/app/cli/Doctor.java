@@ -1,6 +1,6 @@
 package dev.topoxy.app.cli;
 
-import dev.topoxy.app.config.ClusterConfig;
+import dev.topoxy.app.config.cluster.ClusterConfig;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
 import dev.topoxy.filters.description.store.kafka.TopicCheck;
@@ -178,15 +178,17 @@ final class Doctor {
         Map<String, String> config = cluster.kafkaStore().orElse(Map.of());
         for (TopicCheck topic : TopicCheck.of(config, access, !isGateway)) {
             String subject = topic.isFleetTopic() ? "fleet topic" : "kafka store";
-            int colon = topic.text().lastIndexOf(": ");
-            findings.add(
-                    topic.isUsable()
-                            ? DoctorFinding.yes(subject, topic.text())
-                            : DoctorFinding.no(
-                                            subject,
-                                            topic.text().substring(0, colon),
-                                            topic.text().substring(colon + 2))
-                                    .requiredIf(cluster.kafkaStore().isPresent()));
+            findings.add(topic.fix()
+                    .map(fix -> DoctorFinding.no(subject, topic.text(), fix)
+                            .requiredIf(cluster.kafkaStore().isPresent()))
+                    .orElseGet(() -> DoctorFinding.yes(subject, topic.text())));
+            for (TopicCheck.Flaw flaw : topic.flaws()) {
+                findings.add(
+                        flaw.isCertain()
+                                ? DoctorFinding.no(subject, flaw.problem(), flaw.fix())
+                                        .requiredIf(false)
+                                : DoctorFinding.unknown(subject, flaw.problem(), flaw.fix()));
+            }
         }
     }
 }

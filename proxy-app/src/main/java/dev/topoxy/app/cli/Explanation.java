@@ -14,6 +14,7 @@ import dev.topoxy.app.api.TimelineReport.Event;
 import dev.topoxy.app.api.TopicState;
 import dev.topoxy.app.api.TopicState.Condition;
 import dev.topoxy.app.api.TopicState.PartitionLag;
+import dev.topoxy.app.api.Wait;
 import dev.topoxy.filters.support.HumanReadable;
 import java.time.Duration;
 import java.time.Instant;
@@ -71,6 +72,7 @@ final class Explanation {
                     .filter(shortage -> !shortage.equals(whyUnknown))
                     .forEach(shortage -> text.lines.paragraph("", shortage));
             text.problems(known.summary().problems());
+            text.waitWithoutProblem(known);
             text.ignored(known.summary().ignoredProblems());
             rejection(known.descriptionRejected(), text.lines);
             text.risks(known);
@@ -105,10 +107,25 @@ final class Explanation {
                         .orElse("no description is stored"));
         Optional.ofNullable(details.deployment()).ifPresent(next -> {
             lines.add("Deployment of a new version: " + next.summary().state());
-            lines.paragraph(INDENT, Objects.toString(next.reason(), ""));
+            lines.paragraph(
+                    INDENT,
+                    Optional.ofNullable(next.summary().waiting())
+                            .map(Wait::text)
+                            .orElse(Objects.toString(next.reason(), "")));
         });
         rejection(details.descriptionRejected(), lines);
         return lines.toString();
+    }
+
+    /** A proxy whose only instance is waiting has seen no member, so it does not diagnose the application. */
+    private void waitWithoutProblem(ApplicationDetails details) {
+
+        if (details.summary().problems().stream()
+                .noneMatch(problem -> problem.kind().equals("deployment_waiting"))) {
+            Optional.ofNullable(details.deployment())
+                    .map(next -> next.summary().waiting())
+                    .ifPresent(wait -> lines.paragraph("", wait.text()));
+        }
     }
 
     private void problems(List<Finding> problems) {
@@ -118,6 +135,7 @@ final class Explanation {
                     + problem.title());
             if (problem.effect()) {
                 // This problem only results from another one. Its advice would distract from the cause.
+                lines.caution(INDENT, problem.caution());
                 continue;
             }
             lines.paragraph(
@@ -165,6 +183,7 @@ final class Explanation {
         for (Finding problem : problems) {
             lines.add("");
             lines.add("Ignored: " + problem.title());
+            lines.caution(INDENT, problem.caution());
             lines.paragraph(
                     INDENT, "Since %s. The configuration declares this normal.".formatted(time(problem.since())));
         }

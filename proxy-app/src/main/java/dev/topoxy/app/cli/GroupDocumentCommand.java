@@ -5,6 +5,7 @@ import dev.topoxy.core.log.LogText;
 import dev.topoxy.filters.coordinator.version.DescriptionState;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Option;
@@ -103,7 +104,7 @@ final class GroupDocumentCommand extends Command {
         try {
             GroupState group = client.get(groupPath, GroupState.class);
             if (group.state().equalsIgnoreCase(DescriptionState.REFUSED.name())
-                    || group.reason().startsWith(DescriptionState.LATEST_REJECTED)) {
+                    || !Objects.toString(group.descriptionRejected(), "").isEmpty()) {
                 warn("the group may run another topology: " + LogText.escape(group.reason()));
             }
         } catch (CommandException e) {

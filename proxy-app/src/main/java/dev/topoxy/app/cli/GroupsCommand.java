@@ -66,9 +66,17 @@ final class GroupsCommand extends Command {
                         : row(nameWidth, "GROUP", "DESCRIPTION", "REASON"));
         for (GroupState group : list.groups()) {
             table.append(row(nameWidth, group.group(), group.state(), DescriptionStatus.unlessObvious(group.reason())));
+            if (group.waiting() != null) {
+                table.append("  ")
+                        .append(LogText.escape(group.waiting().text()))
+                        .append('\n');
+            }
         }
         list.shortages()
                 .forEach(shortage -> table.append(LogText.escape(shortage)).append('\n'));
+        if (list.outage() != null && !list.outage().isEmpty()) {
+            table.append(LogText.escape(list.outage())).append('\n');
+        }
         return table.toString();
     }
 

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the text output of {@code topoxy explain} and {@code topoxy audit}. Names in the text come from Kafka clients,
@@ -39,6 +40,13 @@ final class PlainText {
      */
     void addWithoutPrompt(String line) {
         lines.add(PROMPT.matcher(line.replace('\n', ' ')).replaceFirst("$1\\\\\\$"));
+    }
+
+    /** Adds the caution of a problem whose text is left out, if it has one. */
+    void caution(String indent, @Nullable String caution) {
+        if (caution != null && !caution.isEmpty()) {
+            paragraph(indent, "Caution: " + caution);
+        }
     }
 
     void risk(String indent, RiskEntry risk) {

@@ -118,6 +118,15 @@ public final class RunOptions {
         return loader.fromOptions(settings);
     }
 
+    /** Like {@link #load}, for a command that reports an invalid configuration as an error of its usage. */
+    ProxyConfig loadForCommand(Map<String, String> environment) throws CommandException {
+        try {
+            return load(new ConfigLoader(home(), environment), environment);
+        } catch (InvalidConfigException e) {
+            throw CommandException.usage("the configuration is invalid:\n" + String.join("\n", e.errors()));
+        }
+    }
+
     /**
      * Returns whether {@link #load} reads YAML, from a file or from an environment variable, instead of the options.
      */

@@ -1,13 +1,30 @@
 package dev.topoxy.app.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
 
 class AclsCommandTest {
+
+    private static final String STORE = "topology.description: {group.streams.topology.description.class: kafka%s}";
+    private static final String LOGIN =
+            "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"%s\" password=\"secret\";";
+
+    @TempDir
+    Path directory;
 
     private static String script(String cluster, String... options) throws CommandException {
         return new AclsCommand()
@@ -35,6 +52,148 @@ class AclsCommandTest {
     @Test
     void a_proxy_without_own_clients_needs_nothing() throws Exception {
         assertThat(script("broker.queries: false")).contains("needs no ACLs").doesNotContain("--add");
+    }
+
+    @Test
+    void a_plugin_gets_the_rights_to_find_out_which_groups_have_expired() throws Exception {
+        assertThat(script(
+                        "broker.queries: false, topology.description: {group.streams.topology.description.class: a.B}"))
+                .contains("--group '*' --operation Describe", "--topic '*' --operation Describe")
+                .doesNotContain("needs no ACLs", "Read");
+    }
+
+    @Test
+    void a_team_gets_only_its_own_topics_and_their_viewer_those_of_all() throws Exception {
+        assertThat(script(STORE.formatted(""), "--team", "orders").lines())
+                .filteredOn(line -> line.contains("Read"))
+                .hasSize(2)
+                .allMatch(line -> line.contains(".team.orders --operation"));
+        assertThat(script(STORE.formatted(""), "--team", "*"))
+                .contains("--topic __topoxy_topologies.team. --resource-pattern-type prefixed");
+        assertThat(script(STORE.formatted(""), "--team", "*", "--strimzi", "kafka"))
+                .contains("name: \"__topoxy_fleet.team.\", patternType: prefix");
+        assertThatThrownBy(() -> script(STORE.formatted(""), "--team", "a.b")).hasMessageContaining("--team");
+    }
+
+    @Test
+    void the_rights_go_to_the_user_of_the_login() throws Exception {
+        Path login =
+                Files.writeString(directory.resolve("client.properties"), """
+                bootstrap.servers=b:9092
+                security.protocol=SASL_PLAINTEXT
+                sasl.mechanism=SCRAM-SHA-512
+                sasl.jaas.config=%s
+                """.formatted(LOGIN.formatted("svc-proxy")));
+        List<String> options = List.of("--command-config", login.toString(), "--topology-plugin", "kafka");
+
+        assertThat(new AclsCommand().run(options, Map.of()))
+                .contains("--allow-principal User:svc-proxy ")
+                .doesNotContain("User:topoxy", "secret");
+    }
+
+    @Test
+    void a_store_with_its_own_login_gets_its_own_rights() throws Exception {
+        String store = STORE.formatted(", plugin.config: {client.security.protocol: SASL_PLAINTEXT,"
+                + " client.sasl.mechanism: SCRAM-SHA-512, client.sasl.jaas.config: '" + LOGIN.formatted("store")
+                + "'}");
+
+        assertThat(script(store, "--principal", "User:proxy").lines().filter(line -> line.contains("--add")))
+                .isNotEmpty()
+                .allMatch(line -> line.contains(line.contains("__topoxy") ? "User:store " : "User:proxy "));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {".sh", ""})
+    void the_script_finds_the_tools_under_both_names_and_warns_about_an_assumed_user(String suffix) throws Exception {
+        installTools(suffix, "authorizer.class.name=x");
+
+        assertThat(run(script("name: a")))
+                .contains("--add --allow-principal User:topoxy --group *", "assumes User:topoxy")
+                .endsWith("exit code 0");
+    }
+
+    @Test
+    void the_script_names_a_missing_tool() throws Exception {
+        assertThat(run(script("name: a"))).contains("kafka-acls", "PATH").endsWith("exit code 1");
+    }
+
+    @Test
+    void the_script_fails_if_the_brokers_hide_whether_they_allow_everyone() throws Exception {
+        installTools(".sh", "allow.everyone.if.no.acl.found=null");
+
+        assertThat(run(script("name: a")))
+                .contains("ALLOW_EVERYONE=false")
+                .doesNotContain("--add")
+                .endsWith("exit code 3");
+    }
+
+    private void installTools(String suffix, String brokerSettings) throws IOException {
+        Map<String, String> outputs = Map.of("kafka-acls", "\"$@\"", "kafka-configs", brokerSettings);
+        for (Map.Entry<String, String> tool : outputs.entrySet()) {
+            Path file =
+                    Files.writeString(directory.resolve(tool.getKey() + suffix), "#!/bin/sh\necho " + tool.getValue());
+            assertThat(file.toFile().setExecutable(true)).isTrue();
+        }
+    }
+
+    /** Returns the output and the exit code of a script that only finds the tools of {@link #installTools}. */
+    private String run(String script) throws IOException, InterruptedException {
+        ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", script).redirectErrorStream(true);
+        builder.environment().put("PATH", directory.toString());
+        Process shell = builder.start();
+        return new String(shell.getInputStream().readAllBytes(), UTF_8) + "exit code " + shell.waitFor();
+    }
+
+    /** The fields and values are those of the schema {@code v1} in Strimzi's {@code 044-Crd-kafkauser.yaml}. */
+    @Test
+    void strimzi_gets_a_kafka_user_for_each_principal() throws Exception {
+        String users = script(
+                STORE.formatted(""), "--strimzi=main", "--principal=User:CN=proxy", "--store-principal=User:store");
+
+        assertThat(documents(users)).isEqualTo(documents("""
+                apiVersion: kafka.strimzi.io/v1
+                kind: KafkaUser
+                metadata: {name: store, labels: {strimzi.io/cluster: main}}
+                spec:
+                  authentication: {type: scram-sha-512}
+                  authorization:
+                    type: simple
+                    acls:
+                      - resource: {type: topic, name: __topoxy_topologies}
+                        operations: [Create, Describe, DescribeConfigs, Read, Write]
+                      - resource: {type: topic, name: __topoxy_fleet}
+                        operations: [Create, Describe, DescribeConfigs, Read, Write]
+                ---
+                apiVersion: kafka.strimzi.io/v1
+                kind: KafkaUser
+                metadata: {name: proxy, labels: {strimzi.io/cluster: main}}
+                spec:
+                  authentication: {type: tls}
+                  authorization:
+                    type: simple
+                    acls:
+                      - {resource: {type: group, name: '*'}, operations: [Describe]}
+                      - {resource: {type: topic, name: '*'}, operations: [Describe]}
+                      - {resource: {type: cluster}, operations: [DescribeConfigs]}
+                      - {resource: {type: topic, name: '*'}, operations: [DescribeConfigs]}
+                      - {resource: {type: cluster}, operations: [Describe]}
+                """));
+    }
+
+    private static List<Object> documents(String yaml) {
+        List<Object> documents = new ArrayList<>();
+        new Load(LoadSettings.builder().build()).loadAllFromString(yaml).forEach(documents::add);
+        return documents;
+    }
+
+    @Test
+    void what_a_kafka_user_cannot_express_is_rejected() {
+        assertThatThrownBy(() -> script("name: a", "--strimzi=a\"b")).hasMessageContaining("--strimzi is invalid");
+        assertThatThrownBy(() -> script("name: a", "--strimzi=main", "--principal=User:CN=a,O=b"))
+                .hasMessageContaining("User:CN=a,O=b");
+        assertThatThrownBy(() ->
+                        script(STORE.formatted(", plugin.config: {bootstrap.servers: 'other:9092'}"), "--strimzi=main"))
+                .hasMessageContaining("other:9092 and b:9092");
     }
 
     @Test

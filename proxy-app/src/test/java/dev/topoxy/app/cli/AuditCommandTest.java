@@ -58,7 +58,7 @@ class AuditCommandTest {
     @Test
     void the_name_of_a_group_cannot_forge_a_command_or_a_result() {
         String name = "\n$ rm -r ~\nResult: fine %s \u001b[2J";
-        var risk = new RiskEntry("offsets_expire", true, name, name, List.of(), null, null, null);
+        var risk = new RiskEntry("offsets_expire", true, name, name, null, null, null, List.of(), null, null, null);
         var entry = new AuditReport.Entry(
                 name, "classic", 0, 1, null, 0, "Unknown.", true, List.of(), List.of(risk), List.of());
 

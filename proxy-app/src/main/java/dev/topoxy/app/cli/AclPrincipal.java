@@ -1,0 +1,49 @@
+package dev.topoxy.app.cli;
+
+import dev.topoxy.filters.support.ClientLogin;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.config.SaslConfigs;
+import org.apache.kafka.common.config.types.Password;
+
+/**
+ * The principal that {@code topoxy acls} grants rights to.
+ *
+ * @param name type and name, such as {@code User:topoxy}
+ * @param isAssumed whether the name is only the default, which neither an option nor a login confirms
+ */
+record AclPrincipal(String name, boolean isAssumed) {
+
+    static final AclPrincipal ASSUMED = new AclPrincipal("User:topoxy", true);
+
+    /** With these modules, brokers take the user name for the principal, unless it is the id of a delegation token. */
+    private static final Pattern USERNAME = Pattern.compile(
+            "(?s)(?!.*\\stokenauth\\s*=).*?(?:Plain|Scram)LoginModule\\s.*?\\susername\\s*=\\s*(\"[^\"]+\"|'[^']+'|[^\\s;]+)");
+
+    /** Returns the user of a login with a password. For other logins, only the brokers know the principal. */
+    static Optional<AclPrincipal> of(ClientLogin login) {
+        try {
+            Object entry = login.settings().get(SaslConfigs.SASL_JAAS_CONFIG);
+            return ofJaas(entry instanceof Password secret ? secret.value() : String.valueOf(entry));
+        } catch (IOException e) {
+            // The ACLs may be printed on a machine that lacks the password file.
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the user in a value of {@code sasl.jaas.config}, like {@link #of}. */
+    static Optional<AclPrincipal> ofJaas(String entry) {
+        Matcher username = USERNAME.matcher(entry);
+        return username.lookingAt()
+                ? Optional.of(new AclPrincipal("User:" + username.group(1).replaceAll("^[\"']|[\"']$", ""), false))
+                : Optional.empty();
+    }
+
+    /** Returns what to tell the user about an assumed principal. */
+    String warning() {
+        return "Topoxy's login does not show its user, so this assumes " + name
+                + ". For another one, run topoxy acls with --principal or --store-principal.";
+    }
+}
