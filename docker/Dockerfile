@@ -4,7 +4,7 @@
 # "source" builds the distribution with Maven. "target" copies proxy-app/target/topoxy-*.tar.gz.
 ARG DISTRIBUTION=source
 ARG MAVEN_BASE=maven:3.9-eclipse-temurin-25
-ARG JAVA_BASE=eclipse-temurin:25-jdk
+ARG JAVA_BASE=eclipse-temurin:25-jdk-noble
 # "bare" only contains the C library. You can use any other base that has glibc.
 ARG RUNTIME_BASE=bare
 
@@ -24,6 +24,11 @@ COPY proxy-app/target/topoxy-*.tar.gz /distribution/
 
 FROM ${DISTRIBUTION} AS distribution
 
+# Runs without emulation, because newer versions of tar fail in older emulators.
+FROM --platform=${BUILDPLATFORM} ${JAVA_BASE} AS unpacked
+RUN --mount=type=bind,from=distribution,source=/distribution,target=/distribution \
+    mkdir /opt/topoxy && tar -xzf /distribution/topoxy-*.tar.gz -C /opt/topoxy --strip-components=1 --no-same-owner
+
 FROM ${JAVA_BASE} AS build
 # java.sql and java.xml are for plugins. --ignore-modified-runtime allows base images with additional CA certificates.
 RUN --mount=type=bind,source=docker/options,target=/options \
@@ -31,22 +36,21 @@ RUN --mount=type=bind,source=docker/options,target=/options \
     jlink --output /opt/java --strip-java-debug-attributes --no-header-files --no-man-pages \
         --ignore-modified-runtime --add-modules "$(cat /options/modules)" \
         --add-options "$(grep -h '^-' /defaults/default /options/jvm | paste -sd' ' -)"
-RUN --mount=type=bind,from=distribution,source=/distribution,target=/distribution \
-    mkdir /opt/topoxy && tar -xzf /distribution/topoxy-*.tar.gz -C /opt/topoxy --strip-components=1 --no-same-owner
+COPY --from=unpacked /opt/topoxy /opt/topoxy
 WORKDIR /opt/topoxy
 # Removes native libraries for other processors, start scripts, documentation and the Maven repository.
 RUN case "$(uname -m)" in x86_64) other=aarch_64 ;; aarch64) other=x86_64 ;; *) other=none ;; esac \
     && rm -rf bin config docker docs examples helm maven README.md CHANGELOG.md CONTRIBUTING.md lib/native/*"$other"* \
     && mkdir -p plugins
 # Creates an archive of loaded classes, like bin/share-classes. An archive is only valid for one class path, so the order
-# of the jars is saved.
+# of the jars is saved. It must contain no machine code, which could use instructions that the processor of a node lacks.
 RUN { printf -- '-Dtopoxy.home=/opt/topoxy\n-Djava.library.path=/opt/topoxy/lib/native\n-cp\n'; \
       find /opt/topoxy/lib -maxdepth 1 -name '*.jar' | sort | paste -sd: -; } > /tmp/java-options \
     && /opt/java/bin/java -XX:+UnlockDiagnosticVMOptions -XX:+IgnoreUnrecognizedVMOptions -XX:-AOTRecordTraining \
         -XX:AOTMode=record -XX:AOTConfiguration=/tmp/seen -Xlog:disable \
         @/tmp/java-options dev.topoxy.app.startup.CdsTrainingRun \
-    && /opt/java/bin/java -XX:AOTMode=create -XX:AOTConfiguration=/tmp/seen -XX:AOTCache=lib/topoxy.aot -Xlog:disable \
-        @/tmp/java-options \
+    && /opt/java/bin/java -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching \
+        -XX:AOTMode=create -XX:AOTConfiguration=/tmp/seen -XX:AOTCache=lib/topoxy.aot -Xlog:disable @/tmp/java-options \
     && { printf -- '-XX:AOTCache=/opt/topoxy/lib/topoxy.aot\n-Xlog:aot=off\n-Xlog:cds=off\n'; cat /tmp/java-options; \
          echo dev.topoxy.app.Topoxy; } > topoxy \
     && chmod -R a+rX,go-w /opt/topoxy /opt/java

@@ -46,6 +46,10 @@ store:
   type: kafka
   # Settings of the store, such as `topic`. See docs/stores.md. Values can contain `${VARIABLE}` from `env`.
   config: {}
+  # Gives the sidecars of each namespace their own topics of the `kafka` store. The viewer reads all of them.
+  topicsPerNamespace: false
+  # Secret for a plugin, such as its password. Its keys become files in `/etc/topoxy/plugin`. The viewer does not get it.
+  pluginSecret: ""
   kafkaCopy:
     # Copies what a plugin accepts to a `kafka` store, for history, timelines and a viewer. `viewer.enabled` implies it.
     enabled: false
@@ -204,7 +208,7 @@ oauth2Proxy:
   # `viewer.admin` or `admin`.
   enabled: false
   # Image of oauth2-proxy.
-  image: quay.io/oauth2-proxy/oauth2-proxy:v7.15.2
+  image: quay.io/oauth2-proxy/oauth2-proxy:v7.15.4
   # Port of its container and of the Service. Point your Ingress at it.
   port: 4180
   # Address of the page in the browser, such as `https://topoxy.example.com`.
@@ -229,6 +233,9 @@ oauth2Proxy:
 
 # Time that a container may take to start before Kubernetes restarts it.
 startupSeconds: 300
+
+# Leaves the user and group ids to OpenShift. Only needed if the chart is rendered without access to the cluster.
+openshift: false
 
 shutdown:
   # Time after SIGTERM during which a gateway still accepts connections, so that endpoints can be updated. A classic
@@ -426,6 +433,14 @@ injection:
     securityProtocol: ""
     # Further variables that get `securityProtocol`.
     securityProtocolEnv: []
+
+patch:
+  # Renders `templates/patch.yaml`, which adds the sidecar to the workload with this name. Only for `helm template`.
+  name: ""
+  # `Deployment`, `StatefulSet`, `DaemonSet`, `Job` or `CronJob`.
+  kind: Deployment
+  # The container that gets the variables of `injection.redirect`. Defaults to `patch.name`.
+  container: ""
 
 test:
   # Secret with the client certificate for `helm test`, if `tls.clientAuth` is `required`.

@@ -1,5 +1,7 @@
 # Sidecars for several teams, a viewer with single sign-on, and Prometheus. Applications keep their own logins.
 mode: sidecar
+store:
+  topicsPerNamespace: true
 
 # Each team's namespace has these three Secrets, with a Kafka user and tokens that no other team has.
 upstream:

@@ -182,6 +182,12 @@ sasl:
 {{- if and (include "topoxy.hasKafkaStore" .) (not (include "topoxy.commandConfigSecret" .)) -}}
 {{- $client = include "topoxy.config.storeClient" . | fromYaml -}}
 {{- end -}}
+{{- if .Values.store.topicsPerNamespace -}}
+{{- if or (eq .Values.mode "gateway") (not (include "topoxy.hasKafkaStore" .)) -}}
+{{- fail "store.topicsPerNamespace requires sidecars with the kafka store or its copy: remove it, or set mode: sidecar and store.type: kafka" -}}
+{{- end -}}
+{{- $_ := eq .Values.mode "viewer" | ternary "*" "${TOPOXY_NAMESPACE}" | set $client "team" -}}
+{{- end -}}
 {{- $config := dict -}}
 {{- if eq .Values.store.type "kafka" -}}
 {{- $config = $client -}}

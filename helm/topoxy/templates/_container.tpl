@@ -13,7 +13,7 @@ seccompProfile:
 
 {{- /* OpenShift assigns the ids. */}}
 {{- define "topoxy.ids" -}}
-{{- if not (.Capabilities.APIVersions.Has "security.openshift.io/v1") }}
+{{- if not (or .Values.openshift (.Capabilities.APIVersions.Has "security.openshift.io/v1")) }}
 runAsUser: 65532
 runAsGroup: 65532
 {{- end }}
@@ -106,6 +106,12 @@ runAsGroup: 65532
       key: tls.key
 {{- end }}
 {{- end }}
+{{- if and .Values.store.topicsPerNamespace (eq .Values.mode "sidecar") }}
+- name: TOPOXY_NAMESPACE
+  valueFrom:
+    fieldRef:
+      fieldPath: metadata.namespace
+{{- end }}
 {{- if include "topoxy.hasOauth2Proxy" . }}
 - name: TOPOXY_SSO_PASSWORD
   {{- dict "key" "password" "Values" .Values | include "topoxy.oauth2Proxy.secret" | nindent 2 }}
@@ -170,6 +176,9 @@ upstream-client: {{ . }}
 {{- end }}
 {{- with include "topoxy.commandConfigSecret" . }}
 command-config: {{ . }}
+{{- end }}
+{{- with .Values.store.pluginSecret }}
+plugin: {{ . }}
 {{- end }}
 {{- with include "topoxy.storePasswordSecret" . }}
 store-sasl: {{ . }}

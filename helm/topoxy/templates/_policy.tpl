@@ -1,4 +1,7 @@
-{{/* Parts that the admission policies of injection share. */}}
+{{/*
+Parts that the admission policies of injection share. Rules spell out defaults such as "scope", because kubectl apply and
+Argo CD would otherwise find a difference to the stored rules each time.
+*/}}
 
 {{/* The start of a policy. Takes a dict with "root", "kind", and a "prefix" for the names of all but the main policy. */}}
 {{- define "topoxy.policy" -}}
@@ -31,7 +34,7 @@ spec:
 {{- end }}
 {{- /* Helm only knows kinds if it has asked a cluster. helm template does not. */}}
 {{- if and (not $api) (.Capabilities.APIVersions.Has (print $group "/v1/MutatingWebhookConfiguration")) }}
-{{- fail "injection.enabled: this cluster has no MutatingAdmissionPolicy: use Kubernetes 1.36, or start the API server of 1.34 or 1.35 with --feature-gates=MutatingAdmissionPolicy=true --runtime-config=admissionregistration.k8s.io/v1beta1=true. Or set injection.enabled: false, and follow \"Sidecar in your own chart\" in the chart's README" }}
+{{- fail "injection.enabled: this cluster has no MutatingAdmissionPolicy, which needs Kubernetes 1.36. Add the sidecar with a patch instead: see \"Sidecar with a patch\" in the chart's README. To install only the viewer or the monitoring, set injection.enabled: false. If you run the API server of 1.34 or 1.35 yourself, you can also start it with --feature-gates=MutatingAdmissionPolicy=true --runtime-config=admissionregistration.k8s.io/v1beta1=true" }}
 {{- end }}
 {{- $api | default (print $group "/v1") }}
 {{- end }}
@@ -55,6 +58,7 @@ resourceRules:
     apiVersions: [v1]
     operations: [CREATE]
     resources: [pods]
+    scope: "*"
 {{- end }}
 
 {{/*

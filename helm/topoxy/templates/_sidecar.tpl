@@ -107,3 +107,12 @@ failureThreshold: 2
 {{- end -}}
 {{- compact $names | uniq | sortAlpha | join ", " -}}
 {{- end }}
+
+{{/* A hash of all that a pod gets with its sidecar. It is the label topoxy.dev/sidecar, which shows the outdated pods. */}}
+{{- define "topoxy.sidecar.hash" -}}
+{{- $parts := list -}}
+{{- range list "topoxy.sidecar.container" "topoxy.sidecar.volumes" "topoxy.sidecar.imagePullSecrets" "topoxy.redirectEnv" -}}
+{{- $parts = append $parts (include . $) -}}
+{{- end -}}
+{{- toJson $parts | sha256sum | trunc 10 -}}
+{{- end }}

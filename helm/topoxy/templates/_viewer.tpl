@@ -5,6 +5,7 @@
 {{- /* The viewer reads the copy of a plugin, and gets none of the plugin's settings. */ -}}
 {{- $_ := include "topoxy.kafkaStoreValues" . | fromYaml | set $values.store "config" -}}
 {{- $_ := set $values.store "type" "kafka" -}}
+{{- $_ := unset $values.store "pluginSecret" -}}
 {{- $values = mergeOverwrite $values (pick $viewer "store" "upstream") -}}
 {{- $admin := omit $values.admin "applications" -}}
 {{- if include "topoxy.viewerHasOwnAdmin" . -}}

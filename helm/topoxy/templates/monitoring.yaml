@@ -13,7 +13,7 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  {{- .Files.Get "files/prometheus-alerts.yaml" | fromYaml | toYaml | nindent 2 }}
+  {{- .Files.Get "files/prometheus-alerts.yaml" | required "this copy of the chart lacks files/prometheus-alerts.yaml" | fromYaml | toYaml | nindent 2 }}
 {{- end }}
 {{- if $monitoring.dashboard.enabled }}
 ---
@@ -33,5 +33,5 @@ metadata:
   {{- end }}
 data:
   topoxy.json: |-
-    {{- .Files.Get "files/grafana-dashboard.json" | nindent 4 }}
+    {{- .Files.Get "files/grafana-dashboard.json" | required "this copy of the chart lacks files/grafana-dashboard.json" | nindent 4 }}
 {{- end }}

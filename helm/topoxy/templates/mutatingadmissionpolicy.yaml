@@ -6,7 +6,9 @@
 {{- $container := include "topoxy.sidecar.container" . | fromYamlArray | first }}
 {{- $redirect := include "topoxy.redirectEnv" . | fromYaml }}
 {{- $volumes := include "topoxy.sidecar.volumes" . | fromYamlArray }}
+{{- $hash := include "topoxy.sidecar.hash" . }}
 {{ include "topoxy.policy" $policy }}
+    topoxy.dev/sidecar: {{ quote $hash }}
 spec:
   failurePolicy: {{ .Values.injection.failurePolicy }}
   reinvocationPolicy: IfNeeded
@@ -40,7 +42,7 @@ spec:
             ? []
             : [JSONPatch{op: "add", path: "/spec/initContainers", value: []}])
           + [JSONPatch{op: "add", path: "/spec/initContainers/0", value:
-            {{ include "topoxy.cel" (dict "path" "Object.spec.initContainers" "value" $container) }}
+            {{ include "topoxy.cel" $container }}
           }]
     {{- if $volumes }}
     - patchType: JSONPatch
@@ -49,7 +51,7 @@ spec:
           (has(object.spec.volumes) ? [] : [JSONPatch{op: "add", path: "/spec/volumes", value: []}])
           {{- range $volumes }}
           + [JSONPatch{op: "add", path: "/spec/volumes/-", value:
-            {{ include "topoxy.cel" (dict "path" "Object.spec.volumes" "value" .) }}
+            {{ include "topoxy.cel" . }}
           }]
           {{- end }}
     {{- end }}
@@ -57,6 +59,10 @@ spec:
       jsonPatch:
         expression: |
           {{- include "topoxy.sizing.patches" . | nindent 10 }}
+    - patchType: JSONPatch
+      jsonPatch:
+        expression: |
+          [JSONPatch{op: "add", path: "/metadata/labels/topoxy.dev~1sidecar", value: {{ quote $hash }}}]
     {{- with .Values.image.pullSecrets }}
     - patchType: JSONPatch
       jsonPatch:

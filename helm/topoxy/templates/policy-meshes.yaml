@@ -25,7 +25,7 @@ spec:
             JSONPatch{op: "remove", path: variables.path + "/startupProbe"},
             {{- with include "topoxy.sidecar.meshStartupProbe" . | fromYaml }}
             JSONPatch{op: "add", path: variables.path + "/startupProbe", value:
-              {{ include "topoxy.cel" (dict "path" "Object.spec.initContainers.startupProbe" "value" .) }}},
+              {{ include "topoxy.cel" . }}},
             {{- end }}
             JSONPatch{op: "add", path: variables.path + "/livenessProbe/initialDelaySeconds", value: {{ include "topoxy.startupSeconds" . }}}
           ]

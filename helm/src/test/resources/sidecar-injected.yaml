@@ -6,11 +6,11 @@ metadata:
   name: topoxy
   namespace: "streams"
   labels:
-    helm.sh/chart: topoxy-0.3.0
+    helm.sh/chart: topoxy-0.4.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: sidecar
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 automountServiceAccountToken: false
@@ -22,11 +22,11 @@ metadata:
   name: topoxy-viewer
   namespace: "streams"
   labels:
-    helm.sh/chart: topoxy-0.3.0
+    helm.sh/chart: topoxy-0.4.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: viewer
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
     topoxy.dev/service: admin
@@ -48,11 +48,11 @@ metadata:
   name: topoxy-viewer
   namespace: "streams"
   labels:
-    helm.sh/chart: topoxy-0.3.0
+    helm.sh/chart: topoxy-0.4.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: viewer
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -65,11 +65,11 @@ spec:
   template:
     metadata:
       labels:
-        helm.sh/chart: topoxy-0.3.0
+        helm.sh/chart: topoxy-0.4.0
         app.kubernetes.io/name: "topoxy"
         app.kubernetes.io/instance: "topoxy"
         app.kubernetes.io/component: viewer
-        app.kubernetes.io/version: "0.3.0"
+        app.kubernetes.io/version: "0.4.0"
         app.kubernetes.io/part-of: topoxy
         app.kubernetes.io/managed-by: Helm
     spec:
@@ -78,7 +78,7 @@ spec:
       enableServiceLinks: false
       containers:
         - name: topoxy
-          image: localhost/topoxy:0.3.0
+          image: localhost/topoxy:0.4.0
           imagePullPolicy: IfNotPresent
           command:
             - java
@@ -165,13 +165,14 @@ kind: MutatingAdmissionPolicy
 metadata:
   name: topoxy.streams.topoxy.dev
   labels:
-    helm.sh/chart: topoxy-0.3.0
+    helm.sh/chart: topoxy-0.4.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: sidecar
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
+    topoxy.dev/sidecar: "819a7f8325"
 spec:
   failurePolicy: Fail
   reinvocationPolicy: IfNeeded
@@ -185,6 +186,7 @@ spec:
         apiVersions: [v1]
         operations: [CREATE]
         resources: [pods]
+        scope: "*"
   matchConditions:
     - name: has-no-sidecar-yet
       expression: >-
@@ -269,14 +271,14 @@ spec:
             ? []
             : [JSONPatch{op: "add", path: "/spec/initContainers", value: []}])
           + [JSONPatch{op: "add", path: "/spec/initContainers/0", value:
-            Object.spec.initContainers{command: ["java", "-XX:NewSize=2m", "-XX:NewRatio=5", "-XX:MinHeapFreeRatio=20", "-XX:CompileThresholdScaling=10", "-XX:CompileCommand=CompileThresholdScaling,io.netty.*::*,0.2", "-XX:CompileCommand=CompileThresholdScaling,dev.topoxy.core.*::*,0.2", "-XX:CompileCommand=CompileThresholdScaling,io.netty.channel.SingleThreadIoEventLoop::run,0.004", "-XX:ActiveProcessorCount=2", "-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0", "@topoxy"], env: [Object.spec.initContainers.env{name: "TOPOXY_CONFIG", value: "admin:\n  applications: own\n  listen: 0.0.0.0:9190\n  open: metrics\n  token: $${TOPOXY_ADMIN_TOKEN}\nclusters:\n- listen: 127.0.0.1:19092\n  name: main\n  topology.description:\n    group.streams.topology.description.class: kafka\n  upstream:\n    client.login: own\n    command.config: /etc/topoxy/command-config/client.properties\nmode: sidecar\nshutdown.deadline.ms: 20000\nshutdown.delay.ms: 0\n"}, Object.spec.initContainers.env{name: "TOPOXY_ADMIN_TOKEN", valueFrom: Object.spec.initContainers.env.valueFrom{secretKeyRef: Object.spec.initContainers.env.valueFrom.secretKeyRef{key: "token", name: "topoxy-token"}}}, Object.spec.initContainers.env{name: "TOPOXY_LOG_LEVEL", value: "INFO"}, Object.spec.initContainers.env{name: "TOPOXY_LOG_FORMAT", value: "text"}], image: "localhost/topoxy:0.3.0", imagePullPolicy: "IfNotPresent", livenessProbe: Object.spec.initContainers.livenessProbe{failureThreshold: 6, httpGet: Object.spec.initContainers.livenessProbe.httpGet{path: "/livez", port: 9190}, periodSeconds: 10, timeoutSeconds: 5}, name: "topoxy", ports: [Object.spec.initContainers.ports{containerPort: 9190, name: "topoxy-admin"}], resources: Object.spec.initContainers.resources{limits: {"memory": "512Mi"}, requests: {"cpu": "50m", "memory": "160Mi"}}, restartPolicy: "Always", securityContext: Object.spec.initContainers.securityContext{allowPrivilegeEscalation: false, capabilities: Object.spec.initContainers.securityContext.capabilities{drop: ["ALL"]}, readOnlyRootFilesystem: true, runAsGroup: 65532, runAsNonRoot: true, runAsUser: 65532, seccompProfile: Object.spec.initContainers.securityContext.seccompProfile{type: "RuntimeDefault"}}, startupProbe: Object.spec.initContainers.startupProbe{failureThreshold: 300, httpGet: Object.spec.initContainers.startupProbe.httpGet{path: "/startupz", port: 9190}, periodSeconds: 1, timeoutSeconds: 2}, terminationMessagePolicy: "FallbackToLogsOnError", volumeMounts: [Object.spec.initContainers.volumeMounts{mountPath: "/etc/topoxy/command-config", name: "topoxy-command-config", readOnly: true}]}
+            {"command": dyn([dyn("java"), dyn("-XX:NewSize=2m"), dyn("-XX:NewRatio=5"), dyn("-XX:MinHeapFreeRatio=20"), dyn("-XX:CompileThresholdScaling=10"), dyn("-XX:CompileCommand=CompileThresholdScaling,io.netty.*::*,0.2"), dyn("-XX:CompileCommand=CompileThresholdScaling,dev.topoxy.core.*::*,0.2"), dyn("-XX:CompileCommand=CompileThresholdScaling,io.netty.channel.SingleThreadIoEventLoop::run,0.004"), dyn("-XX:ActiveProcessorCount=2"), dyn("-XX:+UnlockDiagnosticVMOptions"), dyn("-XX:ArchiveRelocationMode=0"), dyn("@topoxy")]), "env": dyn([dyn({"name": dyn("TOPOXY_CONFIG"), "value": dyn("admin:\n  applications: own\n  listen: 0.0.0.0:9190\n  open: metrics\n  token: $${TOPOXY_ADMIN_TOKEN}\nclusters:\n- listen: 127.0.0.1:19092\n  name: main\n  topology.description:\n    group.streams.topology.description.class: kafka\n  upstream:\n    client.login: own\n    command.config: /etc/topoxy/command-config/client.properties\nmode: sidecar\nshutdown.deadline.ms: 20000\nshutdown.delay.ms: 0\n")}), dyn({"name": dyn("TOPOXY_ADMIN_TOKEN"), "valueFrom": dyn({"secretKeyRef": dyn({"key": dyn("token"), "name": dyn("topoxy-token")})})}), dyn({"name": dyn("TOPOXY_LOG_LEVEL"), "value": dyn("INFO")}), dyn({"name": dyn("TOPOXY_LOG_FORMAT"), "value": dyn("text")})]), "image": dyn("localhost/topoxy:0.4.0"), "imagePullPolicy": dyn("IfNotPresent"), "livenessProbe": dyn({"failureThreshold": dyn(6), "httpGet": dyn({"path": dyn("/livez"), "port": dyn(9190)}), "periodSeconds": dyn(10), "timeoutSeconds": dyn(5)}), "name": dyn("topoxy"), "ports": dyn([dyn({"containerPort": dyn(9190), "name": dyn("topoxy-admin")})]), "resources": dyn({"limits": dyn({"memory": dyn("512Mi")}), "requests": dyn({"cpu": dyn("50m"), "memory": dyn("160Mi")})}), "restartPolicy": dyn("Always"), "securityContext": dyn({"allowPrivilegeEscalation": dyn(false), "capabilities": dyn({"drop": dyn([dyn("ALL")])}), "readOnlyRootFilesystem": dyn(true), "runAsGroup": dyn(65532), "runAsNonRoot": dyn(true), "runAsUser": dyn(65532), "seccompProfile": dyn({"type": dyn("RuntimeDefault")})}), "startupProbe": dyn({"failureThreshold": dyn(300), "httpGet": dyn({"path": dyn("/startupz"), "port": dyn(9190)}), "periodSeconds": dyn(1), "timeoutSeconds": dyn(2)}), "terminationMessagePolicy": dyn("FallbackToLogsOnError"), "volumeMounts": dyn([dyn({"mountPath": dyn("/etc/topoxy/command-config"), "name": dyn("topoxy-command-config"), "readOnly": dyn(true)})])}
           }]
     - patchType: JSONPatch
       jsonPatch:
         expression: |
           (has(object.spec.volumes) ? [] : [JSONPatch{op: "add", path: "/spec/volumes", value: []}])
           + [JSONPatch{op: "add", path: "/spec/volumes/-", value:
-            Object.spec.volumes{name: "topoxy-command-config", secret: Object.spec.volumes.secret{defaultMode: 292, secretName: "topoxy-kafka"}}
+            {"name": dyn("topoxy-command-config"), "secret": dyn({"defaultMode": dyn(292), "secretName": dyn("topoxy-kafka")})}
           }]
     - patchType: JSONPatch
       jsonPatch:
@@ -299,6 +301,10 @@ spec:
             [JSONPatch{op: "add", path: "/spec/initContainers/0/resources/requests/memory", value: variables.memoryRequest[0]}]
             + (!variables.podResources.?requests.?memory.hasValue() ? [] : [JSONPatch{op: "add", path: "/spec/resources/requests/memory", value:
               [int(quantity(variables.podResources.requests.memory).asApproximateFloat() + 0.5) + int(quantity(variables.memoryRequest[0]).asApproximateFloat() + 0.5)].map(bytes, bytes % 1048576 == 0 ? string(bytes / 1048576) + "Mi" : string(bytes))[0]}]))
+    - patchType: JSONPatch
+      jsonPatch:
+        expression: |
+          [JSONPatch{op: "add", path: "/metadata/labels/topoxy.dev~1sidecar", value: "819a7f8325"}]
     # A variable is replaced in its place, because later ones may refer to it.
     - patchType: JSONPatch
       jsonPatch:
@@ -335,11 +341,11 @@ kind: MutatingAdmissionPolicy
 metadata:
   name: limit-ranges.topoxy.streams.topoxy.dev
   labels:
-    helm.sh/chart: topoxy-0.3.0
+    helm.sh/chart: topoxy-0.4.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: sidecar
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -356,6 +362,7 @@ spec:
         apiVersions: [v1]
         operations: [CREATE]
         resources: [pods]
+        scope: "*"
   variables:
     - name: index
       expression: object.spec.?initContainers.orValue([]).map(c, string(c.name)).indexOf("topoxy")
@@ -431,11 +438,11 @@ kind: MutatingAdmissionPolicy
 metadata:
   name: meshes.topoxy.streams.topoxy.dev
   labels:
-    helm.sh/chart: topoxy-0.3.0
+    helm.sh/chart: topoxy-0.4.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: sidecar
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -451,6 +458,7 @@ spec:
         apiVersions: [v1]
         operations: [CREATE]
         resources: [pods]
+        scope: "*"
   variables:
     - name: index
       expression: object.spec.?initContainers.orValue([]).map(c, string(c.name)).indexOf("topoxy")
@@ -467,7 +475,7 @@ spec:
             || !["istio-proxy", "linkerd-proxy"].exists(proxy, variables.startOrder.indexOf(proxy) > variables.index) ? [] : [
             JSONPatch{op: "remove", path: variables.path + "/startupProbe"},
             JSONPatch{op: "add", path: variables.path + "/startupProbe", value:
-              Object.spec.initContainers.startupProbe{exec: Object.spec.initContainers.startupProbe.exec{command: ["java", "@topoxy", "health", "--probe", "startup", "--wait", "300", "--admin", "http://127.0.0.1:9190"]}, failureThreshold: 2, periodSeconds: 1, timeoutSeconds: 300}},
+              {"exec": dyn({"command": dyn([dyn("java"), dyn("@topoxy"), dyn("health"), dyn("--probe"), dyn("startup"), dyn("--wait"), dyn("300"), dyn("--admin"), dyn("http://127.0.0.1:9190")])}), "failureThreshold": dyn(2), "periodSeconds": dyn(1), "timeoutSeconds": dyn(300)}},
             JSONPatch{op: "add", path: variables.path + "/livenessProbe/initialDelaySeconds", value: 300}
           ]
 ---
@@ -477,11 +485,11 @@ kind: MutatingAdmissionPolicyBinding
 metadata:
   name: topoxy.streams.topoxy.dev
   labels:
-    helm.sh/chart: topoxy-0.3.0
+    helm.sh/chart: topoxy-0.4.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: sidecar
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -493,11 +501,11 @@ kind: MutatingAdmissionPolicyBinding
 metadata:
   name: limit-ranges.topoxy.streams.topoxy.dev
   labels:
-    helm.sh/chart: topoxy-0.3.0
+    helm.sh/chart: topoxy-0.4.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: sidecar
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -512,11 +520,11 @@ kind: MutatingAdmissionPolicyBinding
 metadata:
   name: meshes.topoxy.streams.topoxy.dev
   labels:
-    helm.sh/chart: topoxy-0.3.0
+    helm.sh/chart: topoxy-0.4.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: sidecar
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -528,11 +536,11 @@ kind: ValidatingAdmissionPolicy
 metadata:
   name: annotations.topoxy.streams.topoxy.dev
   labels:
-    helm.sh/chart: topoxy-0.3.0
+    helm.sh/chart: topoxy-0.4.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: sidecar
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -540,9 +548,9 @@ spec:
   matchConstraints:
     matchPolicy: Equivalent
     resourceRules:
-      - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}
-      - {apiGroups: [apps], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [deployments, statefulsets, daemonsets]}
-      - {apiGroups: [batch], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [jobs, cronjobs]}
+      - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods], scope: "*"}
+      - {apiGroups: [apps], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [deployments, statefulsets, daemonsets], scope: "*"}
+      - {apiGroups: [batch], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [jobs, cronjobs], scope: "*"}
   matchConditions:
     - name: has-the-label
       expression: >-
@@ -577,11 +585,11 @@ kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: annotations.topoxy.streams.topoxy.dev
   labels:
-    helm.sh/chart: topoxy-0.3.0
+    helm.sh/chart: topoxy-0.4.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: sidecar
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:

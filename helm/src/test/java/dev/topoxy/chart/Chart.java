@@ -22,21 +22,7 @@ final class Chart {
     /** The first version that supports all features of the chart. */
     static final String KUBERNETES = "1.36.0";
 
-    /** A copy of the chart, because Helm logs each symbolic link whenever it loads one. */
-    private static final Path WITHOUT_LINKS = temporaryCopy();
-
     private Chart() {}
-
-    private static Path temporaryCopy() {
-        try {
-            Path copy = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "chart")
-                    .resolve("topoxy");
-            copyTo(copy);
-            return copy;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
 
     static void copyTo(Path to) throws IOException {
         try (Stream<Path> files = Files.walk(DIRECTORY)) {
@@ -52,7 +38,7 @@ final class Chart {
     }
 
     static LintResult lint() {
-        return new Helm(WITHOUT_LINKS).lint().strict().call();
+        return new Helm(DIRECTORY).lint().strict().call();
     }
 
     /** Renders the release {@code topoxy} in the namespace {@code streams} with a file of values. */
@@ -69,7 +55,7 @@ final class Chart {
     static String notes(String values) {
         String output = withFile(
                 values,
-                file -> new Helm(WITHOUT_LINKS)
+                file -> new Helm(DIRECTORY)
                         .install()
                         .clientOnly()
                         .dryRun()
@@ -104,7 +90,7 @@ final class Chart {
     }
 
     private static TemplateCommand command() {
-        return new Helm(WITHOUT_LINKS)
+        return new Helm(DIRECTORY)
                 .template()
                 .withKubeVersion(KUBERNETES)
                 .withName("topoxy")

@@ -1,7 +1,9 @@
 package dev.topoxy.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.marcnuri.helm.Helm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +13,11 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ChartDocumentationTest {
     private static final String GATEWAY = "bootstrapServers: kafka:9092\n";
@@ -27,12 +33,35 @@ class ChartDocumentationTest {
         Manifests manifests =
                 Chart.render(GATEWAY + "monitoring: {prometheusRule: {enabled: true}, dashboard: {enabled: true}}\n");
         assertThat(manifests.only("PrometheusRule").path("spec"))
+                .as("The chart's copy of the alerts. Update it with docs/generate")
                 .isEqualTo(Manifests.yaml(Files.readString(DOCS.resolve("prometheus-alerts.yaml"))));
         assertThat(manifests
                         .ofKind("ConfigMap")
                         .map(map -> map.at("/data/topoxy.json").asText()))
                 .contains(
                         Files.readString(DOCS.resolve("grafana-dashboard.json")).stripTrailing());
+    }
+
+    @Test
+    void the_chart_has_no_symbolic_links() throws IOException {
+        try (Stream<Path> files = Files.walk(Chart.DIRECTORY)) {
+            assertThat(files).noneMatch(Files::isSymbolicLink);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"prometheusRule, files/prometheus-alerts.yaml", "dashboard, files/grafana-dashboard.json"})
+    void a_copy_that_lacks_a_file_is_not_rendered(String value, String file, @TempDir Path copy) throws IOException {
+        Chart.copyTo(copy);
+        Files.delete(copy.resolve(file));
+
+        assertThatThrownBy(() -> new Helm(copy)
+                        .template()
+                        .withKubeVersion(Chart.KUBERNETES)
+                        .set("bootstrapServers", "kafka:9092")
+                        .set("monitoring." + value + ".enabled", true)
+                        .call())
+                .hasMessageContaining("lacks " + file);
     }
 
     @Test

@@ -397,6 +397,16 @@ class ChartTest {
     }
 
     @Test
+    void openshift_can_assign_the_ids_of_a_chart_that_is_rendered_without_a_cluster() {
+        for (String values : List.of(GATEWAY, SIDECAR + VIEWER)) {
+            assertThat(Chart.render(values).text()).contains("runAsUser");
+            assertThat(Chart.render(values + "openshift: true\n").text())
+                    .contains("runAsNonRoot")
+                    .doesNotContain("runAsUser", "runAsGroup", "fsGroup");
+        }
+    }
+
+    @Test
     void included_and_injected_sidecars_are_equal() throws IOException {
         Manifests injected = Chart.render(Chart.EXAMPLES.resolve("sidecar-injected.yaml"));
         JsonNode policy = injected.injection();

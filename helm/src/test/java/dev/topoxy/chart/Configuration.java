@@ -19,6 +19,7 @@ final class Configuration {
     private static final Map<String, String> ENVIRONMENT = Map.of(
             "TOPOXY_ADMIN_TOKEN", "11111111-2222-3333-4444-555555555555",
             "TOPOXY_SSO_PASSWORD", "0123456789abcdef0123456789abcdef",
+            "TOPOXY_NAMESPACE", "orders",
             "TOPOXY_STORE_PASSWORD", "p",
             "TOPOXY_STORE_CERTIFICATE", "c",
             "TOPOXY_STORE_KEY", "k");

@@ -7,17 +7,39 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ExamplePluginTest {
 
     private static final Path EXAMPLE = Path.of("../examples/plugin");
 
-    @Test
-    void the_example_depends_on_the_api_of_this_version() {
-        assertThat(EXAMPLE.resolve("pom.xml"))
+    @ParameterizedTest
+    @ValueSource(strings = {"plugin", "postgres-plugin"})
+    void each_example_depends_on_the_api_of_this_version(String project) {
+        assertThat(EXAMPLE.resolveSibling(project).resolve("pom.xml"))
                 .content()
                 .as("Run docs/generate")
                 .contains("<topoxy.version>" + System.getProperty("project.version") + "<");
+    }
+
+    @Test
+    @Tag("long")
+    void sidecars_get_the_secret_of_a_plugin_and_the_viewer_does_not() {
+        Manifests manifests = Chart.render(
+                Optional.of(EXAMPLE.resolveSibling("postgres-plugin/values.yaml")),
+                Map.of(
+                        "mode",
+                        "sidecar",
+                        "bootstrapServers",
+                        "kafka:9092",
+                        "viewer.enabled",
+                        "true",
+                        "viewer.admin.existingSecret",
+                        "token"));
+
+        assertThat(manifests.injection().toString()).contains("topoxy-postgres", "/etc/topoxy/plugin");
+        assertThat(manifests.only("Deployment").toString()).doesNotContain("topoxy-postgres", "/etc/topoxy/plugin");
     }
 
     @Test

@@ -46,6 +46,20 @@ class IsolationTest {
                 .containsExactly("leaked");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"kafka", "com.example.Plugin"})
+    void one_value_gives_each_namespace_its_own_topics_and_lets_the_viewer_read_all(String store) {
+        String values = SIDECAR + "viewer: {enabled: true}\nstore: {type: " + store + ", topicsPerNamespace: %s}";
+
+        Manifests manifests = Chart.render(values.formatted(true));
+
+        assertThat(manifests.configurations())
+                .map(configuration -> Manifests.yaml(configuration).findValuesAsText("team"))
+                .containsExactlyInAnyOrder(List.of("${TOPOXY_NAMESPACE}"), List.of("*"));
+        assertThat(manifests.injection().toString()).contains("metadata.namespace");
+        assertThat(Chart.render(values.formatted(false)).configurations()).noneMatch(text -> text.contains("team:"));
+    }
+
     /** Returns the Secrets of the viewer's pod that the pods of applications use, or that Prometheus sends to them. */
     private Set<String> leakedSecrets(String values) throws IOException {
         Manifests manifests = Including.ifSidecar(directory, values);

@@ -52,7 +52,8 @@ class SidecarValuesTest {
 
         assertThat(new AdminClientConfig(client).getPassword("sasl.jaas.config").value())
                 .contains("password=\"second\"");
-        assertThat(manifests.text()).contains("mountPath: \"/etc/topoxy/store-sasl\"");
+        assertThat(InjectedContainer.of(manifests.injection()).findValuesAsText("mountPath"))
+                .contains("/etc/topoxy/store-sasl");
     }
 
     @Test

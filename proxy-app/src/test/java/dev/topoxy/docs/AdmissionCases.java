@@ -191,10 +191,62 @@ abstract class AdmissionCases {
     }
 
     @Test
+    void a_second_apply_changes_no_policy() {
+        shell.run("""
+                helm template twice topoxy --set mode=sidecar,bootstrapServers=kafka:9092,injection.labelValue=twice \\
+                    --set injection.apiVersion=admissionregistration.k8s.io/v1beta1 > twice.yaml
+                kubectl apply -f twice.yaml
+                """);
+        try {
+            assertThat(shell.run("kubectl apply -f twice.yaml").lines())
+                    .filteredOn(line -> !line.startsWith("Warning"))
+                    .hasSize(8)
+                    .allMatch(line -> line.endsWith(" unchanged"));
+        } finally {
+            shell.run("kubectl delete -f twice.yaml");
+        }
+    }
+
+    @Test
+    void volumes_with_maps_and_reserved_words_reach_the_pod() throws IOException {
+        shell.write("volumes.yaml", """
+                mode: sidecar
+                bootstrapServers: kafka:9092
+                injection: {labelValue: volumes}
+                extraVolumes:
+                  - name: certificate
+                    csi:
+                      driver: csi.cert-manager.io
+                      readOnly: true
+                      volumeAttributes: {csi.cert-manager.io/issuer-name: 'a "quoted" (name)', in: '1'}
+                  - name: scratch
+                    ephemeral:
+                      volumeClaimTemplate:
+                        metadata: {labels: {app.kubernetes.io/name: scratch}}
+                        spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 2000000000}}}
+                  - {name: empty, emptyDir: {}, secret: null}
+                """);
+        shell.run("helm install volumes topoxy -f volumes.yaml");
+        try {
+            String volumes = "kubectl run probe --image orders --labels topoxy.dev/inject=volumes --dry-run=server"
+                    + " -o jsonpath={.spec.volumes}";
+            shell.expect(volumes, "certificate");
+            assertThat(shell.run(volumes))
+                    .contains(
+                            "{\"csi.cert-manager.io/issuer-name\":\"a \\\"quoted\\\" (name)\",\"in\":\"1\"}",
+                            "{\"app.kubernetes.io/name\":\"scratch\"}",
+                            "{\"storage\":\"2G\"}",
+                            "\"emptyDir\":{}");
+        } finally {
+            shell.run("helm uninstall volumes");
+        }
+    }
+
+    @Test
     void a_cluster_without_policies_is_told_the_feature_gate_and_the_way_without_them() {
         assertThat(shell.run("! helm template topoxy --set mode=sidecar,bootstrapServers=kafka:9092"
                         + " --api-versions admissionregistration.k8s.io/v1/MutatingWebhookConfiguration"))
-                .contains("MutatingAdmissionPolicy=true", "injection.enabled: false");
+                .contains("Sidecar with a patch", "MutatingAdmissionPolicy=true", "injection.enabled: false");
     }
 
     /** Writes a pod with the label. Returns a command that prints its warnings, and these fields after its admission. */

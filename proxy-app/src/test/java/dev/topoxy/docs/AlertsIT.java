@@ -34,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
  * to a chat. The proxy has the {@code memory} store.
  */
 @Tag("long")
-@Tag("light")
 class AlertsIT {
 
     private static final Duration PATIENCE = Duration.ofMinutes(4);

@@ -17,6 +17,8 @@ public enum ExampleKind {
             "image=.*Chart.yaml\\)",
             ".* && docker push \\S+",
             "helm test topoxy --namespace topoxy",
+            "kubectl create secret generic topoxy-postgres .*",
+            "helm upgrade .*postgres-plugin.*",
             "ssh -L \\S+ HOST",
             "useradd --system topoxy",
             "systemctl enable --now topoxy"),
@@ -29,6 +31,12 @@ public enum ExampleKind {
 
     /** Run by ExamplePluginIT. */
     PLUGIN("sh", ".* examples/plugin.*"),
+    /** Run by PostgresPluginIT. */
+    POSTGRES_PLUGIN("sh", "(mvn|mkdir|psql) .*examples/postgres-plugin.*"),
+
+    /** Parts of the example, which PostgresPluginIT compares with its source. */
+    PLUGIN_LISTING("java", ".*topology_descriptions.*"),
+
     /** Run by ManagedClusterIT. */
     MANAGED_CLUSTER("sh", "bin/topoxy (doctor )?--command-config .*"),
 
@@ -37,7 +45,7 @@ public enum ExampleKind {
     /** Run by SingleSignOnIT. */
     SINGLE_SIGN_ON("sh", "oauth2-proxy .*"),
 
-    /** The steps of docs/sidecars.md. KubernetesIT follows them with real pods. */
+    /** The steps of docs/sidecars.md and docs/upgrading.md. KubernetesIT follows them with real pods. */
     SIDECAR_GUIDE(
             "sh|properties",
             "group.protocol=streams\n",
@@ -45,8 +53,11 @@ public enum ExampleKind {
             "sh acls.sh .*",
             "kubectl create secret generic topoxy-kafka .*",
             "helm install .*sidecar-kip-1331.yaml.*",
+            "helm upgrade .* --reset-then-reuse-values",
             "kubectl .*deployment/orders.*",
-            ".*forwarded.properties.*"),
+            "kubectl get pods .*topoxy.dev/sidecar.*"),
+    /** The steps of the chart's README that need a node. KubernetesIT follows them too. */
+    CHART_ON_NODE("sh|yaml", "processor=.*", ".*topoxy-patch.yaml.*"),
 
     // FrameworksIT
     PUBLISHING("sh", "topoxy publish-topology .*"),

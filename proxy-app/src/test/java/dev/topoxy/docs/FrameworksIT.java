@@ -91,7 +91,13 @@ class FrameworksIT {
                     .last()
                     .isEqualTo("Tasks of " + members.path(0).path("clientId").asText() + ": " + tasks);
         });
-        JsonNode lineage = get("lineage").at("/applications/0");
+        // A gateway also lists the stopped groups that other tests have left at the shared broker.
+        JsonNode lineage = get("lineage")
+                .path("applications")
+                .valueStream()
+                .filter(each -> each.path("group").asText().equals(group))
+                .findFirst()
+                .orElseThrow();
         assertThat(texts(lineage.path("reads"))).containsExactly(group + ".in");
         assertThat(texts(lineage.path("writes"))).containsExactly(group + ".out");
         assertThat(get("search?query=totals").toString()).contains("\"totals\"", '"' + group + '"');

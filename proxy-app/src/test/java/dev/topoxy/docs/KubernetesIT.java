@@ -49,7 +49,7 @@ class KubernetesIT {
         if (noNode.isEmpty()) {
             shell.launchWith(home.resolve("cluster/enter"));
         }
-        shell.run("cp -RL \"$CHART\" topoxy; kubectl create namespace topoxy");
+        shell.run("cp -R \"$CHART\" topoxy; kubectl create namespace topoxy");
         shell.replace(" --wait", "");
         shell.replace("-f FILE", "-f examples/gateway.yaml");
     }

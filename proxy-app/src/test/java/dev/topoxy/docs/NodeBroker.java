@@ -8,7 +8,7 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * A Kafka 4.3 broker in the network of the node, with TLS, SCRAM and ACLs. The users {@code admin} and {@code orders} may
- * do everything, and {@code topoxy} nothing. The broker ends with the node.
+ * do everything, and {@code topoxy}, {@code red} and {@code blue} nothing. The broker ends with the node.
  */
 final class NodeBroker {
 
@@ -52,12 +52,13 @@ final class NodeBroker {
         shell.run("chmod +x bin/*; cp broker-trust.p12 login");
         shell.startServer(
                 "broker broker.properties format -c broker.properties --cluster-id=" + Uuid.randomUuid()
-                        + " --add-scram=SCRAM-SHA-512=[name={admin,orders,topoxy},password=secret] > broker.log 2>&1",
+                        + " --add-scram=SCRAM-SHA-512=[name={admin,orders,topoxy,red,blue},password=secret] > broker.log 2>&1",
                 "");
         shell.expect("cat broker.log; : < /dev/tcp/10.88.0.1/9093 && echo listening", "listening");
     }
 
-    private static String login(String user) {
+    /** Returns the {@code client.properties} of a user. */
+    static String login(String user) {
         return """
                 bootstrap.servers=%s
                 security.protocol=SASL_SSL

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListStreamsGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -19,18 +20,22 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.kstream.Consumed;
+import org.apache.kafka.streams.kstream.KStream;
 import org.apache.kafka.streams.kstream.Named;
 import org.apache.kafka.streams.kstream.Produced;
+import org.apache.kafka.streams.state.Stores;
 
 /**
  * The application in the pods of {@link PodCases}. It counts to {@link #RECORDS} through a topic with the name of its
  * group, and commits the result only when it closes. Only this class and Kafka's jars are on its class path.
  *
- * <p>Arguments: {@code service}, {@code job} or {@code inspect}; the group; the name of a processor.
+ * <p>Arguments: {@code service}, {@code job} or {@code inspect}; the group; the name of a processor. With the name
+ * {@value #CACHING}, the topology also has a store without a changelog.
  */
 final class OrdersApplication {
 
     static final int RECORDS = 10;
+    static final String CACHING = "caching";
     static final String FINISHED = "Processed all records";
 
     private OrdersApplication() {}
@@ -76,8 +81,8 @@ final class OrdersApplication {
     private static KafkaStreams count(Properties settings, String group, String processor) throws InterruptedException {
         CountDownLatch last = new CountDownLatch(1);
         StreamsBuilder builder = new StreamsBuilder();
-        builder.stream(group, Consumed.with(Serdes.Integer(), Serdes.Integer()))
-                .filter(
+        KStream<Integer, Integer> numbers = builder.stream(group, Consumed.with(Serdes.Integer(), Serdes.Integer()));
+        numbers.filter(
                         (key, number) -> {
                             if (number == RECORDS) {
                                 last.countDown();
@@ -87,6 +92,13 @@ final class OrdersApplication {
                         Named.as(processor))
                 .mapValues(number -> number + 1)
                 .to(group, Produced.with(Serdes.Integer(), Serdes.Integer()));
+        if (processor.equals(CACHING)) {
+            builder.addStateStore(Stores.keyValueStoreBuilder(
+                            Stores.inMemoryKeyValueStore("cache"), Serdes.Integer(), Serdes.Integer())
+                    .withLoggingDisabled());
+            AtomicInteger seen = new AtomicInteger();
+            numbers.process(() -> record -> seen.incrementAndGet(), "cache");
+        }
         settings.put("application.id", group);
         settings.put("group.protocol", "streams");
         settings.put("commit.interval.ms", "3600000");

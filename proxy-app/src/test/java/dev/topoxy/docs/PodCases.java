@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class PodCases {
 
     private static final String GUIDE = "docs/sidecars.md";
+    private static final String CHART_README = "helm/topoxy/README.md";
     private static final String LABEL = "topoxy.dev/inject: ";
     private static final String ALL_COMMITTED = "committed: " + OrdersApplication.RECORDS;
     private static final String WAIT = "kubectl wait --timeout 280s ";
@@ -124,10 +125,67 @@ abstract class PodCases {
         follow("kubectl patch", "kubectl rollout status");
 
         String pod = awaitPods("orders", 1).get(0);
-        shell.expect(readBack("deployment/orders", "orders"), "Processor: guided");
+        shell.expect(commands("@topoxy describe"), "Processor: guided");
         assertThat(shell.run("kubectl logs -c topoxy " + pod))
                 .contains("Ready.")
                 .doesNotContain("WARN", "ERROR");
+    }
+
+    /** The pods have no node, because only their labels matter. */
+    @Test
+    void the_pods_with_an_outdated_sidecar_are_listed_after_an_upgrade() {
+        String run = "kubectl run --image orders --labels topoxy.dev/inject=true ";
+        String upgrade = Example.find("docs/upgrading.md", "helm upgrade") + " --set logLevel=";
+        shell.run(run + "before");
+        assertThat(follow("topoxy.dev/sidecar")).contains("No resources found");
+
+        String notes = shell.run(upgrade + "DEBUG");
+        try {
+            shell.expect(run + "probe --dry-run=server -o yaml", "value: DEBUG");
+            shell.run(run + "after");
+
+            String commandInNotes = notes.lines()
+                    .filter(line -> line.contains("topoxy.dev/sidecar"))
+                    .findFirst()
+                    .orElseThrow();
+            assertThat(List.of(follow("topoxy.dev/sidecar"), shell.run(commandInNotes)))
+                    .allSatisfy(pods -> assertThat(pods).contains("before").doesNotContain("after"));
+        } finally {
+            shell.run(upgrade + "INFO");
+            shell.expect(run + "probe --dry-run=server -o yaml", "value: INFO");
+        }
+    }
+
+    @Test
+    void a_patch_adds_the_sidecar_to_a_plain_manifest_and_in_kustomize() throws IOException {
+        String pod = pod("app: patched", "service, patched, without-injection")
+                .replace("value: SASL_SSL", "valueFrom: {configMapKeyRef: {name: missing, key: protocol}}")
+                .replace(
+                        "containers: [",
+                        "initContainers: [{name: own, image: 'localhost/pause:1', command: [sh, -c, exit]}], containers: [");
+        shell.write("patched/orders.yaml", "---\n" + deployment("patched", 1, pod));
+        shell.write(
+                "patched/kustomization.yaml", "resources: [orders.yaml]\n" + Example.find(CHART_README, "patches:"));
+        shell.run("cd topoxy; "
+                + Example.find(CHART_README, "--show-only")
+                        .replace("patch.name=orders", "patch.name=patched,patch.container=orders -f ../patient.yaml")
+                + "; mv topoxy-patch.yaml ../patched");
+
+        shell.run("cd patched; " + Example.find(CHART_README, "kubectl patch --local"));
+
+        shell.expect(readBack(awaitPods("patched", 1).get(0), "patched"), "Processor: without-injection");
+        String sidecar = " -o jsonpath='{.spec.template.spec.initContainers[*].name} {..initContainers[0]}'";
+        assertThat(shell.run("kubectl apply --dry-run=server -k patched" + sidecar))
+                .startsWith("topoxy own ")
+                .isEqualTo(shell.run("kubectl get deployment patched" + sidecar));
+        assertThat(shell.run("kubectl apply --dry-run=server -f patched/orders.yaml -o jsonpath={.spec}"))
+                .doesNotContain("TOPOXY_CONFIG", "127.0.0.1:19092");
+    }
+
+    @Test
+    void the_documented_build_finds_the_processor_of_the_nodes() {
+        assertThat(shell.run(Example.find(CHART_README, "processor=") + "; echo $processor"))
+                .isEqualTo(shell.run("dpkg --print-architecture"));
     }
 
     @Test
@@ -146,6 +204,34 @@ abstract class PodCases {
         assertThat(shell.run("ls descriptions")).isNotBlank();
     }
 
+    /** The first version lacks a store of the canary, so it could not replace that. */
+    @Test
+    void the_old_version_scales_up_and_is_read_back_after_a_rollout_was_undone_halfway() throws IOException {
+        installWithPlugin("reviewed", """
+                image: {repository: registry.example.com/with-plugin, tag: '1'}
+                clusterSettings: {topology.changes: allow-safe}""", "", "");
+        String labels = "app: undone, " + LABEL + "reviewed";
+        create(deployment("undone", 1, pod(labels, "service, undone, first-version")));
+        awaitPods("undone", 1);
+        // The canary never counts as available, so the rollout stops with one pod of each version.
+        create(deployment("undone", 1, pod(labels, "service, undone, " + OrdersApplication.CACHING))
+                .replace("replicas:", "minReadySeconds: 500, replicas:"));
+        awaitPods("undone", 2);
+        assertThat(inspect("undone")).contains("members: 2");
+
+        shell.run("""
+                kubectl rollout undo deployment/undone
+                kubectl patch deployment undone -p '{"spec": {"minReadySeconds": 0}}'
+                """);
+        String old = awaitPods("undone", 1).get(0);
+        shell.run("kubectl scale deployment/undone --replicas 2");
+
+        List<String> added =
+                awaitPods("undone", 2).stream().filter(pod -> !pod.equals(old)).toList();
+        assertThat(added).hasSize(1);
+        shell.expect(readBack(added.get(0), "undone"), "Processor: first-version");
+    }
+
     @Test
     void a_plugin_is_loaded_from_a_config_map() throws IOException {
         shell.run("kubectl create configmap plugin --from-file plugin/target/directory-plugin.jar");
@@ -158,6 +244,44 @@ abstract class PodCases {
         create(deployment("mounted", 1, pod("app: mounted, " + LABEL + "mounted", "service, mounted, from-a-jar")));
 
         shell.expect(readBack(awaitPods("mounted", 1).get(0), "mounted"), "Processor: from-a-jar");
+    }
+
+    @Test
+    void two_namespaces_have_their_own_topics_and_neither_login_reaches_the_other() throws IOException {
+        shell.run(
+                "helm install teams topoxy -f topoxy/examples/sidecar-kip-1331.yaml -f patient.yaml"
+                        + " --set store.topicsPerNamespace=true,injection.labelValue=teams,image.repository=registry.example.com/topoxy");
+        awaitInjection("teams");
+        try {
+            for (String team : List.of("red", "blue")) {
+                shell.write(team + "/client.properties", NodeBroker.login(team));
+                shell.run("""
+                        cp login/broker-trust.p12 %1$s
+                        bin/topoxy acls --command-config %1$s/client.properties --topology-plugin kafka \\
+                            --monitor-applications false --team %1$s > %1$s.sh
+                        ALLOW_EVERYONE=false sh %1$s.sh --command-config admin.properties
+                        kubectl create namespace %1$s
+                        kubectl config set-context --current --namespace %1$s
+                        kubectl create secret generic topoxy-kafka --from-file %1$s
+                        """.formatted(team));
+                create(deployment(
+                        team, 1, pod("app: " + team + ", " + LABEL + "teams", "service, " + team + ", of-" + team)));
+                awaitPods(team, 1);
+                shell.expect(
+                        "kubectl exec deployment/%1$s -c topoxy -- java @topoxy describe %1$s".formatted(team),
+                        "Processor: of-" + team);
+                shell.run("kubectl delete deployment " + team + "; kubectl delete pods --all --grace-period 1");
+            }
+        } finally {
+            shell.run("kubectl config set-context --current --namespace orders");
+        }
+
+        String asRed =
+                "! bin/topoxy move-groups --command-config red/client.properties --topology-plugin kafka --groups '*' ";
+        assertThat(shell.run(asRed + "--from blue --to red 2>&1"))
+                .contains("__topoxy_topologies.team.blue cannot be read");
+        assertThat(shell.run(asRed + "--from red --to blue 2>&1"))
+                .contains("__topoxy_topologies.team.blue is not accessible");
     }
 
     /** The pod also has what makes a start hardest: CPU limits, and a mesh proxy that starts after the sidecar. */
@@ -227,12 +351,15 @@ abstract class PodCases {
                         .toList());
     }
 
-    /** Returns the last step of the guide, for another pod and group. */
+    /** Returns a command that reads a topology with Kafka's tool, through the sidecar of a pod. */
     private static String readBack(String pod, String group) {
-        return "trap 'kill $! || true; wait' EXIT\n"
-                + commands("port-forward", "sed s/", "kafka-streams-groups.sh")
-                        .replace("deployment/orders", pod)
-                        .replace("--group orders", "--group " + group);
+        return """
+                trap 'kill $! || true; wait' EXIT
+                kubectl port-forward %s {19092..19094} > /dev/null &
+                sed s/SASL_SSL/SASL_PLAINTEXT/ admin.properties > forwarded.properties
+                kafka-streams-groups.sh --bootstrap-server 127.0.0.1:19092 --command-config forwarded.properties \\
+                    --describe --topology --group %s
+                """.formatted(pod, group);
     }
 
     /** Installs another release like that of the guide, with the example plugin and one more optional volume. */

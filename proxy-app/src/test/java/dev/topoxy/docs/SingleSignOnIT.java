@@ -13,6 +13,7 @@ import dev.topoxy.testkit.SharedBrokers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -43,7 +44,8 @@ class SingleSignOnIT {
 
     @BeforeAll
     static void start() throws IOException {
-        shell = new Shell(home);
+        // Keycloak takes minutes to start while other tests use the cores.
+        shell = new Shell(home, Duration.ofMinutes(6));
         shell.assumeInstalled("oauth2-proxy", "curl");
         int provider = FreePorts.one();
         int reverseProxy = FreePorts.one();
