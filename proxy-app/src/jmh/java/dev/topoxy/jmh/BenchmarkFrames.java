@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -95,7 +96,7 @@ final class BenchmarkFrames {
             }
 
             @Override
-            public void learnClusterId(String clusterId) {}
+            public void learnClusterId(String clusterId, Supplier<List<HostPort>> brokers) {}
         };
     }
 }

@@ -7,7 +7,7 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.wire.Messages;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.plugin.PluginListener;
-import dev.topoxy.filters.description.plugin.ReloadableService;
+import dev.topoxy.filters.description.plugin.PluginReloader;
 import dev.topoxy.filters.description.plugin.ServiceSetup;
 import dev.topoxy.filters.description.plugin.StartPolicy;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
@@ -87,8 +87,9 @@ public class HeartbeatsOfManyGroupsBenchmark {
                 ManyGroups.write(directory, document);
             }
         }
-        var service = new ReloadableService("main", PluginListener.NONE, HeapShare.unlimited(), HeapShare.unlimited());
-        service.start(new ServiceSetup(KafkaAccess.plain("127.0.0.1:1"), settings(), Optional.empty()), StartPolicy.FAIL_FAST, CompletableFuture.completedFuture(null));
+        var reloader = new PluginReloader("main", PluginListener.NONE, HeapShare.unlimited(), HeapShare.unlimited());
+        TopologyDescriptionService service = reloader.service();
+        reloader.start(new ServiceSetup(KafkaAccess.plain("127.0.0.1:1"), settings(), Optional.empty()), StartPolicy.FAIL_FAST, CompletableFuture.completedFuture(null));
         if (store.equals("kafka")) {
             for (int i = 0; i < groups; i++) {
                 FilledTopic.read(service.history().orElseThrow(), documents.get(i), i);

@@ -8,14 +8,14 @@ import dev.topoxy.core.filter.Client;
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
-import dev.topoxy.core.filter.FilterChain;
-import dev.topoxy.core.filter.Observers;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.ConnectionId;
+import dev.topoxy.core.session.FilterChain;
+import dev.topoxy.core.tap.Observers;
 import dev.topoxy.core.wire.ApiVersionRange;
+import dev.topoxy.filters.description.PushListener;
 import dev.topoxy.filters.description.TopologyDescriptionFilters;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
-import dev.topoxy.filters.description.PushListener;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.group.StreamsGroups;
 import io.netty.util.concurrent.EventExecutor;
@@ -62,9 +62,11 @@ final class StubConnection implements ClientConnection, Call, AuthorizableReques
     }
 
     @Override
-public <R extends ApiMessage> CompletableFuture<R> ask(ApiMessage request, int newestVersion) { return sendToBroker(request, (short) newestVersion); }
+    public <R extends ApiMessage> CompletableFuture<R> ask(ApiMessage request, int newestVersion) {
+        return sendToBroker(request, (short) newestVersion);
+    }
 
-@Override
+    @Override
     public CompletableFuture<MetadataResponseData> describeTopic(Uuid topicId) {
         return CompletableFuture.completedFuture(new MetadataResponseData());
     }
@@ -140,7 +142,7 @@ public <R extends ApiMessage> CompletableFuture<R> ask(ApiMessage request, int n
                 PushListener.NONE,
                 HeapShare.unlimited(),
                 System::nanoTime);
-        return Feature.inOrder(List.of(filters.restarts(), filters, groups));
+        return Feature.inOrder(List.of(filters, groups));
     }
 
     /** Attaches features to this connection, and returns their filters for one API. */

@@ -2,10 +2,12 @@ package dev.topoxy.jmh;
 
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.wire.Messages;
+import dev.topoxy.filters.description.plugin.PluginAdapter;
+import dev.topoxy.filters.description.plugin.PluginKind;
 import dev.topoxy.filters.description.plugin.PushNeed;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
-import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.topology.TopologyVersion;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -59,7 +61,7 @@ public class TopologyBenchmark {
 
     @Setup
     public void fill() {
-        Feature filters = StubConnection.descriptions(new Stored(description()));
+        Feature filters = StubConnection.descriptions(Stored.serving(description()));
         StreamsGroupHeartbeatRequestData request = new StreamsGroupHeartbeatRequestData()
                 .setGroupId(GROUP)
                 .setMemberId("member-1")
@@ -152,54 +154,44 @@ public class TopologyBenchmark {
                 List.of(new StreamsGroupTopologyDescription.Subtopology("0", all)), List.of());
     }
 
-    private record Stored(Optional<StreamsGroupTopologyDescription> description) implements TopologyDescriptionService {
+    private record Stored(Optional<StreamsGroupTopologyDescription> description) implements PluginAdapter {
 
-        Stored(StreamsGroupTopologyDescription description) {
-            this(Optional.of(description));
+        static TopologyDescriptionService serving(StreamsGroupTopologyDescription description) {
+            var service = new TopologyDescriptionService(HeapShare.unlimited(), System::nanoTime);
+            service.use(new Stored(Optional.of(description)), Optional.empty());
+            return service;
+        }
+
+        @Override
+        public PluginKind kind() {
+            return PluginKind.KIP_1331;
         }
 
         @Override
         public void groupSeen(String groupId) {}
 
         @Override
-        public PushNeed pushNeed(AuthorizableRequestContext context, TopologyVersion topology) {
-            return PushNeed.NOT_NEEDED;
+        public CompletableFuture<PushNeed> pushNeed(AuthorizableRequestContext context, TopologyVersion topology) {
+            return CompletableFuture.completedFuture(PushNeed.NOT_NEEDED);
         }
 
         @Override
-        public CompletableFuture<Void> setTopology(
+        public CompletableFuture<Void> set(
                 AuthorizableRequestContext context,
                 TopologyVersion topology,
-                StreamsGroupTopologyDescription description) {
+                StreamsGroupTopologyDescription description,
+                boolean isRefresh) {
             return CompletableFuture.completedFuture(null);
         }
 
         @Override
-        public CompletableFuture<Void> refreshTopology(
-                AuthorizableRequestContext context,
-                TopologyVersion topology,
-                StreamsGroupTopologyDescription description) {
-            return CompletableFuture.completedFuture(null);
-        }
-
-        @Override
-        public Optional<TopologyHistory> history() {
-            return Optional.empty();
-        }
-
-        @Override
-        public CompletableFuture<Optional<StreamsGroupTopologyDescription>> getTopology(
+        public CompletableFuture<Optional<StreamsGroupTopologyDescription>> get(
                 AuthorizableRequestContext context, TopologyVersion topology) {
             return CompletableFuture.completedFuture(description);
         }
 
         @Override
-        public boolean remembers(String groupId) {
-            return true;
-        }
-
-        @Override
-        public CompletableFuture<Void> deleteTopology(AuthorizableRequestContext context, String groupId) {
+        public CompletableFuture<Void> delete(AuthorizableRequestContext context, String groupId) {
             return CompletableFuture.completedFuture(null);
         }
 

@@ -78,6 +78,7 @@ final class Bench {
             runIfSelected(Workloads.TELEMETRY, () -> measureTelemetry(testbed));
             runIfSelected(Workloads.PAGE, () -> measurePage(testbed));
             runIfSelected(Workloads.FLEET, () -> measureFleet(testbed));
+            runIfSelected(Workloads.COMPANY, () -> new CompanyMeasurement(testbed, samples, fleetLinks).run());
             runIfSelected(Workloads.SCALE, () -> measureScale(testbed));
         }
         runIfSelected(Workloads.DIAGNOSIS, () -> DiagnosisMeasurement.run(samples));

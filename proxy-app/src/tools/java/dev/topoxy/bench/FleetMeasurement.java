@@ -14,6 +14,7 @@ import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.Coordinators;
 import dev.topoxy.testkit.FaultyLink;
 import dev.topoxy.testkit.FreePorts;
+import dev.topoxy.testkit.KafkaBroker;
 import dev.topoxy.testkit.ProxyProcess;
 import java.io.IOException;
 import java.io.InputStream;
@@ -63,6 +64,10 @@ final class FleetMeasurement implements AutoCloseable {
         ClusterSpec addTo(ClusterSpec spec) {
             return spec.withAdvertisedListener(SMALL, "127.0.0.1:" + small)
                     .withAdvertisedListener(LARGE, "127.0.0.1:" + large);
+        }
+
+        FaultyLink openSmall(KafkaBroker broker) throws IOException {
+            return FaultyLink.between(small, broker.port(SMALL));
         }
     }
 

@@ -9,9 +9,11 @@ import dev.topoxy.testkit.RawReporter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
+import org.awaitility.Awaitility;
 
 /**
  * A real sidecar with one stream thread that sends heartbeats and metrics, but no records. So nearly all that it does is
@@ -83,6 +85,20 @@ final class MeasuredSidecar implements AutoCloseable {
         if (beats++ % 2 == 0) {
             reporter.push(RawReporter.encode(group, memberId, TelemetryMeasurement.metrics(thread(), 0)));
         }
+    }
+
+    /** Waits until the store has read its topic, and returns the CPU time that the process has used so far. */
+    Duration awaitStore(String topic) {
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(5))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(20))
+                .until(() -> Files.readString(proxy.jvm().log()).contains("Topic " + topic + " has been read"));
+        return ProcessHandle.of(proxy.jvm().pid())
+                .orElseThrow()
+                .info()
+                .totalCpuDuration()
+                .orElseThrow();
     }
 
     ProcessStats process() {

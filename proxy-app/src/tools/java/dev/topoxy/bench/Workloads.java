@@ -32,6 +32,9 @@ final class Workloads {
     /** Measures a sidecar in a small and in a large fleet, and a viewer; see {@link FleetMeasurement}. */
     static final String FLEET = "fleet";
 
+    /** Measures a sidecar among the records of other teams; see {@link CompanyMeasurement}. */
+    static final String COMPANY = "company";
+
     /** Measures gateways with many working applications; see {@link ScaleMeasurement}. */
     static final String SCALE = "scale";
 
@@ -75,7 +78,17 @@ final class Workloads {
         return Stream.of(
                         STREAMS_WORKLOADS.stream().map(StreamsWorkload::name),
                         ALL.stream().map(Workload::name),
-                        Stream.of(START, STORES, HEARTBEATS, REBALANCE, TELEMETRY, PAGE, DIAGNOSIS, FLEET, SCALE))
+                        Stream.of(
+                                START,
+                                STORES,
+                                HEARTBEATS,
+                                REBALANCE,
+                                TELEMETRY,
+                                PAGE,
+                                DIAGNOSIS,
+                                FLEET,
+                                COMPANY,
+                                SCALE))
                 .flatMap(Function.identity())
                 .toList();
     }
