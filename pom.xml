@@ -29,7 +29,7 @@
 
     <properties>
         <!-- The version of the program, the archive and the image. docs/generate copies it to the chart and the example plugin. -->
-        <revision>0.3.0</revision>
+        <revision>0.4.0</revision>
 
         <maven.compiler.release>17</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -52,7 +52,8 @@
         <test.integration.timeout>15m</test.integration.timeout>
         <test.fork.timeout.seconds>1200</test.fork.timeout.seconds>
         <!-- The integration tests that prove the main job. The others run with -P all-tests. -->
-        <test.integration>ConformanceIT,MainJobIT,MaxBytesIT,CrashIT</test.integration>
+        <test.integration>ConformanceIT,${test.main.job}</test.integration>
+        <test.main.job>MainJobIT,MaxBytesIT,CrashIT</test.main.job>
         <!-- They leave out what only pays off in a long run; see QuickRun. -->
         <test.quick>true</test.quick>
         <surefire.printSummary>false</surefire.printSummary>
@@ -77,6 +78,7 @@
         <logback.version>1.6.8</logback.version>
         <slf4j.version>2.0.20</slf4j.version>
         <jackson.version>2.23.0</jackson.version>
+        <aircompressor.version>2.0.3</aircompressor.version>
         <commons-cli.version>1.11.0</commons-cli.version>
         <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
         <jspecify.version>1.0.1</jspecify.version>
@@ -137,7 +139,7 @@
                 <artifactId>kafka-clients</artifactId>
                 <version>${kafka.version}</version>
                 <exclusions>
-                    <!-- The proxy neither decompresses the records of clients nor compresses its own. -->
+                    <!-- These codecs need a writable directory. The proxy unpacks its own topics with aircompressor. -->
                     <exclusion>
                         <groupId>com.github.luben</groupId>
                         <artifactId>zstd-jni</artifactId>
@@ -166,6 +168,11 @@
                 <groupId>org.apache.kafka</groupId>
                 <artifactId>kafka-streams-test-utils</artifactId>
                 <version>${kafka.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.airlift</groupId>
+                <artifactId>aircompressor</artifactId>
+                <version>${aircompressor.version}</version>
             </dependency>
             <dependency>
                 <groupId>io.micrometer</groupId>
@@ -460,6 +467,8 @@
                         <environmentVariables>
                             <!-- Tests run several proxies at once, so only those that configure an admin port open one. -->
                             <TOPOXY_ADMIN_LISTEN>none</TOPOXY_ADMIN_LISTEN>
+                            <!-- Tests quote errors of the system, such as "Connection refused", which glibc translates. -->
+                            <LANGUAGE>en</LANGUAGE>
                         </environmentVariables>
                     </configuration>
                 </plugin>
@@ -476,6 +485,8 @@
                         <environmentVariables>
                             <!-- Tests run several proxies at once, so only those that configure an admin port open one. -->
                             <TOPOXY_ADMIN_LISTEN>none</TOPOXY_ADMIN_LISTEN>
+                            <!-- Tests quote errors of the system, such as "Connection refused", which glibc translates. -->
+                            <LANGUAGE>en</LANGUAGE>
                         </environmentVariables>
                     </configuration>
                 </plugin>
@@ -664,7 +675,7 @@
             <properties>
                 <test.integration>*IT</test.integration>
                 <test.quick>false</test.quick>
-                <test.fork.timeout.seconds>3600</test.fork.timeout.seconds>
+                <test.fork.timeout.seconds>5400</test.fork.timeout.seconds>
                 <surefire.printSummary>true</surefire.printSummary>
             </properties>
             <build>
@@ -713,6 +724,43 @@
                                             <jazzer.instrument>dev.topoxy.**</jazzer.instrument>
                                             <test.log>surefire-reports/CLASS-fuzz-output.txt</test.log>
                                         </systemPropertyVariables>
+                                    </configuration>
+                                </execution>
+                            </executions>
+                        </plugin>
+                    </plugins>
+                </pluginManagement>
+            </build>
+        </profile>
+        <profile>
+            <!--
+                With all-tests, leaves out what a plain mvn verify runs. Used by .ci/run, which runs that on its own.
+                ConformanceIT stays, because it has more scenarios with all-tests.
+            -->
+            <id>skip-main-tests</id>
+            <build>
+                <pluginManagement>
+                    <plugins>
+                        <plugin>
+                            <groupId>org.apache.maven.plugins</groupId>
+                            <artifactId>maven-surefire-plugin</artifactId>
+                            <executions>
+                                <execution>
+                                    <id>default-test</id>
+                                    <phase>none</phase>
+                                </execution>
+                            </executions>
+                        </plugin>
+                        <plugin>
+                            <groupId>org.apache.maven.plugins</groupId>
+                            <artifactId>maven-failsafe-plugin</artifactId>
+                            <executions>
+                                <execution>
+                                    <configuration>
+                                        <excludes>
+                                            <exclude>${test.main.job}</exclude>
+                                            <exclude>**/*$*</exclude>
+                                        </excludes>
                                     </configuration>
                                 </execution>
                             </executions>

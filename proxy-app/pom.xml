@@ -372,7 +372,7 @@
                             <failOnMissing>true</failOnMissing>
                             <failOnBlacklist>true</failOnBlacklist>
                             <licenseMerges>
-                                <licenseMerge>Apache-2.0|The Apache License, Version 2.0|Apache License, Version 2.0|The Apache Software License, Version 2.0</licenseMerge>
+                                <licenseMerge>Apache-2.0|Apache License 2.0|The Apache License, Version 2.0|Apache License, Version 2.0|The Apache Software License, Version 2.0</licenseMerge>
                                 <licenseMerge>EPL-2.0|Eclipse Public License, Version 2.0|The Eclipse Public License Version 2.0</licenseMerge>
                                 <licenseMerge>CC0-1.0|Public Domain, per Creative Commons CC0</licenseMerge>
                             </licenseMerges>
@@ -477,6 +477,12 @@
                         <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-failsafe-plugin</artifactId>
                         <executions>
+                            <execution>
+                                <configuration>
+                                    <!-- Like CpuSlots, one more than a small machine has cores. -->
+                                    <forkCount>3</forkCount>
+                                </configuration>
+                            </execution>
                             <execution>
                                 <id>long</id>
                                 <goals>

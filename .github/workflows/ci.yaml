@@ -19,6 +19,8 @@ jobs:
       options: --init --privileged
     env:
       LANG: C.UTF-8
+      # The tests with real pods need cgroup v1, which GitHub's runners lack. The run shows a warning instead.
+      MAY_SKIP: KubernetesIT$Pods
     steps:
       - uses: actions/checkout@v4
         with:
@@ -48,3 +50,26 @@ jobs:
             */target/*-reports
             proxy-app/target/*/*.log
             target/*.log
+  # The two commands of the README, with nothing but a JDK and Maven.
+  macos:
+    runs-on: macos-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: ./demo --exit
+      - run: mvn -B -ntp verify
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: reports-macos
+          retention-days: 14
+          path: |
+            */target/*-reports
+            proxy-app/target/*/*.log

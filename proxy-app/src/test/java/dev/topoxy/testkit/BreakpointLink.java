@@ -1,12 +1,6 @@
 package dev.topoxy.testkit;
 
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -14,13 +8,12 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -29,7 +22,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.awaitility.Awaitility;
 
 /**
- * A TCP forwarder to a broker that stops connections at chosen messages. A test can then kill the proxy or the broker at
+ * A {@link Forwarder} to a broker that stops connections at chosen messages. A test can then kill the proxy or the broker at
  * exactly this moment.
  */
 public final class BreakpointLink implements AutoCloseable {
@@ -61,23 +54,15 @@ public final class BreakpointLink implements AutoCloseable {
 
     private record Delay(String clientId, ApiKeys api, Duration time) {}
 
-    private final int targetPort;
-    private final Acceptor listener;
+    private final Forwarder forwarder;
     private final List<Breakpoint> breakpoints = new CopyOnWriteArrayList<>();
     private final List<Cut> cuts = new CopyOnWriteArrayList<>();
     private final List<Delay> delays = new CopyOnWriteArrayList<>();
-    private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
-    private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "breakpoint-link");
-        thread.setDaemon(true);
-        return thread;
-    });
 
     private final Semaphore heartbeatResponses = new Semaphore(Integer.MAX_VALUE);
 
     private BreakpointLink(int port, int targetPort) throws IOException {
-        this.targetPort = targetPort;
-        listener = Acceptor.onLoopback(port, client -> threads.execute(() -> connect(client)));
+        forwarder = Forwarder.between(port, targetPort, client -> forwarded -> new Connection(forwarded).start());
     }
 
     /** Forwards to the {@link KafkaBroker#LINKED} listener of a broker. */
@@ -86,7 +71,7 @@ public final class BreakpointLink implements AutoCloseable {
     }
 
     public String address() {
-        return listener.address();
+        return forwarder.address();
     }
 
     /**
@@ -139,24 +124,6 @@ public final class BreakpointLink implements AutoCloseable {
         return breakpoint;
     }
 
-    private void connect(Socket client) {
-        try {
-            Connection connection = new Connection(client, new Socket(InetAddress.getLoopbackAddress(), targetPort));
-            connections.add(connection);
-            connection.start();
-        } catch (IOException e) {
-            close(client);
-        }
-    }
-
-    private static void close(Socket socket) {
-        try {
-            socket.close();
-        } catch (IOException e) {
-            // The socket is closed in any case.
-        }
-    }
-
     private static void pause(Duration time) {
         try {
             Thread.sleep(time.toMillis());
@@ -165,30 +132,29 @@ public final class BreakpointLink implements AutoCloseable {
         }
     }
 
-    /** Decides whether a direction stops at a message, which is given without its size. */
-    @FunctionalInterface
-    private interface Stop {
-        boolean isAt(ByteBuffer message);
+    /** Forwards messages up to the first at which the direction stops, and discards the rest. */
+    private static ForwardedConnection.Frames until(Predicate<ByteBuffer> stopsAt) {
+        var stopped = new AtomicBoolean();
+        return message -> {
+            stopped.set(stopped.get() || stopsAt.test(message.duplicate()));
+            return stopped.get() ? Optional.empty() : Optional.of(message);
+        };
     }
 
     private final class Connection {
 
-        private final Socket client;
-        private final Socket server;
+        private final ForwardedConnection forwarded;
+
         private final Map<Breakpoint, Integer> matched = new HashMap<>();
         private final Map<Integer, Breakpoint> stoppedResponses = new ConcurrentHashMap<>();
         private final Map<Integer, RequestHeader> heartbeats = new ConcurrentHashMap<>();
 
-        Connection(Socket client, Socket server) throws IOException {
-            this.client = client;
-            this.server = server;
-            client.setTcpNoDelay(true);
-            server.setTcpNoDelay(true);
+        Connection(ForwardedConnection forwarded) {
+            this.forwarded = forwarded;
         }
 
         void start() {
-            threads.execute(() -> forward(client, server, this::isStoppedRequest));
-            threads.execute(() -> forward(server, client, this::isStoppedResponse));
+            forwarded.forwardFrames(until(this::isStoppedRequest), until(this::isStoppedResponse));
         }
 
         private boolean isStoppedRequest(ByteBuffer request) {
@@ -241,46 +207,17 @@ public final class BreakpointLink implements AutoCloseable {
             for (Cut cut : cuts) {
                 if (request.clientId().startsWith(cut.clientId())
                         && cut.response().test(heartbeat)) {
-                    end();
+                    forwarded.close();
                     cut.done().complete(null);
                     return cuts.remove(cut);
                 }
             }
             return false;
         }
-
-        /** Forwards messages until one side closes the connection. Discards them after a stop. */
-        private void forward(Socket from, Socket to, Stop stop) {
-            try {
-                DataInputStream in = new DataInputStream(new BufferedInputStream(from.getInputStream()));
-                DataOutputStream out = new DataOutputStream(new BufferedOutputStream(to.getOutputStream()));
-                boolean stopped = false;
-                while (true) {
-                    byte[] message = new byte[in.readInt()];
-                    in.readFully(message);
-                    stopped = stopped || stop.isAt(ByteBuffer.wrap(message));
-                    if (!stopped) {
-                        out.writeInt(message.length);
-                        out.write(message);
-                        out.flush();
-                    }
-                }
-            } catch (IOException e) {
-                end();
-            }
-        }
-
-        void end() {
-            connections.remove(this);
-            BreakpointLink.close(client);
-            BreakpointLink.close(server);
-        }
     }
 
     @Override
     public void close() throws IOException {
-        listener.close();
-        connections.forEach(Connection::end);
-        threads.shutdownNow();
+        forwarder.close();
     }
 }

@@ -216,8 +216,9 @@ public final class Browser implements AutoCloseable {
 
     /** Clicks the middle of an element. */
     public void click(String selector) {
+        // The middle of a link that is wrapped over two lines may lie outside of it, so use its first line.
         JsonNode box = evaluate("(() => {const element = document.querySelector('" + selector + "');"
-                + " element.scrollIntoView({block: 'nearest'}); const box = element.getBoundingClientRect();"
+                + " element.scrollIntoView({block: 'nearest'}); const box = element.getClientRects()[0];"
                 + " return {x: box.x + box.width / 2, y: box.y + box.height / 2};})()");
         for (String type : List.of("mousePressed", "mouseReleased")) {
             call(

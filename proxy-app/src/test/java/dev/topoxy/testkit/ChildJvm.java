@@ -91,7 +91,9 @@ public final class ChildJvm implements AutoCloseable {
                                 "-XX:+UseTransparentHugePages",
                                 "-Xlog:pagesize=off",
                                 "-XX:+UnlockDiagnosticVMOptions",
-                                "-XX:-BytecodeVerificationRemote"),
+                                "-XX:-BytecodeVerificationRemote",
+                                // Kafka's broker does not start with the Turkish rules for upper and lower case.
+                                "-Duser.language=en"),
                         Stream.of(jvmArgs))
                 .toList();
     }

@@ -1,7 +1,6 @@
 package dev.topoxy.testkit;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -9,19 +8,13 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** A TCP forwarder that simulates network failures. A failure affects all of its connections. */
+/** A {@link Forwarder} that simulates network failures. A failure affects all of its connections. */
 public final class FaultyLink implements AutoCloseable {
-
-    private static final int CONNECT_TIMEOUT_MS = 5_000;
 
     /** Treatment of the bytes that pass through the link. */
     public sealed interface Mode {}
@@ -41,24 +34,15 @@ public final class FaultyLink implements AutoCloseable {
     /** Forwards this many bytes of each connection, then resets both sides. */
     public record CutAfter(long bytes) implements Mode {}
 
-    private record Pair(Socket client, Socket server) {}
+    private final Forwarder forwarder;
 
-    private final int targetPort;
-    private final Acceptor listener;
-    private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "faulty-link");
-        thread.setDaemon(true);
-        return thread;
-    });
-    private final Set<Pair> pairs = ConcurrentHashMap.newKeySet();
     private final LongAdder forwarded = new LongAdder();
     private volatile Supplier<Consumer<ByteBuffer>> taps = () -> bytes -> {};
     private volatile Mode toServer = new Clear();
     private volatile Mode toClient = new Clear();
 
     private FaultyLink(InetSocketAddress address, int targetPort) throws IOException {
-        this.targetPort = targetPort;
-        listener = Acceptor.at(address, client -> threads.execute(() -> connect(client)));
+        forwarder = new Forwarder(address, targetPort, this::treat);
     }
 
     /** Forwards from one loopback port to another. */
@@ -77,7 +61,7 @@ public final class FaultyLink implements AutoCloseable {
     }
 
     public String address() {
-        return listener.address();
+        return forwarder.address();
     }
 
     /** Sets the treatment of bytes in both directions from now on. */
@@ -103,26 +87,21 @@ public final class FaultyLink implements AutoCloseable {
 
     /** Resets both sides of all connections and returns the number of connections. */
     public int reset() {
-        int count = 0;
-        for (Pair pair : List.copyOf(pairs)) {
-            if (pairs.remove(pair)) {
-                abort(pair);
-                count++;
-            }
-        }
-        return count;
+        List<ForwardedConnection> open = forwarder.connections();
+        open.forEach(ForwardedConnection::close);
+        return open.size();
     }
 
     /** Closes the direction from server to client. Bytes of the client are still forwarded. */
     public void halfCloseToClient() throws IOException {
-        for (Pair pair : pairs) {
-            pair.client.shutdownOutput();
+        for (ForwardedConnection connection : forwarder.connections()) {
+            connection.halfCloseToClient();
         }
     }
 
     /** Returns the number of connections that are open on both sides. */
     public int connections() {
-        return pairs.size();
+        return forwarder.connections().size();
     }
 
     /** Returns the number of bytes that have passed in both directions. */
@@ -130,51 +109,49 @@ public final class FaultyLink implements AutoCloseable {
         return forwarded.sum();
     }
 
-    private void connect(Socket client) {
+    private Forwarder.Treatment treat(Socket client) throws IOException {
         Consumer<ByteBuffer> tap = taps.get();
-        Socket server = new Socket();
-        Pair pair = new Pair(client, server);
-        try {
-            server.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), targetPort), CONNECT_TIMEOUT_MS);
-            client.setTcpNoDelay(true);
-            server.setTcpNoDelay(true);
-        } catch (IOException e) {
-            abort(pair);
-            return;
-        }
-        pairs.add(pair);
-        threads.execute(() -> copy(pair, client, server, true, tap));
-        threads.execute(() -> copy(pair, server, client, false, bytes -> {}));
+        // Also if the server is down.
+        client.setSoLinger(true, 0);
+        return connection -> {
+            connection.resetAtEnd();
+            connection.forwardBytes(new Direction(() -> toServer, tap), new Direction(() -> toClient, bytes -> {}));
+        };
     }
 
-    private void copy(Pair pair, Socket from, Socket to, boolean fromClient, Consumer<ByteBuffer> tap) {
-        byte[] bytes = new byte[64 * 1024];
-        long passed = 0;
-        try {
-            InputStream in = from.getInputStream();
-            OutputStream out = to.getOutputStream();
-            for (int count = in.read(bytes); count >= 0; count = in.read(bytes)) {
-                Mode mode = fromClient ? toServer : toClient;
-                if (mode instanceof CutAfter cut && passed + count > cut.bytes()) {
-                    out.write(bytes, 0, (int) Math.max(0, cut.bytes() - passed));
-                    end(pair);
-                    return;
-                }
-                passed += count;
-                forwarded.add(count);
-                tap.accept(ByteBuffer.wrap(bytes, 0, count));
-                pass(mode, bytes, count, out);
+    private final class Direction implements ForwardedConnection.Bytes {
+
+        private final Supplier<Mode> modes;
+        private final Consumer<ByteBuffer> tap;
+        private long passed;
+
+        Direction(Supplier<Mode> modes, Consumer<ByteBuffer> tap) {
+            this.modes = modes;
+            this.tap = tap;
+        }
+
+        @Override
+        public void pass(byte[] bytes, int count, OutputStream to) throws IOException {
+            Mode mode = modes.get();
+            if (mode instanceof CutAfter cut && passed + count > cut.bytes()) {
+                to.write(bytes, 0, (int) Math.max(0, cut.bytes() - passed));
+                throw new IOException("cut");
             }
-            if (!((fromClient ? toServer : toClient) instanceof Lost)) {
+            passed += count;
+            forwarded.add(count);
+            tap.accept(ByteBuffer.wrap(bytes, 0, count));
+            write(mode, bytes, count, to);
+        }
+
+        @Override
+        public void ended(Socket to) throws IOException {
+            if (!(modes.get() instanceof Lost)) {
                 to.shutdownOutput();
-                endIfBothEnded(pair);
             }
-        } catch (IOException e) {
-            end(pair);
         }
     }
 
-    private static void pass(Mode mode, byte[] bytes, int count, OutputStream out) throws IOException {
+    private static void write(Mode mode, byte[] bytes, int count, OutputStream out) throws IOException {
         if (mode instanceof Lost) {
             return;
         }
@@ -191,33 +168,8 @@ public final class FaultyLink implements AutoCloseable {
         out.write(bytes, 0, count);
     }
 
-    private void endIfBothEnded(Pair pair) {
-        if (pair.client.isOutputShutdown() && pair.server.isOutputShutdown()) {
-            end(pair);
-        }
-    }
-
-    private void end(Pair pair) {
-        if (pairs.remove(pair)) {
-            abort(pair);
-        }
-    }
-
-    private static void abort(Pair pair) {
-        for (Socket socket : new Socket[] {pair.client, pair.server}) {
-            try {
-                socket.setSoLinger(true, 0);
-                socket.close();
-            } catch (IOException e) {
-                // The socket is closed in any case.
-            }
-        }
-    }
-
     @Override
     public void close() throws IOException {
-        listener.close();
-        reset();
-        threads.shutdownNow();
+        forwarder.close();
     }
 }

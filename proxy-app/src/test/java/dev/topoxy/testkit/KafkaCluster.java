@@ -28,11 +28,12 @@ public final class KafkaCluster implements AutoCloseable {
     private final ClusterSpec spec;
     private final Path directory;
     private final List<KafkaBroker> brokers = new ArrayList<>();
+    private String clusterId;
 
-    private KafkaCluster(ClusterSpec spec) {
+    private KafkaCluster(ClusterSpec spec, String clusterId) {
         this.spec = spec;
+        this.clusterId = clusterId;
         this.directory = Cleanup.temporaryDirectory("topoxy-kafka-");
-        String clusterId = Uuid.randomUuid().toString();
         for (int nodeId : spec.nodeIds()) {
             Path home = directory.resolve("node-" + nodeId);
             brokers.add(new KafkaBroker(spec, nodeId, ports(nodeId), home, clusterId));
@@ -68,7 +69,16 @@ public final class KafkaCluster implements AutoCloseable {
 
     /** Starts a cluster and waits until all brokers are ready. */
     public static KafkaCluster start(ClusterSpec spec) {
-        KafkaCluster cluster = new KafkaCluster(spec);
+        return start(spec, Uuid.randomUuid().toString());
+    }
+
+    /** Starts another cluster with the id of this one, as a copied Compose file does. */
+    public KafkaCluster startWithSameId(ClusterSpec other) {
+        return start(other, clusterId);
+    }
+
+    private static KafkaCluster start(ClusterSpec spec, String clusterId) {
+        KafkaCluster cluster = new KafkaCluster(spec, clusterId);
         try {
             cluster.brokers.forEach(KafkaBroker::start);
             cluster.awaitReady();
@@ -127,7 +137,7 @@ public final class KafkaCluster implements AutoCloseable {
 
     /** Replaces the cluster with an empty one that has the same addresses and another id. Waits until that is ready. */
     public void replace() {
-        String clusterId = Uuid.randomUuid().toString();
+        clusterId = Uuid.randomUuid().toString();
         brokers.forEach(broker -> broker.erase(clusterId));
         brokers.forEach(KafkaBroker::start);
         awaitReady();

@@ -93,6 +93,8 @@ final class ServerProperties {
         all.put("share.coordinator.state.topic.replication.factor", replicas);
         all.put("share.coordinator.state.topic.min.isr", inSync);
         all.put("share.coordinator.state.topic.num.partitions", "3");
+        // By default, an idle controller writes and applies two records a second.
+        all.put("metadata.max.idle.interval.ms", "10000");
         all.put("log.cleaner.dedupe.buffer.size", "4194304");
         all.put("group.initial.rebalance.delay.ms", "0");
         all.put("group.streams.initial.rebalance.delay.ms", "0");

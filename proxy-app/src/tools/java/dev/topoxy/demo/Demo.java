@@ -155,7 +155,7 @@ final class Demo {
     private static String awaitTopology(String bootstrap, String node) {
         KafkaTools tools = new KafkaTools(KafkaArtifacts.V4_4);
         return Awaitility.await("the node " + node + " in the topology of " + SHOP)
-                .atMost(Duration.ofMinutes(3))
+                .atMost(DemoApi.TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofSeconds(2))
                 .until(
@@ -230,7 +230,7 @@ final class Demo {
     }
 
     private static ChildJvm awaitLine(ChildJvm application, String line) {
-        Awaitility.await(line).atMost(Duration.ofSeconds(90)).until(() -> {
+        Awaitility.await(line).atMost(DemoApi.TIMEOUT).until(() -> {
             boolean wasAlive = application.isAlive();
             boolean printed = Files.readAllLines(application.log()).contains(line);
             if (!wasAlive && !printed) {

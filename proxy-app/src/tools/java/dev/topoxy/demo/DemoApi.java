@@ -20,6 +20,9 @@ import org.awaitility.Awaitility;
  */
 record DemoApi(String url) {
 
+    /** How long the demo waits for each step. A very busy machine needs minutes to start an application. */
+    static final Duration TIMEOUT = Duration.ofMinutes(10);
+
     private static final int VISIBLE_LAG = 1_000;
 
     /** Returns the address of an application on the web page. */
@@ -71,7 +74,7 @@ record DemoApi(String url) {
 
     private static <T> T await(String what, Callable<T> value, Predicate<T> condition) {
         return Awaitility.await(what)
-                .atMost(Duration.ofMinutes(3))
+                .atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofSeconds(1))
                 .ignoreExceptionsInstanceOf(IOException.class)

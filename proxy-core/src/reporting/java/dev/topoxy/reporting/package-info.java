@@ -1,4 +1,4 @@
-/** Reports the results of tests. The root POM adds this package to the tests of every module. */
+/** Sets the defaults of tests, and reports their results. The root POM adds this package to every module. */
 @NullMarked
 package dev.topoxy.reporting;
 
