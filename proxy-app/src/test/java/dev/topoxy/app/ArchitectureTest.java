@@ -21,7 +21,7 @@ import com.tngtech.archunit.library.GeneralCodingRules;
 import dev.topoxy.app.config.Heap;
 import dev.topoxy.app.metrics.HeapMetrics;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.coordinator.Coordinator;
+import dev.topoxy.filters.coordinator.CoordinatorAssembly;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.filters.coordinator.version.TopologyVersions;
 import dev.topoxy.filters.deploy.RollingDeployments;
@@ -80,13 +80,14 @@ class ArchitectureTest {
     /** What to compare with the source of a new kafka-clients, by purpose. Add a class only if no public API will do. */
     private static final List<String> USERS_OF_KAFKA_INTERNALS = Stream.of(
                     // Schemas, error responses and enums of the protocol
-                    "FieldLayout FilterCall DescriptionCodec PushErrorMapping PushOutcomes",
-                    "InitialRebalanceDelay WaitingResponses ResultObserver TrainingScript TrainingTopics",
+                    "FieldLayout FilterCall DescriptionCodec PushErrorMapping PushOutcome PushDispatcher",
+                    "InitialRebalanceDelay WaitingResponses ErrorCodeObserver TrainingScript TrainingTopics",
                     // Logins and certificates, which must work as in Kafka's clients and brokers
                     "ClientSecurityValidator PasswordCredentials TokenCredentials SaslProperties ServerTls TlsSection",
                     "TrainingSecurity",
                     // Clients that do what the public ones cannot
                     "ExistingTopicsProducer BrokerClient Brokers ClusterQueries",
+                    "BoundedConsumer BatchReader SnappyBlocks",
                     // Client metrics, with the shaded Protobuf
                     "OtlpForwarder ResourceAttributes ReportReceiver",
                     // Utilities
@@ -180,7 +181,7 @@ class ArchitectureTest {
                     "know all applications",
                     type -> Stream.of(
                                     ClusterModel.class,
-                                    Coordinator.class,
+                                    CoordinatorAssembly.class,
                                     Monitor.class,
                                     StreamsGroups.class,
                                     Fleet.class,
@@ -295,13 +296,14 @@ class ArchitectureTest {
             .resideInAnyPackage(
                     "dev.topoxy.core.address..",
                     "dev.topoxy.core.filter..",
+                    "dev.topoxy.core.tap..",
                     "dev.topoxy.core.session..",
                     "dev.topoxy.core.server..");
 
     @ArchTest
     static final ArchRule addresses_and_filters_do_not_depend_on_sessions = noClasses()
             .that()
-            .resideInAnyPackage("dev.topoxy.core.address..", "dev.topoxy.core.filter..")
+            .resideInAnyPackage("dev.topoxy.core.address..", "dev.topoxy.core.filter..", "dev.topoxy.core.tap..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("dev.topoxy.core.session..", "dev.topoxy.core.server..")
@@ -325,9 +327,18 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule the_schema_is_only_used_by_the_configuration = classes()
             .that()
-            .resideInAPackage("dev.topoxy.app.config")
+            .resideInAPackage("dev.topoxy.app.config..")
             .and()
             .haveSimpleNameEndingWith("Section")
             .should()
-            .bePackagePrivate();
+            .onlyHaveDependentClassesThat()
+            .resideInAPackage("dev.topoxy.app.config..");
+
+    @ArchTest
+    static final ArchRule packages_of_the_configuration_have_no_cyclic_dependencies = slices().matching(
+                    "dev.topoxy.app.(**)")
+            .that(DescribedPredicate.describe(
+                    "hold the configuration", slice -> slice.getNamePart(1).startsWith("config")))
+            .should()
+            .beFreeOfCycles();
 }

@@ -133,6 +133,7 @@ class DocumentsTest {
         Path file = Files.writeString(
                 directory.resolve("topoxy.yaml"),
                 yaml.replace("/etc/topoxy/", directory + "/")
+                        .replace("/var/lib/topoxy/", directory + "/")
                         .replaceAll("com\\.example\\.\\w+Plugin", Matcher.quoteReplacement(SomePlugin.class.getName()))
                         .replaceAll("software\\.amazon\\.\\S+", OAuthBearerLoginCallbackHandler.class.getName()));
         StringWriter output = new StringWriter();

@@ -57,6 +57,14 @@ class LauncherTest {
     }
 
     @Test
+    void an_exported_cdpath_does_not_hide_the_installation() throws Exception {
+        Files.createDirectories(directory.resolve("bin"));
+        Map<String, String> environment = Map.of("JAVA_HOME", java("17"), "CDPATH", directory.toString());
+        Result result = run(Path.of("/bin/sh"), environment, "-c", "cd \"$0\" && bin/topoxy", home.toString());
+        assertThat(result.text().lines()).contains("-Dtopoxy.home=" + home);
+    }
+
+    @Test
     void a_heap_size_keeps_the_other_options_of_the_profile() throws Exception {
         Result result =
                 run(home.resolve("bin/topoxy"), Map.of("JAVA_HOME", java("17"), "TOPOXY_JVM_OPTS", "-Xmx1g -Dx=y"));
@@ -92,7 +100,7 @@ class LauncherTest {
     @CsvSource({"256m, 90", "512m, 180", "1536m, 538", "16g, 1024"})
     void the_heap_follows_the_memory_limit(String limit, long mebibytes) throws Exception {
         List<String> options = new ArrayList<>(List.of("-XX:MaxRAM=" + limit, "-XX:+PrintFlagsFinal"));
-        Stream.of(imageOptions()).filter(option -> option.startsWith("-X")).forEach(options::add);
+        imageOptionsForThisMachine().filter(option -> option.startsWith("-X")).forEach(options::add);
         Path java = Path.of(System.getProperty("java.home"), "bin", "java");
         options.add("-version");
         assertThat(run(java, Map.of(), options.toArray(String[]::new)).text())
@@ -216,9 +224,7 @@ class LauncherTest {
     void the_container_image_uses_the_same_jvm_options_as_the_launcher() throws Exception {
         Result result = run(home.resolve("bin/topoxy"), Map.of("JAVA_HOME", java("25.0.3")));
         assertThat(result.text().lines().takeWhile(option -> !option.startsWith("-Dtopoxy.home=")))
-                .containsExactlyElementsOf(Stream.of(imageOptions())
-                        .filter(option -> offersHugePagesOnRequest() || !option.equals("-XX:+UseTransparentHugePages"))
-                        .toList());
+                .containsExactlyElementsOf(imageOptionsForThisMachine().toList());
     }
 
     @Test
@@ -247,9 +253,10 @@ class LauncherTest {
         assertThat(none.text()).startsWith("topoxy: Java not found. Install Java 17 or newer, or set JAVA_HOME.");
     }
 
-    private static String[] imageOptions() throws IOException {
+    /** Only Linux knows the option for huge pages. */
+    private static Stream<String> imageOptionsForThisMachine() throws IOException {
         return Stream.concat(options(OPTIONS.resolve("default")), options(Path.of("..", "docker", "options", "jvm")))
-                .toArray(String[]::new);
+                .filter(option -> offersHugePagesOnRequest() || !option.equals("-XX:+UseTransparentHugePages"));
     }
 
     private static Stream<String> options(Path file) throws IOException {

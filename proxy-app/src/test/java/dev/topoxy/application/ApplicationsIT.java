@@ -35,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compares what Topoxy shows of an application with what Kafka reports, while its instances come and go. */
 @Tag("long")
-@Tag("light")
 class ApplicationsIT {
 
     private static final String APPLICATION = "watched";

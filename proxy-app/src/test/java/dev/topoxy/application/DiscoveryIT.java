@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Looks at applications that connect directly to the broker. */
 @Tag("long")
-@Tag("light")
 class DiscoveryIT {
 
     private static final Map<String, String> CLASSIC =

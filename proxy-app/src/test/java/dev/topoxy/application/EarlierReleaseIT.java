@@ -1,6 +1,7 @@
 package dev.topoxy.application;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.testkit.Coordinators;
@@ -8,9 +9,13 @@ import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.ProxyProcess;
+import dev.topoxy.testkit.RawClient;
+import dev.topoxy.testkit.RawMember;
 import dev.topoxy.testkit.SharedBrokers;
 import dev.topoxy.testkit.StreamsApp;
+import dev.topoxy.testkit.TestPluginJar;
 import dev.topoxy.testkit.Workspace;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +24,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.kstream.Consumed;
@@ -31,14 +39,18 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A proxy of an earlier release and one of this build share a {@code kafka} store, as they do during an upgrade. It only
- * runs if {@value #EARLIER} is the absolute path of the unpacked distribution of that release, 0.2.0 or newer.
+ * A proxy of an earlier release and one of this build share a {@code kafka} store or a plugin, as they do during an
+ * upgrade. It only runs if {@value #EARLIER} is the absolute path of the unpacked distribution of that release, 0.2.0
+ * or newer.
  */
 @Tag("long")
 @EnabledIfSystemProperty(named = EarlierReleaseIT.EARLIER, matches = ".+")
 class EarlierReleaseIT {
 
     static final String EARLIER = "topoxy.earlier.distribution";
+    private static final String PLUGINS = "dev.topoxy.productplugin.SharedPlugins";
+    private static final String KAFKA_STORE =
+            "group.streams.topology.description.class: kafka, plugin.config: {topic: upgrade-topologies, fleet.topic: upgrade-fleet}";
 
     /** An application, as shown by the proxy that it uses and by the other one. */
     private record Running(StreamsApp app, ShownApplication atOwnProxy, ShownApplication atOtherProxy) {
@@ -59,8 +71,9 @@ class EarlierReleaseIT {
     @Test
     void each_proxy_shows_the_applications_of_the_other() throws Exception {
         Coordinators.awaitReady(cluster);
-        try (ProxyProcess earlier = startProxy(Optional.of(Path.of(System.getProperty(EARLIER))), earlierAdmin);
-                ProxyProcess current = startProxy(Optional.empty(), currentAdmin)) {
+        try (ProxyProcess earlier =
+                        startProxy(Optional.of(Path.of(System.getProperty(EARLIER))), earlierAdmin, KAFKA_STORE);
+                ProxyProcess current = startProxy(Optional.empty(), currentAdmin, KAFKA_STORE)) {
             try {
                 for (String protocol : List.of("streams", "classic")) {
                     startApplication("upgrade-earlier-" + protocol, protocol, earlier, earlierAdmin, currentAdmin);
@@ -83,6 +96,57 @@ class EarlierReleaseIT {
                 assertThat(Files.readAllLines(log(admin)))
                         .noneMatch(line -> line.contains(" ERROR ") || line.contains("Ignored "));
             }
+        }
+    }
+
+    @Test
+    void both_serve_one_group_with_a_plugin_that_was_compiled_against_the_earlier_release() throws Exception {
+        Path build = Path.of(System.getProperty(EARLIER));
+        Path plugins = Files.createDirectory(directory.resolve("plugins"));
+        try (Stream<Path> jars = Files.list(build.resolve("lib"))) {
+            String classPath = jars.map(Path::toString)
+                    .filter(jar -> jar.endsWith(".jar"))
+                    .collect(Collectors.joining(File.pathSeparator));
+            TestPluginJar.built(PLUGINS, plugins.resolve("shared.jar"), classPath);
+        }
+        String store =
+                "group.streams.topology.description.class: '%s$ByGroup', plugins.directory: %s, plugin.config: {directory: %s}"
+                        .formatted(PLUGINS, plugins, Files.createDirectory(directory.resolve("descriptions")));
+        String group = "upgrade-plugin";
+        cluster.createTopics(1, group);
+        Coordinators.awaitReady(cluster);
+        try (ProxyProcess earlier = startProxy(Optional.of(build), earlierAdmin, store);
+                ProxyProcess current = startProxy(Optional.empty(), currentAdmin, store);
+                RawClient atEarlier = RawClient.connect(earlier.bootstrap());
+                RawClient atCurrent = RawClient.connect(current.bootstrap())) {
+            RawMember first = RawMember.of(atEarlier, group, "first");
+            RawMember second = RawMember.of(atCurrent, group, "second");
+            RawMember canary = RawMember.of(atEarlier, group, "canary");
+            obey(first, first.join(group), "v1");
+            obey(second, second.join(group), "v1");
+            obey(canary, canary.join(group), "v2");
+            assertThat(atCurrent.describeGroup(group).topologyDescription().toString())
+                    .contains("v2");
+
+            canary.leave();
+
+            await("the description of the running version", () -> {
+                obey(first, first.confirm(List.of()), "v1");
+                obey(second, second.confirm(List.of()), "v1");
+                for (RawClient client : List.of(atEarlier, atCurrent)) {
+                    assertThat(client.describeGroup(group).topologyDescription().toString())
+                            .contains("v1");
+                }
+            });
+        }
+    }
+
+    private static void obey(RawMember member, StreamsGroupHeartbeatResponseData response, String version)
+            throws IOException {
+        if (response.topologyDescriptionRequired()) {
+            var description = RawMember.describing(member.group());
+            description.subtopologies().get(0).nodes().get(0).setName(version);
+            member.push(description);
         }
     }
 
@@ -110,7 +174,7 @@ class EarlierReleaseIT {
                 .contains("joined", "version");
     }
 
-    private ProxyProcess startProxy(Optional<Path> build, int admin) throws IOException {
+    private ProxyProcess startProxy(Optional<Path> build, int admin, String store) throws IOException {
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         Path config = Files.writeString(
                 directory.resolve(admin + ".yaml"), """
@@ -118,11 +182,9 @@ class EarlierReleaseIT {
                 clusters:
                   - bootstrap.servers: %s
                     listen: %s
-                    topology.description:
-                      group.streams.topology.description.class: kafka
-                      plugin.config: {topic: upgrade-topologies, fleet.topic: upgrade-fleet}
+                    topology.description: {%s}
                     telemetry: {interval.ms: 5000}
-                """.formatted(admin, cluster.bootstrap(), listen));
+                """.formatted(admin, cluster.bootstrap(), listen, store));
         Files.deleteIfExists(log(admin));
         return ProxyProcess.start(build, List.of("--config", config.toString()), Map.of(), listen, log(admin));
     }

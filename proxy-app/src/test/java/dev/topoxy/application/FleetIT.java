@@ -51,7 +51,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two proxies with a {@code kafka} store, and applications with an instance behind each of them. */
 @Tag("long")
-@Tag("light")
 class FleetIT {
 
     private static final String APPLICATION = "spread";

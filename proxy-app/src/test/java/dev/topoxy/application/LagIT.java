@@ -40,7 +40,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the lag of real consumers with the broker's. Each group reads the topic of its name. Producers bypass the proxy. */
 @Tag("long")
-@Tag("light")
 class LagIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);

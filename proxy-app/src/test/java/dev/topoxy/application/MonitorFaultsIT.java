@@ -46,7 +46,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** Breaks the monitor of a running proxy. Records and descriptions must not notice, and a metric must. */
 @Tag("long")
-@Tag("light")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MonitorFaultsIT {
 

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a proxy between a broker and applications that have every API in one more version than it knows. */
 @Tag("long")
-@Tag("light")
 class NextReleaseIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

@@ -1,18 +1,13 @@
 package dev.topoxy.application;
 
-import dev.topoxy.testkit.Acceptor;
-import java.io.DataInputStream;
+import dev.topoxy.testkit.ForwardedConnection;
+import dev.topoxy.testkit.Forwarder;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.function.UnaryOperator;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -22,7 +17,7 @@ import org.apache.kafka.common.requests.ResponseHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A TCP forwarder that makes a broker or a client look like one of the next Kafka release. There, each API has one more
+ * A {@link Forwarder} that makes a broker or a client look like one of the next Kafka release. There, each API has one more
  * version, with the format of the one before. Only the first request of a connection has a client id (KIP-1313).
  */
 final class NextReleaseLink implements AutoCloseable {
@@ -31,16 +26,13 @@ final class NextReleaseLink implements AutoCloseable {
     private static final int CLIENT_ID = 8;
     private static final byte[] NO_ID = {-1, -1};
 
-    private final Acceptor listener;
-    private final int targetPort;
+    private final Forwarder forwarder;
+
     private final boolean playsBroker;
-    private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
-    private final ExecutorService threads = Executors.newCachedThreadPool();
 
     private NextReleaseLink(int port, int targetPort, boolean playsBroker) throws IOException {
-        this.targetPort = targetPort;
         this.playsBroker = playsBroker;
-        listener = Acceptor.onLoopback(port, this::connect);
+        forwarder = Forwarder.between(port, targetPort, client -> this::forward);
     }
 
     /** Offers the new versions, and turns such requests into those that the broker at the target port knows. */
@@ -53,33 +45,11 @@ final class NextReleaseLink implements AutoCloseable {
         return new NextReleaseLink(port, targetPort, false);
     }
 
-    private void connect(Socket client) {
-        sockets.add(client);
-        try {
-            var server = new Socket(InetAddress.getLoopbackAddress(), targetPort);
-            sockets.add(server);
-            var connection = new Connection();
-            threads.execute(() -> forward(client, server, connection::request));
-            threads.execute(() -> forward(server, client, connection::response));
-        } catch (IOException e) {
-            // The target was closed.
-        }
-    }
-
-    private static void forward(Socket from, Socket to, UnaryOperator<ByteBuffer> change) {
-        try (from;
-                to) {
-            to.setTcpNoDelay(true);
-            var in = new DataInputStream(from.getInputStream());
-            while (true) {
-                ByteBuffer message = change.apply(ByteBuffer.wrap(in.readNBytes(in.readInt())));
-                ByteBuffer frame = ByteBuffer.allocate(Integer.BYTES + message.remaining());
-                to.getOutputStream()
-                        .write(frame.putInt(message.remaining()).put(message).array());
-            }
-        } catch (IOException e) {
-            // One side has closed the connection.
-        }
+    private void forward(ForwardedConnection forwarded) {
+        var connection = new Connection();
+        forwarded.forwardFrames(
+                request -> Optional.of(connection.request(request)),
+                response -> Optional.of(connection.response(response)));
     }
 
     private final class Connection {
@@ -143,10 +113,6 @@ final class NextReleaseLink implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        listener.close();
-        for (Socket socket : sockets) {
-            socket.close();
-        }
-        threads.shutdown();
+        forwarder.close();
     }
 }

@@ -33,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Restarts a proxy with each store while it reports a plain consumer that has stopped. */
 @Tag("long")
-@Tag("light")
 class ProblemsAfterRestartIT {
 
     private static final String TOPIC = "relearn.orders";

@@ -32,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A sidecar whose clients arrive before its {@code kafka} store has loaded. The test decides when the store loads. */
 @Tag("long")
-@Tag("light")
 class RelayFirstIT {
 
     private static final byte SOURCE = 1;

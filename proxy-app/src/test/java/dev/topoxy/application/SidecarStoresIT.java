@@ -30,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real applications behind sidecars whose store is refused, or that have a plugin. */
 @Tag("long")
-@Tag("light")
 class SidecarStoresIT {
 
     /** Longer than the longest pause after a rejected login. */

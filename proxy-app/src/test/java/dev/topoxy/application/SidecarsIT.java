@@ -33,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Sidecars and a viewer with a {@code kafka} store. */
 @Tag("long")
-@Tag("light")
 class SidecarsIT {
 
     private static final String SHOP = "sidecars-shop";

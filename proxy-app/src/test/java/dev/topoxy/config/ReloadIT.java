@@ -42,7 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests changes of the configuration file while the proxy runs. */
 @Tag("long")
-@Tag("light")
 class ReloadIT {
 
     private static final String TOPIC = "reload";

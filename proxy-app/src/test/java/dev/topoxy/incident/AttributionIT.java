@@ -32,7 +32,6 @@ import org.junit.jupiter.api.Test;
 
 /** Real clients with one address and one client id, under the brokers' ACLs. */
 @Tag("long")
-@Tag("light")
 class AttributionIT {
     private static final ClusterSpec CLUSTER = ClusterSpec.of(KafkaArtifacts.V4_3)
             .withSasl(BrokerSasl.withAdmin()

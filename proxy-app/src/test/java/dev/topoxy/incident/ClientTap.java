@@ -5,13 +5,10 @@ import dev.topoxy.monitor.recording.WireEvent.Closed;
 import dev.topoxy.monitor.recording.WireEvent.Opened;
 import dev.topoxy.monitor.recording.WireEvent.Request;
 import dev.topoxy.monitor.recording.WireEvent.Response;
-import java.io.BufferedInputStream;
-import java.io.DataInputStream;
+import dev.topoxy.testkit.ForwardedConnection;
+import dev.topoxy.testkit.Forwarder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Objects;
@@ -19,7 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
-import java.util.function.UnaryOperator;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
@@ -36,7 +32,6 @@ import org.apache.kafka.common.utils.Utils;
  */
 final class ClientTap implements AutoCloseable {
 
-    private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
     private static final Set<ApiKeys> WITH_PORTS = Set.of(
             ApiKeys.METADATA, ApiKeys.FIND_COORDINATOR, ApiKeys.DESCRIBE_CLUSTER, ApiKeys.PRODUCE, ApiKeys.FETCH);
 
@@ -46,9 +41,8 @@ final class ClientTap implements AutoCloseable {
     private final int bootstrapPort;
 
     /** The listeners by the port of the proxy to which they lead. */
-    private final Map<Integer, ServerSocket> listeners = new ConcurrentHashMap<>();
+    private final Map<Integer, Forwarder> listeners = new ConcurrentHashMap<>();
 
-    private final Set<Link> links = ConcurrentHashMap.newKeySet();
     private volatile boolean isCut;
 
     ClientTap(Proxy proxy, int instance, Optional<String> user, Optional<Recorder> recorder) {
@@ -65,7 +59,7 @@ final class ClientTap implements AutoCloseable {
     /** Ends all connections and rejects new ones. For the proxy, the instance has been killed. */
     void cut() {
         isCut = true;
-        links.forEach(link -> link.close(true));
+        listeners.values().forEach(listener -> listener.connections().forEach(ForwardedConnection::close));
     }
 
     /** Accepts connections again. */
@@ -77,37 +71,21 @@ final class ClientTap implements AutoCloseable {
     private int port(int broker, int proxyPort) {
         return proxyPort <= 0
                 ? proxyPort
-                : listeners
+                : Utils.getPort(listeners
                         .computeIfAbsent(proxyPort, first -> listen(broker, proxyPort))
-                        .getLocalPort();
+                        .address());
     }
 
-    private ServerSocket listen(int broker, int proxyPort) {
+    private Forwarder listen(int broker, int proxyPort) {
         try {
-            ServerSocket listener = new ServerSocket(0, 0, LOOPBACK);
-            inBackground(() -> {
-                while (!listener.isClosed()) {
-                    accept(listener, broker, proxyPort);
+            return Forwarder.between(0, proxyPort, client -> {
+                if (isCut) {
+                    throw new IOException("cut");
                 }
+                return connection -> new Link().start(connection, broker);
             });
-            return listener;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    private void accept(ServerSocket listener, int broker, int proxyPort) {
-        Socket client = null;
-        try {
-            client = listener.accept();
-            if (isCut) {
-                client.close();
-            } else {
-                new Link(client, new Socket(LOOPBACK, proxyPort)).start(broker);
-            }
-        } catch (IOException e) {
-            // The tap has been closed, or the proxy is down.
-            Utils.closeQuietly(client, "client");
         }
     }
 
@@ -132,12 +110,6 @@ final class ClientTap implements AutoCloseable {
         return response.withBody(body);
     }
 
-    private static void inBackground(Runnable task) {
-        Thread thread = new Thread(task, "tap");
-        thread.setDaemon(true);
-        thread.start();
-    }
-
     @Override
     public void close() {
         listeners.values().forEach(listener -> Utils.closeQuietly(listener, "listener"));
@@ -146,8 +118,7 @@ final class ClientTap implements AutoCloseable {
 
     /** One connection of a client, and its continuation to the proxy. */
     private final class Link {
-        private final Socket client;
-        private final Socket proxy;
+
         private final int id = recorder.map(Recorder::nextConnection).orElse(0);
 
         /** The requests without a response, by correlation id. */
@@ -155,38 +126,12 @@ final class ClientTap implements AutoCloseable {
 
         private boolean isClosed;
 
-        Link(Socket client, Socket proxy) throws IOException {
-            this.client = client;
-            this.proxy = proxy;
-            client.setTcpNoDelay(true);
-            proxy.setTcpNoDelay(true);
-        }
-
-        void start(int broker) {
-            record(at -> new Opened(at, id, instance, broker, client.getPort(), user));
-            links.add(this);
-            inBackground(() -> relay(client, proxy, this::request));
-            inBackground(() -> relay(proxy, client, this::response));
-        }
-
-        private void relay(Socket from, Socket to, UnaryOperator<ByteBuffer> step) {
-            Socket failed = from;
-            try {
-                DataInputStream in = new DataInputStream(new BufferedInputStream(from.getInputStream()));
-                while (true) {
-                    byte[] frame = new byte[in.readInt()];
-                    in.readFully(frame);
-                    ByteBuffer next = step.apply(ByteBuffer.wrap(frame));
-                    failed = to;
-                    to.getOutputStream()
-                            .write(ByteBuffer.allocate(Integer.BYTES + next.remaining())
-                                    .putInt(next.remaining())
-                                    .put(next)
-                                    .array());
-                    failed = from;
-                }
-            } catch (IOException e) {
-                close(failed.equals(client));
+        void start(ForwardedConnection connection, int broker) {
+            record(at -> new Opened(at, id, instance, broker, connection.clientPort(), user));
+            connection.ended().thenAccept(this::closed);
+            connection.forwardFrames(frame -> Optional.of(request(frame)), frame -> Optional.of(response(frame)));
+            if (isCut) {
+                connection.close();
             }
         }
 
@@ -216,12 +161,9 @@ final class ClientTap implements AutoCloseable {
             }
         }
 
-        synchronized void close(boolean byClient) {
+        private synchronized void closed(boolean byClient) {
             record(at -> new Closed(at, id, byClient));
             isClosed = true;
-            links.remove(this);
-            Utils.closeQuietly(client, "client");
-            Utils.closeQuietly(proxy, "proxy");
         }
     }
 }

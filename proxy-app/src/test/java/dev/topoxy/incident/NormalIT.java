@@ -40,7 +40,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks with a running proxy what an operator sees of applications whose delays are normal. */
 @Tag("long")
-@Tag("light")
 class NormalIT {
 
     private static final String GROUP = "nightly-report";

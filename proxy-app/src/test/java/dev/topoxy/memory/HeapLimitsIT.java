@@ -55,11 +55,13 @@ class HeapLimitsIT {
     static void start(@TempDir Path directory) throws IOException {
         cluster = FastHeartbeatBroker.prepared(SharedBrokers.of(KafkaArtifacts.V4_3));
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
+        // With the smallest heap and a busy machine, reading a large description can take over the default of 10 s.
         Path config = Files.writeString(directory.resolve("topoxy.yaml"), """
             limits: {gc.pause.ms.per.minute: 0}
             clusters:
               - bootstrap.servers: %s
                 listen: %s
+                topology.description: {plugin.timeout.ms: 25000}
             """.formatted(cluster.bootstrap(), listen));
         proxy = ProxyProcess.withSmallHeap(
                 config, listen, Workspace.target("logs").resolve("heap-limits-proxy.log"));

@@ -34,7 +34,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Cuts connections behind the proxy, so that it never sees the responses that move two of four tasks. */
 @Tag("long")
-@Tag("light")
 class LostAssignmentIT {
 
     private static final int PARTITIONS = 4;

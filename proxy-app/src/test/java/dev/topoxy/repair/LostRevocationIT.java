@@ -1,6 +1,7 @@
 package dev.topoxy.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.testkit.BreakpointLink;
 import dev.topoxy.testkit.ClusterSpec;
@@ -48,7 +49,6 @@ import org.junit.jupiter.api.Test;
  * Prints the figures of docs/operations.md.
  */
 @Tag("long")
-@Tag("light")
 class LostRevocationIT {
 
     private static final int PARTITIONS = 8;

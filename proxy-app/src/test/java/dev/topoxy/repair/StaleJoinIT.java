@@ -2,6 +2,7 @@ package dev.topoxy.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.testkit.BreakpointLink;
 import dev.topoxy.testkit.ClusterSpec;
@@ -31,7 +32,6 @@ import org.junit.jupiter.api.Test;
  * thread, which the test polls itself. The fault needs a group that is not ready, so the input does not exist at first.
  */
 @Tag("long")
-@Tag("light")
 class StaleJoinIT {
 
     private static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(5);

@@ -457,14 +457,18 @@ class PastedCommandsIT {
         }
     }
 
-    /** The script of {@code topoxy acls} is no advice, and has a test of its own. */
+    /**
+     * {@code AclScriptIT} runs the script of {@code topoxy acls}, and {@code TopicAdviceIT} runs the commands for Topoxy's
+     * own topics.
+     */
     @Test
     void no_other_text_names_a_tool_of_kafka() throws IOException {
         for (String module : List.of("proxy-core", "proxy-filters", "proxy-monitor", "proxy-app")) {
             try (Stream<Path> files = Files.walk(Workspace.module().resolveSibling(module + "/src/main/java"))) {
                 assertThat(files.filter(file -> Files.isRegularFile(file)
                                 && !file.endsWith("ShellCommand.java")
-                                && !file.endsWith("AclScript.java")))
+                                && !file.endsWith("AclScript.java")
+                                && !file.endsWith("TopicAdvice.java")))
                         .allSatisfy(file -> assertThat(file)
                                 .content(StandardCharsets.UTF_8)
                                 .doesNotContainPattern("\".*kafka-[a-z-]+\\.sh"));

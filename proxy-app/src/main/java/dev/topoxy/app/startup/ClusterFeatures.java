@@ -1,13 +1,15 @@
 package dev.topoxy.app.startup;
 
 import dev.topoxy.app.api.Health;
-import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.config.Heap;
 import dev.topoxy.app.config.ProxyConfig;
+import dev.topoxy.app.config.cluster.ClusterConfig;
 import dev.topoxy.app.metrics.GroupCatalogMetrics;
 import dev.topoxy.app.metrics.MetricSource;
 import dev.topoxy.app.metrics.RelayMetrics;
 import dev.topoxy.app.metrics.Samples;
+import dev.topoxy.core.address.AddressBook;
+import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.event.RelayListener;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.ForwardingFeature;
@@ -15,7 +17,8 @@ import dev.topoxy.core.server.ClusterSettings;
 import dev.topoxy.filters.coordinator.CoordinatorSettings;
 import dev.topoxy.filters.coordinator.version.TopologySummaryCache;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
-import dev.topoxy.filters.description.plugin.ReloadableService;
+import dev.topoxy.filters.description.plugin.PluginReloader;
+import dev.topoxy.filters.support.ClusterInUse;
 import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.monitor.Applications;
 import dev.topoxy.monitor.ClusterModel;
@@ -24,8 +27,11 @@ import dev.topoxy.monitor.report.alert.AlertSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Owns everything that the proxy does for one cluster beyond relaying traffic: the coordinator, which handles topology
@@ -60,6 +66,9 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
     private final MonitorServices monitoring;
     private final ClusterModel model;
 
+    /** One for each list of bootstrap servers, so that a reload with the same list keeps Topoxy's own clients. */
+    private final Map<List<HostPort>, ClusterInUse> inUse = new HashMap<>();
+
     private ClusterConfig config;
 
     private volatile List<MetricSource> metrics = List.of();
@@ -91,6 +100,12 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
                         other.upstream().bootstrapServers(), config.upstream().bootstrapServers());
     }
 
+    /** Returns a configuration in which Topoxy's own clients use the cluster that the relay has chosen. */
+    ClusterConfig following(ClusterConfig next, Supplier<Optional<AddressBook>> relay) {
+        return next.following(
+                inUse.computeIfAbsent(next.upstream().bootstrapServers(), servers -> new ClusterInUse(servers, relay)));
+    }
+
     /** Returns the relay's settings for a new configuration, without applying them. */
     ClusterSettings relaySettings(ClusterConfig next) {
         return new ClusterSettings(
@@ -102,7 +117,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
                 relayMetrics.map(RelayListener.class::cast).orElse(RelayListener.NONE));
     }
 
-    ReloadableService store() {
+    PluginReloader store() {
         return coordination.store();
     }
 
@@ -144,7 +159,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
     void addTo(Health health) {
         removeFrom(health);
         if (config.topologyDescription().isPresent()) {
-            health.addOptional(storeCondition(), new StoreStatus(name, store())::problem);
+            health.addOptional(storeCondition(), new StoreStatus(name, store().service())::problem);
         }
     }
 

@@ -1,15 +1,15 @@
 package dev.topoxy.app.startup;
 
-import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.config.Heap;
+import dev.topoxy.app.config.cluster.ClusterConfig;
 import dev.topoxy.app.metrics.DeploymentMetrics;
 import dev.topoxy.app.metrics.MetricSource;
 import dev.topoxy.app.metrics.RepairMetrics;
 import dev.topoxy.app.metrics.TopologyMetrics;
-import dev.topoxy.filters.coordinator.Coordinator;
+import dev.topoxy.filters.coordinator.CoordinatorAssembly;
 import dev.topoxy.filters.coordinator.CoordinatorSettings;
 import dev.topoxy.filters.coordinator.version.TopologySummaryCache;
-import dev.topoxy.filters.description.plugin.ReloadableService;
+import dev.topoxy.filters.description.plugin.PluginReloader;
 import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
 import dev.topoxy.filters.support.ModelClock;
 import java.util.ArrayList;
@@ -25,21 +25,22 @@ final class CoordinatorServices implements AutoCloseable {
 
     private final String cluster;
     private final TopologyMetrics topologyMetrics;
-    private final ReloadableService store;
-    private final Coordinator coordinator;
+    private final PluginReloader store;
+    private final CoordinatorAssembly coordinator;
 
     CoordinatorServices(String cluster, Heap heap, TopologySummaryCache summaries) {
         this.cluster = cluster;
         topologyMetrics = new TopologyMetrics(cluster);
-        store = new ReloadableService(cluster, topologyMetrics, heap.store(), heap.coordinator());
-        coordinator = new Coordinator(cluster, heap.coordinator(), summaries, topologyMetrics, ModelClock.SYSTEM);
+        store = new PluginReloader(cluster, topologyMetrics, heap.store(), heap.coordinator());
+        coordinator =
+                new CoordinatorAssembly(cluster, heap.coordinator(), summaries, topologyMetrics, ModelClock.SYSTEM);
     }
 
-    Coordinator coordinator() {
+    CoordinatorAssembly coordinator() {
         return coordinator;
     }
 
-    ReloadableService store() {
+    PluginReloader store() {
         return store;
     }
 
@@ -52,13 +53,13 @@ final class CoordinatorServices implements AutoCloseable {
         store.settle(config.serviceSetup());
         kafkaStore(config).ifPresent(kafka -> kafka.askForClusterId(config.upstream()));
         return config.topologyDescription()
-                .map(settings ->
-                        new CoordinatorSettings(store, settings, config.topologyChanges(), store::exportLineage));
+                .map(settings -> new CoordinatorSettings(
+                        store.service(), settings, config.topologyChanges(), store.service()::exportLineage));
     }
 
     Optional<KafkaTopologyStore> kafkaStore(ClusterConfig config) {
         return config.topologyDescription()
-                .flatMap(any -> store.history())
+                .flatMap(any -> store.service().history())
                 .filter(KafkaTopologyStore.class::isInstance)
                 .map(KafkaTopologyStore.class::cast);
     }
@@ -69,7 +70,7 @@ final class CoordinatorServices implements AutoCloseable {
         if (coordinator.hasStore()) {
             metrics.add(topologyMetrics);
             metrics.add(new DeploymentMetrics(cluster, coordinator.deployments()));
-            metrics.add(new StoreStatus(cluster, store));
+            metrics.add(new StoreStatus(cluster, store.service()));
         }
         return metrics;
     }

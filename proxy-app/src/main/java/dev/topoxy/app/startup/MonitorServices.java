@@ -1,10 +1,10 @@
 package dev.topoxy.app.startup;
 
 import dev.topoxy.app.Topoxy;
-import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.config.Heap;
 import dev.topoxy.app.config.ProxyConfig;
-import dev.topoxy.app.config.ServedApplications;
+import dev.topoxy.app.config.admin.ServedApplications;
+import dev.topoxy.app.config.cluster.ClusterConfig;
 import dev.topoxy.app.metrics.DiagnosisMetrics;
 import dev.topoxy.app.metrics.MetricSource;
 import dev.topoxy.app.metrics.QueryMetrics;
@@ -112,6 +112,7 @@ final class MonitorServices implements AutoCloseable {
                         .flatMap(TopologyDescriptionSettings::kafkaStore)
                         .orElseThrow(),
                 kafka.cluster(),
+                kafka.claims(),
                 forSidecars,
                 interval,
                 receiver);

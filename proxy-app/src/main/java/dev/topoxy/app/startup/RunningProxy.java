@@ -3,9 +3,9 @@ package dev.topoxy.app.startup;
 import dev.topoxy.app.Topoxy;
 import dev.topoxy.app.api.Admin;
 import dev.topoxy.app.api.Health;
-import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.config.Heap;
 import dev.topoxy.app.config.ProxyConfig;
+import dev.topoxy.app.config.cluster.ClusterConfig;
 import dev.topoxy.app.http.AdminPort;
 import dev.topoxy.app.logging.LogOutput;
 import dev.topoxy.app.metrics.HeapMetrics;
@@ -249,7 +249,7 @@ public final class RunningProxy implements AutoCloseable {
                     .filter(running -> running.isFor(cluster))
                     .findFirst()
                     .orElseGet(() -> new ClusterFeatures(cluster, started, heap, admin.isPresent(), summaries));
-            clusters.put(serving, cluster);
+            clusters.put(serving, serving.following(cluster, () -> addressesOf(cluster.name())));
         }
         return clusters;
     }

@@ -92,6 +92,36 @@ class RunningProxyTest {
     }
 
     @Test
+    void a_sidecar_keeps_its_store_and_says_so_if_the_plugin_of_a_reload_does_not_start(@TempDir Path home)
+            throws Exception {
+        try (ServerSocket broker = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            int admin = FreePorts.one();
+            String config =
+                    """
+                mode: sidecar
+                admin: {listen: "127.0.0.1:%d"}
+                clusters:
+                  - bootstrap.servers: 127.0.0.1:%d
+                    listen: 127.0.0.1:%d
+                    topology.description:
+                      group.streams.topology.description.class: file
+                      plugin.config: {directory: "%s"}
+                """.formatted(admin, broker.getLocalPort(), FreePorts.consecutive(62), home.resolve("store"));
+            Path path = Files.writeString(home.resolve("topoxy.yaml"), config);
+            ConfigLoader loader = new ConfigLoader(home, Map.of());
+            try (RunningProxy proxy = RunningProxy.start(loader.fromFile(path))) {
+                Files.writeString(path, config.replace("class: file", "class: com.example.Missing"));
+
+                proxy.update(Optional.of(new ConfigFile(path, loader)), Request.RELOAD);
+
+                await().atMost(Duration.ofSeconds(30))
+                        .untilAsserted(() -> assertThat(readiness(admin).body())
+                                .contains("configuration was rejected", "\"store of main\",\"ok\":true"));
+            }
+        }
+    }
+
+    @Test
     void brokers_that_do_not_respond_delay_no_other_cluster_becoming_ready(@TempDir Path home) throws Exception {
         List<Closeable> sockets = new ArrayList<>();
         try (ServerSocket broker = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
