@@ -1,6 +1,6 @@
 # Kafka Streams applications and their customers. Run one of Customers, Shop, Dashboard and Invoices.
 ARG KAFKA_BASE=apache/kafka:4.4.0
-ARG JAVA_BASE=eclipse-temurin:25-jdk
+ARG JAVA_BASE=eclipse-temurin:25-jdk-noble
 
 FROM ${KAFKA_BASE} AS kafka
 
