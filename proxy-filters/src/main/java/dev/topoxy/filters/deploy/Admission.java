@@ -138,11 +138,7 @@ final class Admission {
             String digest,
             RunningVersions running,
             Call call) {
-        return reviewer.storedDigest(
-                        candidate.groupId(),
-                        candidate.topology(),
-                        stored -> stored.equals(digest) || running.includes(stored),
-                        call)
+        return reviewer.storedDigest(candidate.groupId(), candidate.topology(), digest, running, call)
                 .thenCompose(stored -> candidate.compareWithStore(digest, stored, running)
                         ? compareInFull(candidate, description, digest, call)
                         : CompletableFuture.completedFuture(null));

@@ -97,10 +97,23 @@ final class ChangeReviewer {
 
     /**
      * Returns whether the plugin keeps the first description of a topology, and may be unable to read it. A review then
-     * only uses that description while a member is known to run it, and never waits for the plugin.
+     * never waits for the plugin.
      */
     private boolean isStoreOptional() {
         return service.kind() == PluginKind.KIP_1331 && !followsVersions();
+    }
+
+    /**
+     * Returns whether a review may take a stored description for that of the group's members. If only the first
+     * description of some topics is kept, it may be outdated. Members of an unknown version may then run the same
+     * version as an instance with their topics, and a comparison could reject the only version that runs.
+     */
+    private boolean standsForMembers(String storedDigest, RunningVersions members, boolean hasSameTopics) {
+        if (followsVersions() || members.includes(storedDigest)) {
+            return true;
+        }
+        boolean mayRunAlready = hasSameTopics && !members.unknownMembers().isEmpty();
+        return !isStoreOptional() && !mayRunAlready;
     }
 
     /** Returns whether the description store may have a description to compare a joining instance with. */
@@ -128,25 +141,26 @@ final class ChangeReviewer {
      * Returns the digest of the description that is stored for the topics of a join. The future completes on the event
      * loop. It fails in the same way as the future of {@link #review} if the description store does not work.
      *
-     * @param isRelevant whether a digest is that of a member or of the joining instance
+     * @param digest the digest of the joining instance
      */
     CompletableFuture<Optional<String>> storedDigest(
             String groupId,
             StreamsGroupHeartbeatRequestData.Topology joining,
-            Predicate<String> isRelevant,
+            String digest,
+            RunningVersions members,
             Call call) {
-        return readDigest(groupId, joining, call).handle((digest, failure) -> usable(digest, failure, isRelevant));
+        return readDigest(groupId, joining, call)
+                .handle(this::requireStore)
+                .thenApply(found ->
+                        found.filter(stored -> stored.equals(digest) || standsForMembers(stored, members, true)));
     }
 
-    /** Returns what a review may use of the result of a read. */
-    private <T> Optional<T> usable(Optional<T> stored, @Nullable Throwable failure, Predicate<T> isRelevant) {
-        if (isStoreOptional()) {
-            return failure == null ? stored.filter(isRelevant) : Optional.empty();
-        }
-        if (failure != null) {
+    /** Returns the result of a read. A failed read makes the review unavailable, unless the store is optional. */
+    private <T> Optional<T> requireStore(Optional<T> stored, @Nullable Throwable failure) {
+        if (failure != null && !isStoreOptional()) {
             throw new ReviewUnavailableException();
         }
-        return stored;
+        return failure == null ? stored : Optional.empty();
     }
 
     private CompletableFuture<Optional<String>> readDigest(
@@ -201,17 +215,22 @@ final class ChangeReviewer {
             Optional<StreamsGroupTopologyDescription> description,
             Call call) {
         Optional<String> storedDigest = newestDigest(groupId);
-        return call.connection()
-                .clusterId()
-                .thenApply(clusterId -> running(group, clusterId, joining))
-                .thenCompose(running -> running.isEmpty()
-                        ? CompletableFuture.completedFuture(Optional.empty())
-                        : compare(allowed, groupId, joining, running.get(), call)
-                                .thenCompose(comparison -> call.onEventLoop(
-                                        review(comparison, RunningVersions.of(group), description, call)))
-                                .thenCompose(
-                                        compared -> toDecision(compared, allowed, running.get(), storedDigest, call)
-                                                .thenApply(Optional::of)));
+        return call.connection().clusterId().thenCompose(clusterId -> {
+            Optional<Running> running = running(group, clusterId, joining);
+            if (running.isEmpty()) {
+                return CompletableFuture.completedFuture(Optional.empty());
+            }
+            Uuid joiningId =
+                    TopologyDescriptionIds.of(clusterId, groupId, joining).id();
+            boolean hasSameTopics = running.get().id().equals(Optional.of(joiningId));
+            RunningVersions members = RunningVersions.of(group);
+            Predicate<StreamsGroupTopologyDescription> isUsable =
+                    stored -> standsForMembers(DescriptionDigest.of(stored), members, hasSameTopics);
+            return compare(allowed, groupId, joining, running.get(), call)
+                    .thenCompose(comparison -> call.onEventLoop(review(comparison, isUsable, description, call)))
+                    .thenCompose(compared -> toDecision(compared, allowed, running.get(), storedDigest, call))
+                    .thenApply(Optional::of);
+        });
     }
 
     /**
@@ -274,8 +293,7 @@ final class ChangeReviewer {
             case TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED ->
                 Optional.of(new Running(runningVersion(group, clusterId), Optional.empty(), false));
             // The group was reset or has expired, so only the stored description of its last version remains. A plugin
-            // can
-            // only be asked for the one with the same topics.
+            // can only be asked for the one with the same topics.
             case GROUP_ID_NOT_FOUND ->
                 Optional.of(new Running(
                         newest(group.groupId())
@@ -316,7 +334,7 @@ final class ChangeReviewer {
 
     private CompletableFuture<Compared> review(
             VersionComparison comparison,
-            RunningVersions members,
+            Predicate<StreamsGroupTopologyDescription> isUsable,
             Optional<StreamsGroupTopologyDescription> after,
             Call call) {
         Optional<TopologyVersion> running = comparison.running().version();
@@ -326,8 +344,8 @@ final class ChangeReviewer {
         // Read the description store even if the new version has no description. That description may be missing only
         // because the store was unavailable, and the review must then fail instead of comparing only topics.
         return service.getTopology(call.context(), running.get())
-                .handle((stored, failure) ->
-                        usable(stored, failure, found -> members.includes(DescriptionDigest.of(found))))
+                .handle(this::requireStore)
+                .thenApply(stored -> stored.filter(isUsable))
                 .thenCompose(before -> {
                     if (before.isEmpty() || after.isEmpty()) {
                         return CompletableFuture.completedFuture(Compared.topicsOf(comparison));

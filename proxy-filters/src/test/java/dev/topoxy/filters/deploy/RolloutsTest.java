@@ -92,6 +92,21 @@ class RolloutsTest {
     }
 
     @ParameterizedTest
+    @EnumSource(names = "PENDING", mode = EnumSource.Mode.EXCLUDE)
+    void a_version_that_was_deployed_without_a_review_scales_up_after_reviews_are_turned_on(PluginKind kind) {
+        fleet = new SimulatedFleet(kind, TopologyChanges.REJECT, 0);
+        Pod withCache = fleet.run(V2);
+        fleet.run(V1);
+        withCache.stop();
+        fleet.pass(MINUTE);
+
+        fleet.changes = TopologyChanges.ALLOW_SAFE;
+        fleet.run(V1);
+
+        assertThat(fleet.coordinator.members).hasSize(2);
+    }
+
+    @ParameterizedTest
     @MethodSource("allSetups")
     void two_versions_that_run_side_by_side_cause_no_writes_and_few_reads(PluginKind kind, TopologyChanges changes) {
         startV1(kind, changes);

@@ -44,7 +44,9 @@ final class SimulatedFleet {
     final SimulatedDatabase database;
     final List<Pod> pods = new ArrayList<>();
 
-    private final TopologyChanges changes;
+    /** The setting of the sidecars that start from now on. */
+    TopologyChanges changes;
+
     private final NavigableMap<Long, List<Runnable>> tasks = new TreeMap<>();
     private long second;
     private int started;
