@@ -107,6 +107,18 @@ class RolloutsTest {
     }
 
     @ParameterizedTest
+    @EnumSource(names = {"BASE_CLASS", "KAFKA_4_4"})
+    void an_outage_during_a_canary_does_not_replace_the_description_of_the_previous_version(PluginKind kind) {
+        startV1(kind, TopologyChanges.ALLOW_SAFE);
+        fleet.run(V2);
+        fleet.database.isDown = true;
+        fleet.pass(10 * MINUTE);
+        fleet.database.isDown = false;
+
+        assertDescribed(V1, 10 * MINUTE);
+    }
+
+    @ParameterizedTest
     @MethodSource("allSetups")
     void two_versions_that_run_side_by_side_cause_no_writes_and_few_reads(PluginKind kind, TopologyChanges changes) {
         startV1(kind, changes);

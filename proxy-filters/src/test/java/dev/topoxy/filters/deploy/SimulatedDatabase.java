@@ -45,6 +45,9 @@ final class SimulatedDatabase {
     /** Whether reads fail until the next write. */
     boolean isDamaged;
 
+    /** Whether all calls fail. */
+    boolean isDown;
+
     private final PluginKind kind;
     private final Random random;
     private final SimulatedFleet fleet;
@@ -97,7 +100,7 @@ final class SimulatedDatabase {
 
     private CompletableFuture<StreamsGroupTopologyDescription> read(Object key) {
         reads++;
-        return isDamaged || goesWrong() ? failure() : CompletableFuture.completedFuture(rows.get(key));
+        return isDown || isDamaged || goesWrong() ? failure() : CompletableFuture.completedFuture(rows.get(key));
     }
 
     private CompletableFuture<Void> write(Object key, StreamsGroupTopologyDescription description) {
@@ -117,6 +120,9 @@ final class SimulatedDatabase {
     }
 
     private CompletableFuture<Void> change(String name, int seconds, Runnable effect) {
+        if (isDown) {
+            return failure();
+        }
         Runnable logged = () -> {
             effect.run();
             changes.add(name);

@@ -112,6 +112,11 @@ final class DescriptionCheck {
         return failedReads > 0;
     }
 
+    /** Returns whether so many reads have failed that the description is assumed to be damaged. */
+    boolean seemsDamaged() {
+        return failedReads >= MAX_FAILED_READS;
+    }
+
     /** Records the digest of the stored description, or that there is none. */
     void read(Optional<String> digest, boolean comparesVersions) {
         isReading = false;
@@ -124,7 +129,7 @@ final class DescriptionCheck {
     void readFailed(boolean mayBeDamaged) {
         isReading = false;
         failedReads++;
-        suspect = mayBeDamaged && failedReads >= MAX_FAILED_READS ? Optional.of(new Unreadable()) : Optional.empty();
+        suspect = mayBeDamaged && seemsDamaged() ? Optional.of(new Unreadable()) : Optional.empty();
     }
 
     /** Returns whether to ask for a description that is missing. */

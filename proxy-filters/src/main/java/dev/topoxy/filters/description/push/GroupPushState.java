@@ -239,6 +239,14 @@ final class GroupPushState {
             // The store is back, so the next push will probably succeed.
             state.restartBackoff(rules.settings, now);
         }
+        if (check.seemsDamaged()
+                && digest.isPresent()
+                && newcomer != null
+                && newcomer.digest().isPresent()) {
+            // It was only an outage. The check decides again whether this instance must replace what is stored.
+            newcomer = null;
+            check.watch(now);
+        }
         check.read(digest, rules.followsVersions() && need != PushNeed.UNKNOWN);
         if (digest.isEmpty()) {
             if ((state.phase() == Phase.UNKNOWN || state.phase() == Phase.STORED) && check.tryRestore()) {
