@@ -5,6 +5,7 @@ import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.LogText;
+import dev.topoxy.filters.description.plugin.PluginKind;
 import dev.topoxy.filters.group.GroupQueries;
 import dev.topoxy.filters.topology.Digest;
 import dev.topoxy.filters.topology.TopologyDescriptionIds;
@@ -135,7 +136,10 @@ final class RestartDetector implements Filter<StreamsGroupHeartbeatRequestData, 
                 return;
             }
             // If the group has only changed its topology or protocol, a store that follows versions needs no deletion.
-            boolean mustDelete = before.found == Found.NOTHING || !descriptions.followsVersions();
+            // A plugin that has not started may be of any kind.
+            boolean mustDelete = before.found == Found.NOTHING
+                    || !descriptions.followsVersions()
+                    || descriptions.service().kind() == PluginKind.PENDING;
             if (descriptions.pushRequests().startedAnew(topology, before.askedAt) && mustDelete) {
                 CompletableFuture<Void> unused = descriptions.service().retireTopology(call.context(), join.groupId());
             }

@@ -3,6 +3,7 @@ package dev.topoxy.filters.description;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.description.plugin.PluginKind;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.MemoryTopologyStore;
 import dev.topoxy.filters.testkit.Descriptions;
@@ -33,6 +34,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests plugins that are slow to delete descriptions of deleted groups, or that fail to delete them. */
 class DeletedGroupsTest {
@@ -75,6 +78,24 @@ class DeletedGroupsTest {
         heartbeat(group.heartbeat("m2"));
         assertThat(service.stored).isEmpty();
         assertThat(heap.used()).isZero();
+    }
+
+    @Test
+    void a_plugin_that_starts_minutes_after_the_group_was_recreated_gets_the_deletion() {
+        service.kind = PluginKind.PENDING;
+        service.delete = id -> CompletableFuture.failedFuture(new IllegalStateException("not started"));
+        recreateGroup();
+        for (int i = 0; i < 60; i++) {
+            now.addAndGet(Duration.ofSeconds(5).toNanos());
+            heartbeat(group.heartbeat("m2"));
+        }
+
+        service.kind = PluginKind.KIP_1331;
+        service.delete = id -> CompletableFuture.completedFuture(null);
+        now.addAndGet(Duration.ofSeconds(30).toNanos());
+        heartbeat(group.heartbeat("m2"));
+
+        assertThat(service.stored).isEmpty();
     }
 
     @Test
@@ -211,8 +232,10 @@ class DeletedGroupsTest {
         assertThat(service.deleted).containsExactly("orders");
     }
 
-    @Test
-    void a_plugin_that_keeps_first_descriptions_deletes_them_when_a_classic_group_is_converted() {
+    @ParameterizedTest
+    @EnumSource(names = {"KIP_1331", "KAFKA_4_4", "PENDING"})
+    void a_plugin_that_may_keep_first_descriptions_deletes_them_when_a_classic_group_is_converted(PluginKind kind) {
+        service.kind = kind;
         group.useClassicProtocol("Empty");
 
         heartbeat(group.join("m2"));

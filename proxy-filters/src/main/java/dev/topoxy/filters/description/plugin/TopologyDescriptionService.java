@@ -156,9 +156,17 @@ public final class TopologyDescriptionService implements AutoCloseable {
         copy.ifPresent(each -> each.store().groupSeen(groupId));
     }
 
+    /**
+     * Repeats a failed deletion, if it is time to. Call this in place of {@link #pushNeed} until the service
+     * {@link #isLoaded}, because the deletion is given up if the group seems to have left this proxy.
+     */
+    public void retryDeletion(AuthorizableRequestContext context, String groupId) {
+        deletions.retryIfDue(context, groupId);
+    }
+
     /** Returns whether the description is needed. Call this for each heartbeat of a member that runs the topology. */
     public CompletableFuture<PushNeed> pushNeed(AuthorizableRequestContext context, TopologyVersion topology) {
-        deletions.retryIfDue(context, topology.groupId());
+        retryDeletion(context, topology.groupId());
         return plugin().pushNeed(context, topology).thenApply(need -> {
             copy.ifPresent(each -> each.heartbeat(context, topology, need));
             return need;

@@ -130,6 +130,7 @@ public final class PushRequests {
             group.groupChanged(rules(), now());
         }
         if (!service.isLoaded()) {
+            service.retryDeletion(heartbeat.client, heartbeat.topology.groupId());
             return CompletableFuture.completedFuture(false);
         }
         return heartbeat
