@@ -96,6 +96,7 @@ class ManagedClusterIT {
                         .withPlainUser("nobody", "topoxy-s3cret")
                         .withPlainUser("watcher", "topoxy-s3cret")
                         .withPlainUser("auditor", "topoxy-s3cret")
+                        .withPlainUser("describer", "topoxy-s3cret")
                         .withPlainUser("orders", "orders-s3cret"))
                 .withProperty("create.topic.policy.class.name", POLICY)
                 .withProperty(
@@ -423,6 +424,19 @@ class ManagedClusterIT {
         assertThat(doctor(List.of("--command-config", withoutLogin, "--listen", freeAddress(), "--discover")))
                 .contains("Topoxy has no login of its own")
                 .endsWith("exit 1");
+    }
+
+    @Test
+    void doctor_requires_the_fleet_topic_only_for_monitoring() throws Exception {
+        try (Admin admin = cluster.admin()) {
+            Grant.createAcls(admin, "describer", List.of(Grant.onTopic(ALL, "__topoxy_topologies")));
+        }
+        List<String> options =
+                new ArrayList<>(loginAs("describer", "--listen", freeAddress(), "--topology-plugin", "kafka"));
+        assertThat(doctor(options)).endsWith("exit 1");
+
+        options.addAll(List.of("--monitor-applications", "false"));
+        assertThat(doctor(options)).contains("no fleet topic").endsWith("exit 0");
     }
 
     @Test

@@ -178,9 +178,10 @@ final class Doctor {
         Map<String, String> config = cluster.kafkaStore().orElse(Map.of());
         for (TopicCheck topic : TopicCheck.of(config, access, !isGateway)) {
             String subject = topic.isFleetTopic() ? "fleet topic" : "kafka store";
+            // Only the monitor uses the fleet topic.
+            boolean isUsed = cluster.hasSharedStore() && (cluster.monitors() || !topic.isFleetTopic());
             findings.add(topic.fix()
-                    .map(fix -> DoctorFinding.no(subject, topic.text(), fix)
-                            .requiredIf(cluster.kafkaStore().isPresent()))
+                    .map(fix -> DoctorFinding.no(subject, topic.text(), fix).requiredIf(isUsed))
                     .orElseGet(() -> DoctorFinding.yes(subject, topic.text())));
             for (TopicCheck.Flaw flaw : topic.flaws()) {
                 findings.add(
