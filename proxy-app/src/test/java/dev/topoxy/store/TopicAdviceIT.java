@@ -50,7 +50,7 @@ class TopicAdviceIT {
     }
 
     @Test
-    void a_new_topic_is_compacted_after_an_hour() {
+    void a_new_topic_is_compacted_after_ten_minutes() {
         try (StoreUnderTest store = StoreUnderTest.open(cluster.bootstrap(), "advice-new", patient())) {
             awaitNeededSettings("advice-new");
         }
