@@ -204,6 +204,12 @@ final class TopScreen {
                 + (lagMs == null ? "" : " (" + HumanReadable.duration(Duration.ofSeconds(lagMs / 1_000)) + ")")
                 + ", tasks "
                 + tasks(application.tasks()));
+        // Cautions come first, because a small terminal cuts off the later problems.
+        application.problems().stream()
+                .map(problem -> Objects.toString(problem.caution(), ""))
+                .filter(caution -> !caution.isEmpty())
+                .distinct()
+                .forEach(caution -> lines.addAll(Terminal.wrapped("", "Caution: " + caution, width)));
         for (Finding problem : application.problems()) {
             lines.add("");
             lines.add((problem.effect() ? "  Effect: " : mark(problem.severity()) + " ") + problem.title());

@@ -202,4 +202,15 @@ class TopScreenTest {
                 .contains("  topoxy explain shows the command.")
                 .noneMatch(line -> line.contains("kafka-acls.sh"));
     }
+
+    @Test
+    void the_caution_of_a_later_problem_stands_above_all_problems() throws Exception {
+        ApplicationDetails shop = json(ApplicationDetails.class, """
+            {'application':'shop','status':'critical','members':[],'rebalances':[],
+             'problems':[{'severity':'critical','title':'Stuck','text':'Restart it.'},
+                         {'severity':'critical','title':'Lost','text':'Keep the state.','caution':'Keep the state.'}]}
+            """);
+
+        assertThat(TopScreen.details(shop, 80)).containsSubsequence("Caution: Keep the state.", "! Stuck");
+    }
 }
