@@ -18,6 +18,9 @@ spec:
     - name: has-no-sidecar-yet
       expression: >-
         !has(object.spec.initContainers) || !object.spec.initContainers.exists(c, c.name == {{ .Values.sidecar.name | toJson }})
+    - name: has-no-classic-sidecar
+      expression: >-
+        !object.spec.containers.exists(c, c.name == {{ .Values.sidecar.name | toJson }})
   variables:
     {{- include "topoxy.sizing.variables" . | nindent 4 }}
   {{- if $redirect }}

@@ -24,7 +24,8 @@
 {{- end }}
 {{- end }}
 
-{{- $labels := dict "topoxy.dev/sidecar" (include "topoxy.sidecar.hash" .) }}
+{{- /* The PodMonitor selects sidecars by the label of injection, which skips a pod that has its sidecar. */}}
+{{- $labels := dict .Values.injection.label (toString .Values.injection.labelValue) "topoxy.dev/sidecar" (include "topoxy.sidecar.hash" .) }}
 {{- $spec := dict "template" (dict "metadata" (dict "labels" $labels) "spec" $pod) }}
 apiVersion: {{ hasSuffix "Job" $kind | ternary "batch/v1" "apps/v1" }}
 kind: {{ $kind }}

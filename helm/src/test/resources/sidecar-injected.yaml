@@ -191,6 +191,9 @@ spec:
     - name: has-no-sidecar-yet
       expression: >-
         !has(object.spec.initContainers) || !object.spec.initContainers.exists(c, c.name == "topoxy")
+    - name: has-no-classic-sidecar
+      expression: >-
+        !object.spec.containers.exists(c, c.name == "topoxy")
   variables:
     - name: containerResources
       expression: >-

@@ -34,6 +34,24 @@ class PatchTest {
     }
 
     @Test
+    void the_pod_monitor_selects_a_patched_pod() {
+        Manifests manifests = Chart.render("""
+                mode: sidecar
+                bootstrapServers: kafka:9092
+                injection: {enabled: false}
+                monitoring: {podMonitor: {enabled: true}}
+                patch: {name: orders}
+                """);
+
+        assertThat(manifests.only("PodMonitor").at("/spec/selector/matchLabels").properties())
+                .isNotEmpty()
+                .isSubsetOf(manifests
+                        .only("Deployment")
+                        .at("/spec/template/metadata/labels")
+                        .properties());
+    }
+
+    @Test
     void a_classic_sidecar_becomes_the_first_container() {
         JsonNode pod = Chart.render("""
                         mode: sidecar

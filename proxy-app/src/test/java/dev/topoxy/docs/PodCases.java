@@ -163,12 +163,21 @@ abstract class PodCases {
                 .replace(
                         "containers: [",
                         "initContainers: [{name: own, image: 'localhost/pause:1', command: [sh, -c, exit]}], containers: [");
-        shell.write("patched/orders.yaml", "---\n" + deployment("patched", 1, pod));
         shell.write(
-                "patched/kustomization.yaml", "resources: [orders.yaml]\n" + Example.find(CHART_README, "patches:"));
+                "patched/orders.yaml",
+                "---\n"
+                        + deployment("patched", 1, pod)
+                                .replace("{name: patched}", "{name: patched, namespace: orders}"));
+        shell.write(
+                "patched/kustomization.yaml",
+                "resources: [orders.yaml]\n"
+                        + Example.find(CHART_README, "patches:").replace("name: orders", "name: patched"));
+        // No release injects into pods with this label.
         shell.run("cd topoxy; "
                 + Example.find(CHART_README, "--show-only")
-                        .replace("patch.name=orders", "patch.name=patched,patch.container=orders -f ../patient.yaml")
+                        .replace(
+                                "patch.name=orders",
+                                "patch.name=patched,patch.container=orders,injection.labelValue=patched -f ../patient.yaml")
                 + "; mv topoxy-patch.yaml ../patched");
 
         shell.run("cd patched; " + Example.find(CHART_README, "kubectl patch --local"));
