@@ -3,11 +3,13 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
   workflow_call:
 permissions:
   contents: read
 concurrency:
-  group: ci-${{ github.ref }}
+  group: ci-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 jobs:
   verify:
@@ -40,7 +42,8 @@ jobs:
             /root/.m2/repository
             ~/.m2/topoxy-lint
           key: maven-${{ hashFiles('**/pom.xml') }}
-      - run: JAVA_25_HOME="$JAVA_HOME" .ci/run
+      # Every night, and for the tag of a release, this includes the classes in .ci/nightly.
+      - run: JAVA_25_HOME="$JAVA_HOME" .ci/run ${{ (github.event_name == 'schedule' || github.ref_type == 'tag') && '--all' || '' }}
       - uses: actions/upload-artifact@v4
         if: always()
         with:
