@@ -26,7 +26,7 @@ jobs:
           docker/build localhost/topoxy:scan
           echo "oauth2-proxy=$(yq .oauth2Proxy.image helm/topoxy/values.yaml)" >> "$GITHUB_OUTPUT"
       - name: Scan the libraries
-        uses: anchore/scan-action@v7
+        uses: anchore/scan-action@v7.4.2
         with:
           sbom: proxy-app/target/shipped/sbom.cdx.json
           severity-cutoff: negligible
@@ -34,7 +34,7 @@ jobs:
       # Images also contain system packages, for whose advisories there is often no update.
       - name: Scan the image
         if: ${{ !cancelled() && steps.build.outcome == 'success' }}
-        uses: anchore/scan-action@v7
+        uses: anchore/scan-action@v7.4.2
         with:
           image: localhost/topoxy:scan
           severity-cutoff: medium
@@ -42,7 +42,7 @@ jobs:
           output-format: table
       - name: Scan the chart's oauth2-proxy
         if: ${{ !cancelled() && steps.build.outcome == 'success' }}
-        uses: anchore/scan-action@v7
+        uses: anchore/scan-action@v7.4.2
         with:
           image: ${{ steps.build.outputs.oauth2-proxy }}
           severity-cutoff: high
