@@ -2,7 +2,9 @@ package dev.topoxy.filters.description.push;
 
 import dev.topoxy.filters.description.plugin.PushNeed;
 import dev.topoxy.filters.description.plugin.PushOutcome;
-import dev.topoxy.filters.description.push.PushReason.StoredVersion;
+import dev.topoxy.filters.description.push.PushReason.GroupFacts;
+import dev.topoxy.filters.description.push.PushReason.MemberFacts;
+import dev.topoxy.filters.description.push.PushReason.Repair;
 import dev.topoxy.filters.description.push.StoredDescription.Content;
 import dev.topoxy.filters.description.push.StoredDescription.Read;
 import dev.topoxy.filters.description.push.StoredDescription.Status;
@@ -42,7 +44,7 @@ final class GroupPushState {
     private record Newcomer(Instance instance, boolean isTagged) {}
 
     /** The instance that has joined the group last, if it uses this proxy and may differ from what is stored. */
-    private record Repairer(Instance instance, StoredVersion storedVersion) {}
+    private record Repairer(Instance instance, Repair repair) {}
 
     private enum PluginRequest {
         NONE,
@@ -91,7 +93,8 @@ final class GroupPushState {
 
     /** Returns why the caller must ask a member that can push, or empty if it must not. */
     synchronized Optional<PushReason> tryAsk(int member, PushPolicy policy, long now) {
-        Optional<PushReason> reason = PushReason.of(facts(member, policy, now), backoff.isBackingOff(now));
+        Optional<PushReason> reason =
+                PushReason.of(memberFacts(member, policy), groupFacts(now), backoff.isBackingOff(now));
         if (reason.isPresent() && pluginRequest == PluginRequest.WAITING) {
             pluginRequest = PluginRequest.PASSED_ON;
         }
@@ -103,16 +106,18 @@ final class GroupPushState {
         return reason;
     }
 
-    private PushReason.Facts facts(int member, PushPolicy policy, long now) {
-        return new PushReason.Facts(
-                stored.status(),
-                isNew(member, policy),
-                newcomer != null && newcomer.instance.digest().isPresent(),
-                storedVersionFor(member),
-                now - changedAt >= SETTLING_MS && !hasReplacedOnSuspicion,
-                isRejected,
-                backoff.isAwaitingPush(now),
-                pluginRequest == PluginRequest.WAITING);
+    private MemberFacts memberFacts(int member, PushPolicy policy) {
+        boolean isVersionKnown = newcomer != null && newcomer.instance.digest().isPresent();
+        return new MemberFacts(isNew(member, policy), isVersionKnown, repairBy(member));
+    }
+
+    private GroupFacts groupFacts(long now) {
+        boolean pluginAsks = pluginRequest == PluginRequest.WAITING && !backoff.isAwaitingPush(now);
+        return new GroupFacts(stored.status(), isRejected, mayReplaceOnSuspicion(now), pluginAsks);
+    }
+
+    private boolean mayReplaceOnSuspicion(long now) {
+        return now - changedAt >= SETTLING_MS && !hasReplacedOnSuspicion;
     }
 
     /**
@@ -126,10 +131,10 @@ final class GroupPushState {
                 && (policy.keepsHistory() || !newcomer.isTagged);
     }
 
-    private Optional<StoredVersion> storedVersionFor(int member) {
-        return Optional.ofNullable(repairer)
-                .filter(each -> each.instance.hasMember(member) && !each.instance.isDescriptionRejected())
-                .map(Repairer::storedVersion);
+    private Repair repairBy(int member) {
+        return repairer != null && repairer.instance.hasMember(member) && !repairer.instance.isDescriptionRejected()
+                ? repairer.repair
+                : Repair.NOT_NEEDED;
     }
 
     private static boolean isOwn(Optional<PushReason> reason) {
@@ -140,7 +145,7 @@ final class GroupPushState {
     synchronized boolean closeNeedlessRequest(PushPolicy policy, long now) {
         boolean isNeedless = asked.isPresent()
                 && stored.status() == Status.PRESENT
-                && !isOwn(PushReason.of(facts(asked.getAsInt(), policy, now), false));
+                && !isOwn(PushReason.of(memberFacts(asked.getAsInt(), policy), groupFacts(now), false));
         if (isNeedless) {
             closeRequest();
         }
@@ -261,20 +266,20 @@ final class GroupPushState {
         // Members without a tag may run the previous version, which only a history would remember.
         Set<String> untagged = running.unknownMembers();
         compare(members.youngestAmong(policy.keepsHistory() || untagged.isEmpty() ? all : untagged)
-                .map(youngest -> new Repairer(youngest, storedVersion(running, youngest, policy))));
+                .map(youngest -> new Repairer(youngest, needOfRepair(running, youngest, policy))));
     }
 
-    private StoredVersion storedVersion(RunningVersions running, Instance youngest, PushPolicy policy) {
+    private Repair needOfRepair(RunningVersions running, Instance youngest, PushPolicy policy) {
         // What cannot be read now may be the only proof that the previous version has run.
         boolean mayBeOnlyProof = !policy.keepsHistory()
                 && youngest.digest().filter(running::hasOtherThan).isPresent();
         if (stored.digest().map(running::includes).orElse(mayBeOnlyProof)) {
-            return StoredVersion.RUNS;
+            return Repair.NOT_NEEDED;
         }
         return stored.isComparable()
                         && running.unknownMembers().stream().allMatch(id -> youngest.hasMember(id.hashCode()))
-                ? StoredVersion.HAS_STOPPED
-                : StoredVersion.MAY_RUN;
+                ? Repair.NEEDED
+                : Repair.SUSPECTED;
     }
 
     /**
@@ -286,7 +291,7 @@ final class GroupPushState {
         members.onNotDescribed(member);
         compare(members.instanceOf(member)
                 .filter(any -> isPermanent)
-                .map(instance -> new Repairer(instance, StoredVersion.MAY_RUN)));
+                .map(instance -> new Repairer(instance, Repair.SUSPECTED)));
     }
 
     private void compare(Optional<Repairer> youngest) {
@@ -316,8 +321,8 @@ final class GroupPushState {
     synchronized Optional<Read> onPushEnded(Push push, PushOutcome outcome, PushPolicy policy, long now) {
         pluginRequest = PluginRequest.NONE;
         if (outcome instanceof PushOutcome.Stored) {
-            hasReplacedOnSuspicion |= storedVersionFor(push.member).equals(Optional.of(StoredVersion.MAY_RUN))
-                    && now - changedAt >= SETTLING_MS
+            hasReplacedOnSuspicion |= repairBy(push.member) == Repair.SUSPECTED
+                    && mayReplaceOnSuspicion(now)
                     && !stored.digest().equals(Optional.of(push.digest));
             isRejected = false;
             repairer = null;

@@ -17,37 +17,37 @@ public enum PushReason {
     OUTDATED("the stored description may be that of a version that has stopped"),
     PLUGIN_REQUEST("the plugin asks for it");
 
-    /** Whether another instance than the one that joined last runs the version that is stored. */
-    enum StoredVersion {
-        RUNS,
-        /** The broker only reports the versions of members that were reviewed. */
-        MAY_RUN,
-        HAS_STOPPED
+    /**
+     * Whether an instance has to replace what is stored. Only the instance that has joined the group last does that, so
+     * one proxy repairs a description, and not all of them.
+     */
+    enum Repair {
+        /** Another instance has joined later, or the stored version is known to run. */
+        NOT_NEEDED,
+        /** The stored version may still run. The broker only reports the versions of members that were reviewed. */
+        SUSPECTED,
+        /** No other instance runs the stored version. */
+        NEEDED
     }
 
     /**
-     * What a proxy knows at the heartbeat of a member.
+     * What a proxy knows of the member that has sent a heartbeat.
      *
      * @param isNew whether the member's instance is the newest at this proxy, and its version has yet to be stored
      * @param isVersionKnown whether that instance has sent its description before, for example for its review
-     * @param storedVersion present if the member's instance has joined the group last, and may differ from what is
-     *     stored. So one proxy repairs a description, and not all of them.
+     */
+    record MemberFacts(boolean isNew, boolean isVersionKnown, Repair repair) {}
+
+    /**
+     * What a proxy knows of the member's group.
+     *
+     * @param isRejected whether the last description was too large or invalid
      * @param mayReplaceOnSuspicion whether the group has not changed for half a minute, and this proxy has not replaced
      *     a description on suspicion since the last change. After a restart, two proxies may each believe that their
      *     instance has joined last, and they must not take turns.
-     * @param isRejected whether the last description was too large or invalid
-     * @param isAwaitingPush whether a push that the proxy has requested is on its way
-     * @param pluginAsks whether {@code requiresTopologyPush} has returned true, and no member has been asked for that
+     * @param pluginAsks whether {@code requiresTopologyPush} has returned true, and no push is on its way
      */
-    record Facts(
-            Status stored,
-            boolean isNew,
-            boolean isVersionKnown,
-            Optional<StoredVersion> storedVersion,
-            boolean mayReplaceOnSuspicion,
-            boolean isRejected,
-            boolean isAwaitingPush,
-            boolean pluginAsks) {}
+    record GroupFacts(Status stored, boolean isRejected, boolean mayReplaceOnSuspicion, boolean pluginAsks) {}
 
     private final String text;
 
@@ -65,26 +65,22 @@ public enum PushReason {
      *
      * @param isBackingOff whether the proxy has asked the group too recently. A plugin has its own backoff.
      */
-    static Optional<PushReason> of(Facts facts, boolean isBackingOff) {
+    static Optional<PushReason> of(MemberFacts member, GroupFacts group, boolean isBackingOff) {
         if (!isBackingOff) {
             // A known version may be stored already, so it waits for the read.
-            if (facts.isNew && !(facts.isVersionKnown && facts.stored == Status.UNKNOWN)) {
+            if (member.isNew && !(member.isVersionKnown && group.stored == Status.UNKNOWN)) {
                 return Optional.of(NEW_INSTANCE);
             }
-            if (facts.stored == Status.MISSING && !facts.isRejected) {
+            if (group.stored == Status.MISSING && !group.isRejected) {
                 return Optional.of(MISSING);
             }
-            StoredVersion version = facts.storedVersion.orElse(StoredVersion.RUNS);
-            if (facts.stored == Status.UNREADABLE && version != StoredVersion.RUNS) {
+            if (group.stored == Status.UNREADABLE && member.repair != Repair.NOT_NEEDED) {
                 return Optional.of(UNREADABLE);
             }
-            if (version == StoredVersion.HAS_STOPPED
-                    || (version == StoredVersion.MAY_RUN && facts.mayReplaceOnSuspicion)) {
+            if (member.repair == Repair.NEEDED || (member.repair == Repair.SUSPECTED && group.mayReplaceOnSuspicion)) {
                 return Optional.of(OUTDATED);
             }
         }
-        return facts.pluginAsks && !facts.isRejected && !facts.isAwaitingPush
-                ? Optional.of(PLUGIN_REQUEST)
-                : Optional.empty();
+        return group.pluginAsks && !group.isRejected ? Optional.of(PLUGIN_REQUEST) : Optional.empty();
     }
 }
