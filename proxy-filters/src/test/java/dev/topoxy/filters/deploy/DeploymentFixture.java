@@ -32,6 +32,7 @@ abstract class DeploymentFixture {
     final HeapShare heap = HeapShare.ofBytes(1_250_000);
     final SteeredStore plugin = new SteeredStore();
     final TopologyDescriptionService store = TestServices.of(plugin, () -> this.now);
+    TopologyDescriptionSettings descriptionSettings = TopologyDescriptionSettings.memory();
     RollingDeployments deployments;
     ScriptedConnection connection;
     long now;
@@ -45,7 +46,7 @@ abstract class DeploymentFixture {
     final void allow(TopologyChanges changes) {
         TestFilters filters = new TestFilters(
                 store,
-                TopologyDescriptionSettings.memory(),
+                descriptionSettings,
                 settings(changes, Optional.empty()),
                 PushListener.NONE,
                 heap,

@@ -3,6 +3,7 @@ package dev.topoxy.filters.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.testkit.LogLines;
+import dev.topoxy.filters.testkit.TestFilters;
 import java.time.Duration;
 import java.util.Collections;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
@@ -91,6 +92,22 @@ class DeploymentLimitsTest extends DeploymentFixture {
         leave("old");
         now += Duration.ofSeconds(20).toNanos();
         assertThat(beat("new").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
+    }
+
+    @Test
+    void a_waiting_member_is_told_that_its_description_exceeds_the_size_limit() {
+        descriptionSettings = TestFilters.settings(1_000);
+        allow(TopologyChanges.ALLOW_SAFE);
+        start(OLD, "old");
+        AppVersion large = OLD.withMoreStores(100);
+        assertThat(send(large.join("new")).memberEpoch()).isEqualTo(WaitingResponses.WAITING_EPOCH);
+
+        StreamsGroupTopologyDescriptionUpdateResponseData response = connection
+                .<StreamsGroupTopologyDescriptionUpdateResponseData>send(large.description("new"), 0)
+                .join();
+
+        assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED);
+        assertThat(response.errorMessage()).contains("1000 bytes", "max.bytes");
     }
 
     @Test
