@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -24,6 +25,8 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TopologyDescriptionStoreTest {
 
@@ -346,6 +349,36 @@ class TopologyDescriptionStoreTest {
         store.setIdleCheck(groups -> CompletableFuture.failedFuture(new IllegalStateException("no brokers")));
         store.expireUnseenGroups();
         assertThat(store.stored).containsOnlyKeys("elsewhere");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void a_stopped_group_expires_on_time_whenever_another_has_moved_to_another_proxy(int hoursLater) {
+        var store = store();
+        store.adopt("stopped", FIRST, Duration.ofHours(hoursLater));
+        store.adopt("elsewhere", FIRST);
+        // Like the proxy's check, this one takes time, and needs to see a group empty twice in a row.
+        var wasEmpty = new AtomicBoolean();
+        store.setIdleCheck(groups -> {
+            clock.advance(1_000);
+            boolean isEmpty = groups.contains("stopped");
+            boolean isIdle = !groups.isEmpty() && wasEmpty.getAndSet(isEmpty) && isEmpty;
+            return CompletableFuture.completedFuture(isIdle ? Set.of("stopped") : Set.of());
+        });
+
+        sweepHourly(store, Duration.ofDays(7));
+        assertThat(store.removed).isEmpty();
+
+        sweepHourly(store, Duration.ofHours(4));
+        assertThat(store.removed).containsExactly("stopped");
+    }
+
+    private void sweepHourly(MapStore store, Duration time) {
+        for (long hour = 0; hour < time.toHours(); hour++) {
+            long next = clock.getAsLong() + Duration.ofHours(1).toMillis();
+            store.expireUnseenGroups();
+            clock.advance(next - clock.getAsLong());
+        }
     }
 
     @Test

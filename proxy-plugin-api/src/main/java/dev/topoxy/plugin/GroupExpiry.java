@@ -1,7 +1,6 @@
 package dev.topoxy.plugin;
 
 import java.time.Duration;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -61,10 +60,7 @@ final class GroupExpiry {
     }
 
     private void askBrokersAndSweep(Set<String> expired) {
-        Set<String> silent = groups.unseenMs().entrySet().stream()
-                .filter(group -> group.getValue() >= store.settings().sweepIntervalMs())
-                .map(Map.Entry::getKey)
-                .collect(Collectors.toSet());
+        Set<String> silent = groups.silentFor(store.settings().sweepIntervalMs());
         Set<String> retired =
                 expired.stream().filter(groupId -> !groups.contains(groupId)).collect(Collectors.toSet());
         Set<String> candidates =
@@ -96,7 +92,7 @@ final class GroupExpiry {
     private void sweep(Set<String> silent, Set<String> idle) {
         for (String groupId : silent) {
             if (!idle.contains(groupId)) {
-                groups.seen(groupId);
+                groups.mayRunElsewhere(groupId);
             } else if (!store.isClosed()
                     && groups.expire(groupId, store.settings().expiryMs())) {
                 store.abandonPush(groupId);

@@ -247,7 +247,7 @@ public abstract class TopologyDescriptionStore
      * process sees keep a description from expiring.
      *
      * @param check gets the groups that have sent no heartbeat through this proxy lately, and completes with the groups
-     *     among them that are known to be idle. The remaining groups are treated as if they had just sent a heartbeat.
+     *     among them that are known to be idle. For the remaining groups, the time until the expiry starts again.
      *     The function must not block
      */
     public final void setIdleCheck(Function<Set<String>, CompletableFuture<Set<String>>> check) {

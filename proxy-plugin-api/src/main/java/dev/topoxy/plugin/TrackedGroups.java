@@ -4,9 +4,11 @@ import dev.topoxy.plugin.internal.PushState;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -22,11 +24,20 @@ final class TrackedGroups {
 
     private static final class Group {
         private PushState push;
+        private long heartbeatAtMs = Long.MIN_VALUE;
+
+        /** The last time at which the group may have run, here or through another proxy. */
         private long seenAtMs = Long.MIN_VALUE;
+
         private boolean wasLoaded;
 
         private Group(Uuid id) {
             push = new PushState(id);
+        }
+
+        private void onHeartbeat(long atMs) {
+            heartbeatAtMs = Math.max(heartbeatAtMs, atMs);
+            seenAtMs = Math.max(seenAtMs, atMs);
         }
     }
 
@@ -54,7 +65,7 @@ final class TrackedGroups {
         } else if (!group.push.id().equals(id)) {
             group.push = new PushState(id);
         }
-        group.seenAtMs = Math.max(group.seenAtMs, clock.getAsLong() - unseenMs);
+        group.onHeartbeat(clock.getAsLong() - unseenMs);
         return action.apply(group.push);
     }
 
@@ -99,13 +110,33 @@ final class TrackedGroups {
         group.wasLoaded = false;
     }
 
-    /** Records that a group is in use. Returns false if it is not tracked. */
+    /** Records a heartbeat. Returns false if the group is not tracked. */
     synchronized boolean seen(String groupId) {
+        Group group = groups.get(groupId);
+        if (group != null) {
+            group.onHeartbeat(clock.getAsLong());
+        }
+        return group != null;
+    }
+
+    /**
+     * Records that a group may be running through another proxy. It remains {@link #silentFor silent}, so the brokers
+     * are asked about it again at the next check. It takes two checks in a row to show that a group is idle.
+     */
+    synchronized void mayRunElsewhere(String groupId) {
         Group group = groups.get(groupId);
         if (group != null) {
             group.seenAtMs = clock.getAsLong();
         }
-        return group != null;
+    }
+
+    /** Returns the groups of which this process knows no heartbeat within the given time. */
+    synchronized Set<String> silentFor(long ms) {
+        long now = clock.getAsLong();
+        return groups.entrySet().stream()
+                .filter(group -> now - group.getValue().heartbeatAtMs >= ms)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
     }
 
     /** Returns the time since each group was last seen, in milliseconds. */
