@@ -169,8 +169,7 @@ public final class ChildJvm implements AutoCloseable {
 
     /** Sends SIGKILL and waits for the process to end. */
     public void kill9() {
-        process.destroyForcibly();
-        process.onExit().join();
+        Cleanup.kill(process);
     }
 
     /** Suspends all threads of the process until {@link #resume}. */

@@ -30,6 +30,15 @@ public final class Cleanup {
         PROCESSES.add(process);
     }
 
+    /** Sends SIGKILL and waits for the process to end, also on an interrupted thread. */
+    static void kill(Process process) {
+        process.destroyForcibly();
+        // For a process that has ended, onExit() waits for whichever process or thread has its id now.
+        if (process.isAlive()) {
+            process.onExit().join();
+        }
+    }
+
     static Path temporaryDirectory(String prefix) {
         try {
             Path directory = Files.createTempDirectory(prefix);
@@ -51,8 +60,7 @@ public final class Cleanup {
     }
 
     private static void run() {
-        PROCESSES.forEach(Process::destroyForcibly);
-        PROCESSES.forEach(process -> process.onExit().join());
+        PROCESSES.forEach(Cleanup::kill);
         DIRECTORIES.forEach(Cleanup::deleteWithRetries);
     }
 
