@@ -461,6 +461,8 @@
                         <maven.home>${maven.home}</maven.home>
                         <junit.jupiter.execution.timeout.default>${test.integration.timeout}</junit.jupiter.execution.timeout.default>
                         <test.log>failsafe-reports/CLASS-output.txt</test.log>
+                        <!-- The timeout of a test cannot interrupt URL.openStream(). -->
+                        <sun.net.client.defaultReadTimeout>120000</sun.net.client.defaultReadTimeout>
                         <test.cds.skip>${test.cds.skip}</test.cds.skip>
                         <!-- The prefixes turn the values into strings. Failsafe ignores properties of other types. -->
                         <testkit.maven.offline>offline:${settings.offline}</testkit.maven.offline>

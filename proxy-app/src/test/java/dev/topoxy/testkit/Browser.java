@@ -41,6 +41,7 @@ public final class Browser implements AutoCloseable {
         this.process = process;
         this.socket = HttpClient.newHttpClient()
                 .newWebSocketBuilder()
+                .connectTimeout(TIMEOUT)
                 .buildAsync(endpoint, new Listener())
                 .join();
         String target = call("", "Target.createTarget", Map.of("url", "about:blank"))

@@ -8,11 +8,12 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -23,6 +24,8 @@ import java.util.stream.Stream;
  * {@code testkit.maven.repository} (each {@code file:path}) are passed on to Maven.
  */
 public final class Maven {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(15);
 
     private Maven() {}
 
@@ -59,25 +62,14 @@ public final class Maven {
         repository.ifPresent(path -> command.add("-Dmaven.repo.local=" + path));
         command.addAll(List.of("-f", pom.toString()));
         command.addAll(List.of(arguments));
-        try (FileChannel lockFile = FileChannel.open(Workspace.target("kafka").resolve("maven.lock"), CREATE, WRITE);
+        Path log = Workspace.target("kafka").resolve("maven.log");
+        try (FileChannel lockFile = FileChannel.open(log.resolveSibling("maven.lock"), CREATE, WRITE);
                 FileLock lock = lockFile.lock()) {
-            Process process =
-                    new ProcessBuilder(command).redirectErrorStream(true).start();
-            Cleanup.track(process);
-            process.getOutputStream().close();
-            String log = new String(process.getInputStream().readAllBytes(), System.getProperty("file.encoding"));
-            if (!exitsWithZero(process)) {
-                throw new IllegalStateException(String.join(" ", command) + " failed:\n" + log);
+            Files.deleteIfExists(log);
+            ChildJvm maven = ChildJvm.startScript(String.join(" ", command), command, Map.of(), log);
+            if (maven.exitCode(TIMEOUT.toSeconds()) != 0) {
+                throw new IllegalStateException("Maven has failed\n" + maven.logTail());
             }
-        }
-    }
-
-    private static boolean exitsWithZero(Process process) {
-        try {
-            return process.waitFor(1, TimeUnit.MINUTES) && process.exitValue() == 0;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("Interrupted while Maven was running", e);
         }
     }
 

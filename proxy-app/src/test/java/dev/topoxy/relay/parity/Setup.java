@@ -185,6 +185,7 @@ final class Setup {
 
     HttpResponse<String> readiness() throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + admin + "/readyz"))
+                .timeout(Stage.TIMEOUT)
                 .build();
         return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
     }

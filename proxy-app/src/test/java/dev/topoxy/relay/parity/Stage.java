@@ -49,7 +49,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 final class Stage implements AutoCloseable {
 
     /** Much longer than any row needs, because the machine may be busy. */
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /** The size of about five batches. A response that was already on its way is less. */
     private static final int PROGRESS_BYTES = 400;
@@ -280,8 +280,12 @@ final class Stage implements AutoCloseable {
 
     /** Starts two producers, and waits until both write. The first call also puts the store's clients to use. */
     Producers startAndAwait() throws Exception {
+        return startAndAwait(Map.of());
+    }
+
+    Producers startAndAwait(Map<String, String> settings) throws Exception {
         boolean isFirst = topics.isEmpty();
-        Producers producers = start();
+        Producers producers = start(settings);
         awaitProgress(producers.direct, producers.proxied);
         if (isFirst && fault.kafkaStore) {
             assertStoresDescriptions();
