@@ -131,9 +131,9 @@ class DirectOrProxiedIT {
                         .withSameClusterId()
                         .reportedAs(OTHER_CLUSTER, "same cluster ID"),
                 new Fault("both clusters are bootstrap servers of a proxy with the kafka store", stage -> {
-                            stage.at(OLD, stage.oldCluster());
+                            Front old = stage.at(OLD, stage.oldCluster());
                             // The store is already retrying. An attempt that has missed the first cluster must end.
-                            Thread.sleep(2_000);
+                            old.awaitFirstClient();
                             stage.at(NEW, stage.newCluster());
                             stage.awaitStore();
                             Producers first = stage.startAndAwait();
@@ -307,7 +307,9 @@ class DirectOrProxiedIT {
     private static Producers failOver(Stage stage) throws Exception {
         Front bootstrap = stage.at(BOOTSTRAP, stage.oldCluster());
         Front old = bothClusters(stage);
-        Producers running = stage.startAndAwait();
+        // The Java client only returns to its bootstrap servers if it needs metadata while it backs off from all
+        // brokers. On a busy machine, either producer can miss the default of 50 ms, and lose a connection timeout.
+        Producers running = stage.startAndAwait(Map.of("reconnect.backoff.ms", "1500"));
         bootstrap.freeze();
         stage.at(BOOTSTRAP, stage.newCluster());
         stage.dropPacketsAt(OLD, old);

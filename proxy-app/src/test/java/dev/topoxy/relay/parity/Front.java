@@ -11,7 +11,9 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** What a client meets at an address: a load balancer, an ingress, or something broken. */
@@ -33,6 +35,7 @@ final class Front implements AutoCloseable {
     private static final Set<Socket> frozen = ConcurrentHashMap.newKeySet();
 
     private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
+    private final CompletableFuture<Socket> firstClient = new CompletableFuture<>();
     private final Closeable listener;
     private volatile Behavior behavior = CLOSES;
 
@@ -90,6 +93,11 @@ final class Front implements AutoCloseable {
         };
     }
 
+    /** Returns as soon as a client has connected. */
+    void awaitFirstClient() {
+        firstClient.orTimeout(Stage.TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+    }
+
     /** Gives up the port, and discards the bytes of the open connections from now on. */
     void freeze() throws IOException {
         listener.close();
@@ -109,6 +117,7 @@ final class Front implements AutoCloseable {
 
     private void serve(Socket client) {
         connections.add(client);
+        firstClient.complete(client);
         inBackground(() -> {
             try (client) {
                 behavior.serve(client);
