@@ -1,6 +1,7 @@
 package dev.topoxy.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.testkit.CheckedProxy;
 import dev.topoxy.testkit.ClusterSpec;
@@ -130,7 +131,7 @@ class ToolsIT {
                 "--max-messages",
                 Integer.toString(RECORDS));
 
-        assertThat(count("unacknowledged", 3)).isEqualTo(RECORDS);
+        await().untilAsserted(() -> assertThat(count("unacknowledged", 3)).isEqualTo(RECORDS));
     }
 
     private long count(String topic, int partitions) throws Exception {

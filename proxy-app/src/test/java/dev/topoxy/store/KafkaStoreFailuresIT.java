@@ -161,7 +161,7 @@ class KafkaStoreFailuresIT {
         BrokerSasl sasl = BrokerSasl.withAdmin().withPlainUser("alice", "alice-secret");
         try (KafkaCluster cluster =
                 KafkaCluster.start(ClusterSpec.of(KafkaArtifacts.V4_3).withSasl(sasl))) {
-            String[] login = clientSettings(BrokerSasl.plainClient("alice", "alice-secret"));
+            String[] login = StoreUnderTest.patient(clientSettings(BrokerSasl.plainClient("alice", "alice-secret")));
 
             assertThatThrownBy(() -> StoreUnderTest.open(cluster.bootstrap(), "t", login))
                     .isInstanceOf(ConfigException.class)
@@ -188,7 +188,7 @@ class KafkaStoreFailuresIT {
                 assertThat(store.get("g", FIRST)).isPresent();
             }
 
-            String[] wrong = clientSettings(BrokerSasl.plainClient("alice", "wrong"));
+            String[] wrong = StoreUnderTest.patient(clientSettings(BrokerSasl.plainClient("alice", "wrong")));
             assertThatThrownBy(() -> StoreUnderTest.open(cluster.bootstrap(), "t", wrong))
                     .isInstanceOf(ConfigException.class)
                     .hasMessageContaining("rejected the login");
@@ -199,7 +199,12 @@ class KafkaStoreFailuresIT {
         var topic = new ResourcePattern(ResourceType.TOPIC, "t", PatternType.LITERAL);
         var alice = new AccessControlEntry("User:alice", "*", operation, AclPermissionType.ALLOW);
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap(KafkaBroker.INTERNAL)))) {
-            admin.createAcls(List.of(new AclBinding(topic, alice))).all().get(30, TimeUnit.SECONDS);
+            var acl = new AclBinding(topic, alice);
+            admin.createAcls(List.of(acl)).all().get(30, TimeUnit.SECONDS);
+            // The controller answers before the broker has applied the change.
+            Awaitility.await()
+                    .until(() ->
+                            admin.describeAcls(acl.toFilter()).values().get().contains(acl));
         }
     }
 
