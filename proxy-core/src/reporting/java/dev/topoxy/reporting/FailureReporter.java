@@ -18,7 +18,7 @@ public final class FailureReporter implements TestExecutionListener {
     private static final String LOG = System.getProperty("test.log", "");
 
     /** Unlike {@code System.err}, this stream is not redirected. */
-    private static final PrintStream CONSOLE =
+    static final PrintStream CONSOLE =
             new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
 
     @Override
