@@ -1,10 +1,8 @@
 package dev.topoxy.filters.description.store.kafka;
 
-import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.description.store.DescriptionStoreException;
 import dev.topoxy.filters.description.store.TopologyHistory;
-import dev.topoxy.filters.description.store.WriteOutage;
 import dev.topoxy.filters.description.store.kafka.batch.UnreadableRecord;
 import dev.topoxy.filters.support.Backoff;
 import java.time.Duration;
@@ -14,8 +12,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -26,7 +22,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.AuthenticationException;
-import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,8 +51,6 @@ public final class SharedTopic implements AutoCloseable {
     private static final Backoff UNUSABLE_BACKOFF = Backoff.of(15_000, 120_000, 0.2);
 
     private static final long CLUSTER_ID_PAUSE_MS = 100;
-    private static final long READ_BACK_MS = 1_000;
-    private static final int COMPLETION_THREADS = 2;
     /** How often to check whether a compacted topic was replaced by a new topic with the same name. */
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -67,9 +60,6 @@ public final class SharedTopic implements AutoCloseable {
      */
     private static final Duration UP_TO_DATE = Duration.ofSeconds(10);
 
-    /** The key of the tombstones that {@link #brokerTime} and {@link #testWrite} write. All releases ignore it. */
-    private static final String CLOCK = "clock";
-
     private static final Logger log = LoggerFactory.getLogger(SharedTopic.class);
 
     private final TopicSettings settings;
@@ -77,15 +67,9 @@ public final class SharedTopic implements AutoCloseable {
     private final TopicSink sink;
     private final Supplier<SharedTopicReader> readers;
     private final TopicSetup setup;
-    private final TopicWriter writer;
-    private final WriteOutage writeOutage = new WriteOutage(this::testWrite);
+    private final SharedTopicWrites writes;
     private final ReadPositions positions = new ReadPositions();
     private final ReadingLag lag = new ReadingLag(System::nanoTime);
-    private final ExecutorService completions = Executors.newFixedThreadPool(COMPLETION_THREADS, task -> {
-        var completion = new Thread(task, "topology-topic-writes");
-        completion.setDaemon(true);
-        return completion;
-    });
     private final RateLimitedLog warnings;
     private final CompletableFuture<Void> usable = new CompletableFuture<>();
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -123,7 +107,7 @@ public final class SharedTopic implements AutoCloseable {
         this.sink = sink;
         this.warnings = new RateLimitedLog(log, settings.purpose().warningInterval());
         this.setup = new TopicSetup(settings);
-        this.writer = new TopicWriter(settings);
+        this.writes = new SharedTopicWrites(settings, sink, positions, () -> refusal.isPresent(), () -> failed = true);
         this.thread = new Thread(this::run, "topology-topic");
         thread.setDaemon(true);
         cluster.startClient(thread::start);
@@ -161,54 +145,9 @@ public final class SharedTopic implements AutoCloseable {
         return ready;
     }
 
-    /**
-     * Writes a record and waits until it has been read back. The sink then knows this record and all records before it.
-     * A record that all in-sync replicas acknowledged counts as written, even if it cannot be read back in time. In
-     * that case it is passed to the sink directly.
-     *
-     * @return the written record. Completes on a thread of this class, which may block for a short time. Fails like
-     *     {@link TopicWriter#write}. Also fails while {@link #refusal} reports a problem
-     */
+    /** Writes a record and waits until it has been read back; see {@link SharedTopicWrites#write}. */
     CompletableFuture<TopicRecord> write(ProducerRecord<String, byte[]> record) {
-        if (refusal.isPresent()) {
-            // Do not write to an unusable topic, such as one that was recreated without compaction. No proxy would read
-            // the record.
-            return CompletableFuture.failedFuture(DescriptionStoreException.unavailable());
-        }
-        ProducerRecord<String, byte[]> routed = sink.route(record);
-        return writer.write(routed)
-                .whenComplete((written, failure) -> {
-                    if (failure != null && !(failure instanceof RecordTooLargeException)) {
-                        onFailedWrite(routed.topic(), failure);
-                    }
-                })
-                .thenCompose(written -> positions
-                        .awaitRead(written.partition(), written.offset())
-                        .completeOnTimeout(false, READ_BACK_MS, TimeUnit.MILLISECONDS)
-                        .thenApplyAsync(read -> acknowledged(written, read), completions));
-    }
-
-    private void onFailedWrite(String topic, Throwable failure) {
-        failed = true;
-        // A viewer also writes to the topics of teams. One team's topic does not make its store unavailable.
-        if (topic.equals(name())) {
-            writeOutage.onFailedWrite("writes to topic " + topic + " fail with " + LogText.quotedCause(failure)
-                    + ". Check the brokers and the topic with `topoxy doctor`");
-        }
-    }
-
-    private void testWrite() throws ExecutionException, InterruptedException {
-        if (refusal.isPresent()) {
-            throw DescriptionStoreException.unavailable();
-        }
-        writer.writeToAllPartitions(CLOCK);
-    }
-
-    private TopicRecord acknowledged(TopicRecord record, boolean read) {
-        if (!read) {
-            sink.read(record);
-        }
-        return record;
+        return writes.write(record);
     }
 
     /**
@@ -217,7 +156,7 @@ public final class SharedTopic implements AutoCloseable {
      * @return the written record. Fails like {@link TopicWriter#write}
      */
     public CompletableFuture<TopicRecord> send(ProducerRecord<String, byte[]> record) {
-        return writer.write(record);
+        return writes.send(record);
     }
 
     /**
@@ -225,7 +164,7 @@ public final class SharedTopic implements AutoCloseable {
      * is known. Earlier writes do not count while the topic is read again, because it may be a new one.
      */
     Optional<String> outage() {
-        return refusal.or(() -> ready.isDone() ? writeOutage.reason() : Optional.empty());
+        return refusal.or(() -> ready.isDone() ? writes.outage() : Optional.empty());
     }
 
     boolean isInProxiedCluster() {
@@ -258,12 +197,13 @@ public final class SharedTopic implements AutoCloseable {
      * @return a future that fails like {@link #write}, and also if later records may not have been read
      */
     CompletableFuture<Instant> brokerTime() {
-        return write(new ProducerRecord<>(name(), CLOCK, null)).thenApply(written -> {
-            if (!isUpToDate()) {
-                throw new DescriptionStoreException("Topic " + name() + " has records that were not read yet.");
-            }
-            return Instant.ofEpochMilli(written.timestampMs());
-        });
+        return write(new ProducerRecord<>(name(), SharedTopicWrites.CLOCK, null))
+                .thenApply(written -> {
+                    if (!isUpToDate()) {
+                        throw new DescriptionStoreException("Topic " + name() + " has records that were not read yet.");
+                    }
+                    return Instant.ofEpochMilli(written.timestampMs());
+                });
     }
 
     private void run() {
@@ -508,8 +448,7 @@ public final class SharedTopic implements AutoCloseable {
         if (open != null) {
             open.wakeUp();
         }
-        writeOutage.close();
-        writer.close();
+        writes.close();
         try {
             thread.join(2_000);
         } catch (InterruptedException e) {
@@ -517,6 +456,5 @@ public final class SharedTopic implements AutoCloseable {
         }
         // Unlike a reader, an admin client that waits for the brokers cannot be woken up.
         thread.interrupt();
-        completions.shutdown();
     }
 }
