@@ -12,7 +12,6 @@ import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.testkit.TestClient;
 import dev.topoxy.filters.topology.DescriptionCodec;
 import dev.topoxy.filters.topology.TopologyVersion;
-import dev.topoxy.plugin.TopologyDescriptionStore;
 import dev.topoxy.plugin.internal.StoreSettings;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -20,13 +19,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
@@ -39,11 +35,11 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
  */
 final class SimulatedDatabase {
 
-    private static final int TIMEOUT_SECONDS = 10;
+    static final int TIMEOUT_SECONDS = 10;
     private static final int MAX_DELAY_SECONDS = 25;
 
     /** Jitter would make a seed play differently each time. A short backoff keeps the simulation short. */
-    private static final Map<String, String> CONFIG =
+    static final Map<String, String> CONFIG =
             Map.of(StoreSettings.BACKOFF_JITTER, "0", StoreSettings.BACKOFF_MAX_MS, "480000");
 
     private static final StoreSettings SETTINGS = StoreSettings.of(CONFIG);
@@ -170,17 +166,6 @@ final class SimulatedDatabase {
                 .versions();
     }
 
-    private CompletableFuture<StreamsGroupTopologyDescription> read(Object key) {
-        return returns == Reads.NOTHING
-                ? readRow(key).thenCompose(any -> CompletableFuture.completedFuture(null))
-                : readRow(key);
-    }
-
-    private CompletableFuture<StreamsGroupTopologyDescription> readRow(Object key) {
-        reads++;
-        return isDamaged || goesWrong("read") ? failure() : CompletableFuture.completedFuture(rows.get(key));
-    }
-
     private CompletableFuture<Void> change(String name, int seconds, Runnable effect) {
         Runnable logged = () -> {
             effect.run();
@@ -219,20 +204,20 @@ final class SimulatedDatabase {
     }
 
     /** The store or plugin in one proxy. A built-in store answers reads from memory, so those do not fail. */
-    private final class Connection implements PluginAdapter {
+    final class Connection implements PluginAdapter {
 
         private final LaggingHistory history = new LaggingHistory(snapshots, fleet);
         private final boolean isBuiltIn = kind == PluginKind.BUILT_IN;
         private final PluginAdapter adapter = switch (kind) {
             case BUILT_IN -> builtIn;
-            case BASE_CLASS -> TestAdapters.of(new BaseClassPlugin(this), fleet::nanoTime);
-            case KIP_1331 -> TestAdapters.of(new KipPlugin(this), fleet::nanoTime);
-            case KAFKA_4_4 -> TestAdapters.of(new KafkaPlugin(this), fleet::nanoTime);
+            case BASE_CLASS -> TestAdapters.of(new SimulatedPlugins.BaseClassPlugin(this, fleet), fleet::nanoTime);
+            case KIP_1331 -> TestAdapters.of(new SimulatedPlugins.KipPlugin(this, fleet), fleet::nanoTime);
+            case KAFKA_4_4 -> TestAdapters.of(new SimulatedPlugins.KafkaPlugin(this), fleet::nanoTime);
             case PENDING -> throw new IllegalArgumentException();
         };
 
         /** The client that has pushed last, which Kafka's interface does not tell a plugin. */
-        private String lastClient = "";
+        String lastClient = "";
 
         private boolean isClosed;
 
@@ -310,8 +295,22 @@ final class SimulatedDatabase {
             });
         }
 
-        private CompletableFuture<Void> writeRow(
-                String client, Object key, StreamsGroupTopologyDescription description) {
+        CompletableFuture<StreamsGroupTopologyDescription> read(Object key) {
+            return returns == Reads.NOTHING
+                    ? readRow(key).thenCompose(any -> CompletableFuture.completedFuture(null))
+                    : readRow(key);
+        }
+
+        CompletableFuture<StreamsGroupTopologyDescription> readRow(Object key) {
+            reads++;
+            return isDamaged || goesWrong("read") ? failure() : CompletableFuture.completedFuture(rows.get(key));
+        }
+
+        boolean hasRow(Object key) {
+            return rows.containsKey(key);
+        }
+
+        CompletableFuture<Void> writeRow(String client, Object key, StreamsGroupTopologyDescription description) {
             return write(client, () -> {
                 if (kind != PluginKind.KIP_1331) {
                     rows.clear();
@@ -353,7 +352,7 @@ final class SimulatedDatabase {
             return isBuiltIn ? deleteAll() : adapter.delete(context, groupId);
         }
 
-        private CompletableFuture<Void> deleteAll() {
+        CompletableFuture<Void> deleteAll() {
             int seconds = nextDeletionSeconds;
             nextDeletionSeconds = 0;
             hasMissedDeletion = true;
@@ -372,121 +371,5 @@ final class SimulatedDatabase {
         public void close() {
             isClosed = true;
         }
-    }
-
-    private final class BaseClassPlugin extends TopologyDescriptionStore {
-
-        private final Connection connection;
-
-        private BaseClassPlugin(Connection connection) {
-            super(() -> TimeUnit.NANOSECONDS.toMillis(fleet.nanoTime()), Runnable::run);
-            this.connection = connection;
-            configure(CONFIG);
-            fleet.schedule(3_600, this::sweepHourly);
-        }
-
-        private void sweepHourly() {
-            expireUnseenGroups();
-            fleet.schedule(3_600, this::sweepHourly);
-        }
-
-        @Override
-        protected CompletableFuture<Void> store(
-                AuthorizableRequestContext context,
-                String groupId,
-                Uuid id,
-                StreamsGroupTopologyDescription description) {
-            return connection.writeRow(context.clientId(), id, description);
-        }
-
-        @Override
-        protected CompletableFuture<StreamsGroupTopologyDescription> load(String groupId, Uuid id) {
-            return read(id);
-        }
-
-        @Override
-        protected CompletableFuture<Boolean> has(String groupId, Uuid id) {
-            return readRow(id).thenApply(Objects::nonNull);
-        }
-
-        @Override
-        protected CompletableFuture<Void> remove(String groupId) {
-            return connection.deleteAll();
-        }
-    }
-
-    private final class KipPlugin implements dev.topoxy.plugin.StreamsGroupTopologyDescriptionPlugin {
-
-        private final Connection connection;
-        private long nextRequest;
-
-        private KipPlugin(Connection connection) {
-            this.connection = connection;
-        }
-
-        @Override
-        public void configure(Map<String, ?> configs) {}
-
-        @Override
-        public boolean requiresTopologyPush(AuthorizableRequestContext context, String groupId, Uuid id) {
-            boolean asks = !rows.containsKey(id) && fleet.second() >= nextRequest;
-            nextRequest = asks ? fleet.second() + TIMEOUT_SECONDS + 1 : nextRequest;
-            return asks;
-        }
-
-        @Override
-        public CompletableFuture<Void> setTopology(
-                AuthorizableRequestContext context,
-                String groupId,
-                Uuid id,
-                StreamsGroupTopologyDescription description) {
-            return connection.writeRow(context.clientId(), id, description);
-        }
-
-        @Override
-        public CompletableFuture<StreamsGroupTopologyDescription> getTopology(
-                AuthorizableRequestContext context, String groupId, Uuid id) {
-            return read(id);
-        }
-
-        @Override
-        public CompletableFuture<Void> deleteTopology(AuthorizableRequestContext context, String groupId) {
-            return connection.deleteAll();
-        }
-
-        @Override
-        public void close() {}
-    }
-
-    private final class KafkaPlugin
-            implements org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescriptionPlugin {
-
-        private final Connection connection;
-
-        private KafkaPlugin(Connection connection) {
-            this.connection = connection;
-        }
-
-        @Override
-        public void configure(Map<String, ?> configs) {}
-
-        @Override
-        public CompletableFuture<Void> setTopology(
-                String groupId, int epoch, StreamsGroupTopologyDescription description) {
-            return connection.writeRow(connection.lastClient, epoch, description);
-        }
-
-        @Override
-        public CompletableFuture<StreamsGroupTopologyDescription> getTopology(String groupId, int epoch) {
-            return read(epoch);
-        }
-
-        @Override
-        public CompletableFuture<Void> deleteTopology(String groupId) {
-            return connection.deleteAll();
-        }
-
-        @Override
-        public void close() {}
     }
 }
