@@ -22,7 +22,10 @@ public enum PushReason {
      * one proxy repairs a description, and not all of them.
      */
     enum Repair {
-        /** Another instance has joined later, or the stored version is known to run. */
+        /**
+         * The instance is not known to have joined last, its description was rejected, or the store has yet to be read.
+         * Or what is stored must stay: its version runs, or it is unreadable and may be the only record of one that does.
+         */
         NOT_NEEDED,
         /** The stored version may still run. The broker only reports the versions of members that were reviewed. */
         SUSPECTED,
