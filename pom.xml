@@ -49,7 +49,7 @@
         <test.timeout>5m</test.timeout>
         <test.integration.timeout>15m</test.integration.timeout>
         <test.fork.timeout.seconds>1200</test.fork.timeout.seconds>
-        <!-- Whether brokers write no class data archive; see CdsArchive. -->
+        <!-- Whether brokers and Topoxy get no class data archive. One only pays off after many starts; see CdsArchive. -->
         <test.cds.skip>true</test.cds.skip>
         <surefire.printSummary>false</surefire.printSummary>
         <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>

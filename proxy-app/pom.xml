@@ -528,7 +528,7 @@
             </build>
         </profile>
         <profile>
-            <!-- Creates a class data archive, which makes the unpacked distribution start faster. It only works with this Java. -->
+            <!-- Creates a class data archive, which makes the proxies of the tests start faster. It only works with this Java. -->
             <id>share-classes</id>
             <activation>
                 <os>
@@ -548,6 +548,7 @@
                                     <goal>exec</goal>
                                 </goals>
                                 <configuration>
+                                    <skip>${test.cds.skip}</skip>
                                     <executable>${project.build.directory}/topoxy/bin/share-classes</executable>
                                     <!-- The distribution also works without the archive, but starts more slowly. -->
                                     <successCodes>
