@@ -6,11 +6,11 @@ metadata:
   name: topoxy
   namespace: "streams"
   labels:
-    helm.sh/chart: topoxy-0.7.0
+    helm.sh/chart: topoxy-0.8.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: gateway
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -28,11 +28,11 @@ metadata:
   name: topoxy
   namespace: "streams"
   labels:
-    helm.sh/chart: topoxy-0.7.0
+    helm.sh/chart: topoxy-0.8.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: gateway
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 automountServiceAccountToken: false
@@ -44,11 +44,11 @@ metadata:
   name: topoxy
   namespace: "streams"
   labels:
-    helm.sh/chart: topoxy-0.7.0
+    helm.sh/chart: topoxy-0.8.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: gateway
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -87,11 +87,11 @@ metadata:
   name: topoxy-admin
   namespace: "streams"
   labels:
-    helm.sh/chart: topoxy-0.7.0
+    helm.sh/chart: topoxy-0.8.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: gateway
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
     topoxy.dev/service: admin
@@ -115,11 +115,11 @@ metadata:
   name: topoxy
   namespace: "streams"
   labels:
-    helm.sh/chart: topoxy-0.7.0
+    helm.sh/chart: topoxy-0.8.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: gateway
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -137,11 +137,11 @@ spec:
   template:
     metadata:
       labels:
-        helm.sh/chart: topoxy-0.7.0
+        helm.sh/chart: topoxy-0.8.0
         app.kubernetes.io/name: "topoxy"
         app.kubernetes.io/instance: "topoxy"
         app.kubernetes.io/component: gateway
-        app.kubernetes.io/version: "0.7.0"
+        app.kubernetes.io/version: "0.8.0"
         app.kubernetes.io/part-of: topoxy
         app.kubernetes.io/managed-by: Helm
     spec:
@@ -158,7 +158,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: topoxy
-          image: localhost/topoxy:0.7.0
+          image: localhost/topoxy:0.8.0
           imagePullPolicy: IfNotPresent
           command:
             - java
