@@ -94,28 +94,47 @@ class ReleaseIT {
 
     @Test
     void the_unpacked_archive_has_all_that_its_image_is_built_from() throws IOException {
+        String log = buildImageWith("""
+                ls docker/Dockerfile $(sed -n 's/.*type=bind,source=\\([^,]*\\),.*/\\1/p' docker/Dockerfile)
+                tar -tzf proxy-app/target/topoxy-*.tar.gz
+                echo "$@"
+                """);
+
+        assertThat(log)
+                .contains("./lib/proxy-app-", "./NOTICE", "./licenses/netty/NOTICE.txt", "DISTRIBUTION=target")
+                .contains(" --pull ")
+                .containsPattern("VERSION=\\d+\\.\\d+")
+                .doesNotContain("./config/", "local base images");
+    }
+
+    @Test
+    void the_image_is_built_from_local_base_images_if_they_cannot_be_pulled() throws IOException {
+        String log = buildImageWith("""
+                case "$*" in *--pull*) exit 1 ;; esac
+                echo "The builder has succeeded."
+                """);
+
+        assertThat(log).containsSubsequence("The builder has succeeded.", "local base images");
+    }
+
+    /** Runs the archive's {@code docker/build} with this shell script in place of Docker, and returns the output. */
+    private String buildImageWith(String builder) throws IOException {
         String script = """
                 cd '%s'
                 tar -xzf "$TARGET"/topoxy-*.tar.gz
                 cat > builder << 'END'
                 #!/bin/sh -e
-                ls docker/Dockerfile $(sed -n 's/.*type=bind,source=\\([^,]*\\),.*/\\1/p' docker/Dockerfile)
-                tar -tzf proxy-app/target/topoxy-*.tar.gz
-                echo "$@"
+                %s
                 END
                 chmod +x builder
                 BUILDER=$PWD/builder topoxy-*/docker/build localhost/topoxy
-                """.formatted(directory);
+                """.formatted(directory, builder);
         Map<String, String> environment = Map.of("TARGET", Workspace.target(".").toString());
 
         try (ChildJvm build =
                 ChildJvm.startScript("build", List.of("sh", "-ec", script), environment, directory.resolve("log"))) {
             assertThat(build.exitCode(TIMEOUT.toSeconds())).as(build::logTail).isZero();
-            assertThat(Files.readString(build.log()))
-                    .contains("./lib/proxy-app-", "./NOTICE", "./licenses/netty/NOTICE.txt", "DISTRIBUTION=target")
-                    .contains(" --pull ")
-                    .containsPattern("VERSION=\\d+\\.\\d+")
-                    .doesNotContain("./config/");
+            return Files.readString(build.log());
         }
     }
 
