@@ -4,6 +4,7 @@ import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.expectation.DeclaredLimits;
 import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
@@ -210,7 +211,11 @@ final class LagDiagnosis {
                 .ifPresent(topic -> addFallingBehind(topic, standing));
     }
 
-    /** Adds the problem of partitions that their members pass over. It has no advice, because several causes fit. */
+    /**
+     * Adds the problem of partitions that their members pass over. It has no advice, because several causes fit. Such
+     * a member makes some progress, but not enough. So an operator who ignores falling behind does not want an alarm,
+     * and one who only ignores a lack of progress does.
+     */
     private void addStandingCommits(List<PartitionOffsets> standing) {
         PartitionOffsets first = Collections.max(standing, Comparator.comparing(StandingCommits::stalled));
         Backlog backlog = first.minimumBacklog().orElseThrow();
@@ -221,7 +226,11 @@ final class LagDiagnosis {
                 + " commits in its other partitions, but has not advanced in this one for "
                 + HumanReadable.duration(backlog.stalled()) + others(standing) + ". " + waiting(lag(standing)) + ".");
         Instant since = application.time().minus(backlog.stalled());
-        problems.add(locate(Problem.of(Kind.NO_PROGRESS, BLOCKED, title, text, since), first, backlog.offset()));
+        DeclaredLimits limits = application.declaredLimits();
+        Kind kind = limits.ignores(Kind.FALLING_BEHIND) || limits.ignores(Kind.NO_PROGRESS)
+                ? Kind.FALLING_BEHIND
+                : Kind.NO_PROGRESS;
+        problems.add(locate(Problem.of(kind, BLOCKED, title, text, since), first, backlog.offset()));
     }
 
     private boolean isFallingBehind(List<PartitionOffsets> partitions) {

@@ -80,6 +80,41 @@ class StandingCommitsTest {
     }
 
     @Test
+    void a_paused_partition_raises_no_alarm_if_falling_behind_is_ignored() {
+        ignore("falling_behind");
+        SimulatedConsumer consumer = running(5, 0, 1);
+
+        consumer.stuck.add(1);
+        assertThat(problemsWithin(600)).isEmpty();
+
+        consumer.blocked = true;
+        world.run(200);
+        assertThat(world.problems()).extracting(Problem::kind).containsExactly(Kind.NO_PROGRESS);
+    }
+
+    @Test
+    void a_paused_partition_falls_behind_if_no_progress_is_ignored() {
+        ignore("no_progress");
+        running(5, 0, 1).stuck.add(1);
+        world.run(200);
+
+        assertThat(problemsWithin(600)).hasSize(120).allSatisfy(problem -> {
+            assertThat(problem.kind()).isEqualTo(Kind.FALLING_BEHIND);
+            assertThat(problem.offset()).hasValue(committed(1));
+            assertThat(problem.nextStep()).isEmpty();
+        });
+    }
+
+    private void ignore(String kind) {
+        declare(new DeclaredLimits(Optional.empty(), Optional.empty(), Set.of(kind)));
+    }
+
+    private void declare(DeclaredLimits limits) {
+        world.proxy.model.declare(
+                new DeclaredLimitsByPattern(List.of(new DeclaredLimitsByPattern.Entry("shop", limits))));
+    }
+
+    @Test
     void another_member_that_is_slow_still_falls_behind() {
         SimulatedConsumer slow = world.start(2, 3);
         slow.commitInterval = 5;
@@ -111,8 +146,7 @@ class StandingCommitsTest {
     void a_partition_that_waits_no_longer_than_is_normal_raises_no_alarm(int seconds, int declaredMinutes) {
         Optional<Duration> maxDelay =
                 Optional.of(Duration.ofMinutes(declaredMinutes)).filter(max -> !max.isZero());
-        world.proxy.model.declare(new DeclaredLimitsByPattern(List.of(
-                new DeclaredLimitsByPattern.Entry("shop", new DeclaredLimits(maxDelay, Optional.empty(), Set.of())))));
+        declare(new DeclaredLimits(maxDelay, Optional.empty(), Set.of()));
         SimulatedConsumer consumer = running(5, 0, 1);
         for (int round = 0; round < 3; round++) {
             consumer.stuck.add(1);
