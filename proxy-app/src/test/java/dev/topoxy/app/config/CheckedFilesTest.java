@@ -179,6 +179,24 @@ class CheckedFilesTest {
     }
 
     @Test
+    void the_kafka_store_accepts_a_keystore_without_a_private_key_as_kafkas_client_does() throws Exception {
+        ProxyConfig config = load(kafkaStore("        client.security.protocol: SSL\n"
+                + "        client.ssl.keystore.location: " + good.truststore() + "\n"
+                + "        client.ssl.keystore.password: " + SelfSigned.PASSWORD + "\n"));
+
+        assertThat(config.warnings()).isEmpty();
+    }
+
+    @Test
+    void a_truststore_of_the_kafka_store_that_lacks_its_password_is_reported() {
+        assertThat(errors(kafkaStore("        client.security.protocol: SSL\n"
+                        + "        client.ssl.truststore.location: " + good.truststore() + "\n")))
+                .singleElement()
+                .asString()
+                .endsWith("set ssl.truststore.password");
+    }
+
+    @Test
     void a_missing_truststore_of_the_kafka_store_is_reported() {
         assertThat(errors(kafkaStore("        client.security.protocol: SSL\n"
                         + "        producer.ssl.truststore.location: /no/where.p12\n")))

@@ -1,11 +1,13 @@
 package dev.topoxy.filters.support;
 
+import dev.topoxy.core.broker.ClientPlugins;
 import dev.topoxy.core.tls.BrokerTls;
 import dev.topoxy.core.tls.BrokerTlsSettings;
 import dev.topoxy.core.tls.KeySource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStoreException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +15,7 @@ import javax.security.auth.login.AppConfigurationEntry;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.security.JaasContext;
@@ -43,6 +46,42 @@ public final class ClientSecurityValidator {
 
     public ClientSecurityValidator(AbstractConfig config) {
         this.config = config;
+    }
+
+    /**
+     * Leaves the TLS of these clients to Kafka if that works and Topoxy's would not. Kafka accepts more files, such as a
+     * keystore without a private key, and each new client asks the config providers again. Reads the files.
+     *
+     * @param clients the settings of each client, to which Kafka's engine factory may be added
+     */
+    public static void preferKafkasTlsIfNeeded(List<Map<String, Object>> clients, ClientPlugins plugins) {
+        boolean isNeeded = clients.stream()
+                .filter(KafkaSslSettings::areUnderstood)
+                .map(client -> KafkaSslSettings.of(client, plugins))
+                .distinct()
+                .anyMatch(settings -> !(settings.canBeWatched() && settings.areReadable()) && worksInKafka(settings));
+        if (isNeeded) {
+            clients.forEach(client ->
+                    client.putIfAbsent(SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG, DefaultSslEngineFactory.class));
+        }
+    }
+
+    private static boolean worksInKafka(KafkaSslSettings settings) {
+        try (var engines = new DefaultSslEngineFactory()) {
+            Map<String, Object> values = new ConfigDef()
+                    .withClientSslSupport()
+                    .parse(ConfigVariables.resolve(settings.written(), settings.plugins()));
+            // Kafka would log a stack trace for a missing file.
+            if (STORES.stream()
+                    .anyMatch(key -> values.get(key) instanceof String file && !Files.isReadable(Path.of(file)))) {
+                return false;
+            }
+            engines.configure(values);
+            // Kafka also accepts a truststore without certificates, with which every handshake fails.
+            return engines.truststore() == null || engines.truststore().size() > 0;
+        } catch (IOException | KeyStoreException | KafkaException | IllegalArgumentException e) {
+            return false;
+        }
     }
 
     /** Returns the first problem. Looks for login modules in the context class loader. */

@@ -23,6 +23,7 @@ import dev.topoxy.core.tls.Secret;
 import dev.topoxy.core.tls.TlsSettings;
 import dev.topoxy.core.tls.TrustSource;
 import java.io.IOException;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -46,7 +47,7 @@ record KafkaSslSettings(Map<String, String> written, ClientPlugins plugins) impl
 
     static final String PREFIX = "ssl.";
 
-    /** Of these, the types and {@code ssl.protocol} are not needed: formats are detected, and versions negotiated. */
+    /** Of these, the types are not needed, because formats are detected. */
     private static final Set<String> KNOWN = Set.of(
             SSL_KEYSTORE_TYPE_CONFIG,
             SSL_KEYSTORE_LOCATION_CONFIG,
@@ -70,18 +71,44 @@ record KafkaSslSettings(Map<String, String> written, ClientPlugins plugins) impl
         if (!areUnderstood(client)) {
             return Optional.empty();
         }
+        KafkaSslSettings settings = of(client, plugins);
+        boolean hasVariables = settings.written.containsKey(AbstractConfig.CONFIG_PROVIDERS_CONFIG)
+                && settings.written.values().stream().anyMatch(value -> value.contains("${"));
+        return Optional.of(hasVariables ? settings : parse(settings.written).source());
+    }
+
+    static KafkaSslSettings of(Map<String, ?> client, ClientPlugins plugins) {
         Map<String, String> written = new HashMap<>();
         client.forEach((key, value) -> {
             if (key.startsWith(PREFIX) || key.startsWith(AbstractConfig.CONFIG_PROVIDERS_CONFIG)) {
                 written.put(key, String.valueOf(value));
             }
         });
-        boolean hasVariables = written.containsKey(AbstractConfig.CONFIG_PROVIDERS_CONFIG)
-                && written.values().stream().anyMatch(value -> value.contains("${"));
-        return Optional.of(
-                hasVariables
-                        ? new KafkaSslSettings(Map.copyOf(written), plugins)
-                        : parse(written).source());
+        return new KafkaSslSettings(Map.copyOf(written), plugins);
+    }
+
+    /** Returns whether Topoxy can load the keys and CAs now. Reads the files. */
+    boolean areReadable() {
+        try {
+            TlsSettings tls = read().tls();
+            for (KeySource source : tls.keys()) {
+                source.load();
+            }
+            if (tls.trust().isPresent()) {
+                tls.trust().get().load();
+            }
+            return true;
+        } catch (IOException | InvalidPathException e) {
+            return false;
+        }
+    }
+
+    /** Returns false if a certificate comes from a config provider that reads no file, such as one for Vault. */
+    boolean canBeWatched() {
+        return Stream.of(SSL_KEYSTORE_CERTIFICATE_CHAIN_CONFIG, SSL_TRUSTSTORE_CERTIFICATES_CONFIG)
+                .flatMap(key -> text(written, key).stream())
+                .noneMatch(value -> value.contains("${")
+                        && ConfigVariables.files(List.of(value)).isEmpty());
     }
 
     /** Returns whether a client uses TLS, has {@code ssl.*} settings, and needs none that Topoxy does not know. */
@@ -109,19 +136,27 @@ record KafkaSslSettings(Map<String, String> written, ClientPlugins plugins) impl
 
     /** Converts settings whose variables have been replaced. Opens no file. */
     static BrokerTlsSettings parse(Map<String, ?> client) {
-        List<String> protocols = list(client, SSL_ENABLED_PROTOCOLS_CONFIG);
         return new BrokerTlsSettings(
                 new TlsSettings(
                         keys(client).stream().toList(),
                         trust(client),
-                        // Older guides still list versions that Java has disabled.
-                        TlsSettings.DEFAULT_PROTOCOLS.stream()
-                                .filter(version -> protocols.isEmpty() || protocols.contains(version))
-                                .toList(),
+                        protocols(client),
                         list(client, SSL_CIPHER_SUITES_CONFIG)),
                 !client.containsKey(SSL_ENDPOINT_IDENTIFICATION_ALGORITHM_CONFIG)
                         || text(client, SSL_ENDPOINT_IDENTIFICATION_ALGORITHM_CONFIG)
                                 .isPresent());
+    }
+
+    /** As in Kafka's client, {@code ssl.protocol=TLSv1.2} turns TLS 1.3 off. */
+    private static List<String> protocols(Map<String, ?> client) {
+        if (upperCase(client, SSL_PROTOCOL_CONFIG).anyMatch("TLSV1.2"::equals)) {
+            return List.of("TLSv1.2");
+        }
+        // Older guides still list versions that Java has disabled.
+        List<String> enabled = list(client, SSL_ENABLED_PROTOCOLS_CONFIG);
+        return TlsSettings.DEFAULT_PROTOCOLS.stream()
+                .filter(version -> enabled.isEmpty() || enabled.contains(version))
+                .toList();
     }
 
     private static Optional<KeySource> keys(Map<String, ?> client) {

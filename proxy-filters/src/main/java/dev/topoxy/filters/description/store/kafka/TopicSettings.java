@@ -281,6 +281,9 @@ public record TopicSettings(
         common.put(CommonClientConfigs.CONNECTIONS_MAX_IDLE_MS_CONFIG, 220_000);
         common.put(CommonClientConfigs.ENABLE_METRICS_PUSH_CONFIG, false);
         Map<String, Object> admin = adminSettings(config, common);
+        Map<String, Object> producer = producerSettings(config, common);
+        Map<String, Object> consumer = consumerSettings(config, common);
+        ClientSecurityValidator.preferKafkasTlsIfNeeded(List.of(admin, producer, consumer), cluster.plugins());
         var settings = new TopicSettings(
                 Purpose.DESCRIPTIONS,
                 new TeamTopics(config.getString(TOPIC), team),
@@ -294,8 +297,8 @@ public record TopicSettings(
                         ? StoreLogin.addTo(cluster.withoutSecurity(), config, admin)
                         : cluster,
                 admin,
-                producerSettings(config, common),
-                consumerSettings(config, common));
+                producer,
+                consumer);
         // Topoxy's own defaults need no check, which would delay the start.
         if (configs.keySet().stream().anyMatch(CLIENT_SETTING.asMatchPredicate())) {
             settings.checkClientSettings();
