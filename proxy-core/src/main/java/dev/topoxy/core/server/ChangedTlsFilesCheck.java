@@ -4,6 +4,7 @@ import dev.topoxy.core.address.AddressBook;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.broker.CheckResult.Failed;
 import dev.topoxy.core.tls.BrokerTls;
+import dev.topoxy.core.tls.UntestedFilesException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -39,8 +40,11 @@ final class ChangedTlsFilesCheck implements BrokerTls.ChangeCheck {
                 .any(brokersToTry(), changed)
                 .failure();
         if (lastFailure.isPresent()) {
-            throw new IOException("they work with no broker, and apply as soon as they do. At "
-                    + lastFailure.get().broker() + ": " + lastFailure.get().reason());
+            Failed failure = lastFailure.get();
+            String evidence = "At " + failure.broker() + ": " + failure.reason();
+            throw failure.cause().isDefinite()
+                    ? new IOException("they work with no broker, and apply as soon as they do. " + evidence)
+                    : new UntestedFilesException("no broker responds, and they apply as soon as one does. " + evidence);
         }
     }
 

@@ -89,8 +89,8 @@ final class Reloadable<T> {
     /**
      * Reloads the value if the files have changed and are no longer being written.
      *
-     * @return the exception if the changed files cannot be used; empty otherwise, and also if a retry fails with the
-     *     same message as before
+     * @return the exception if the changed files cannot be used; empty otherwise, and also if they cannot be tested
+     *     yet, or a retry fails with the same message as before
      */
     Optional<IOException> reloadIfChanged() {
         warnBeforeExpiration();
@@ -108,6 +108,13 @@ final class Reloadable<T> {
                 return Optional.empty();
             }
             failure = message;
+            if (e instanceof UntestedFilesException) {
+                log.warn(
+                        "{}: the changed files cannot be tested yet. New connections keep using the previous certificates: {}",
+                        name,
+                        e.getMessage());
+                return Optional.empty();
+            }
             log.error(
                     "{}: the changed files cannot be used. New connections keep using the previous certificates: {}",
                     name,

@@ -24,6 +24,7 @@ class ReloadableTest {
 
     private Instant now = NOW;
     private boolean readable = true;
+    private boolean testable = true;
     private Path file;
     private Reloadable<String> reloadable;
 
@@ -41,6 +42,9 @@ class ReloadableTest {
                     String content = Files.readString(file);
                     if (!readable || content.startsWith("bad")) {
                         throw new TlsFileException("cannot be opened");
+                    }
+                    if (!testable) {
+                        throw new UntestedFilesException("no broker responds");
                     }
                     return content;
                 },
@@ -92,6 +96,22 @@ class ReloadableTest {
 
         readable = true;
         now = NOW.plusSeconds(20);
+        reloadable.reloadIfChanged();
+        assertThat(reloadable.current()).isEqualTo("second");
+    }
+
+    @Test
+    void files_that_cannot_be_tested_are_no_failure_and_apply_later() throws Exception {
+        try (LogCapture log = LogCapture.of(Reloadable.class)) {
+            testable = false;
+            Files.writeString(file, "second");
+            reloadable.reloadIfChanged();
+            assertThat(reloadable.reloadIfChanged()).isEmpty();
+            assertThat(reloadable.current()).isEqualTo("first");
+            assertThat(log.lines()).singleElement().asString().startsWith("WARN");
+        }
+        testable = true;
+        now = NOW.plusSeconds(10);
         reloadable.reloadIfChanged();
         assertThat(reloadable.current()).isEqualTo("second");
     }
