@@ -232,9 +232,10 @@ Not empty if the chart must tell the kafka store how to connect. By default, the
 {{- else if include "topoxy.hasKafkaStore" . -}}
 {{- $hasSettings := include "topoxy.kafkaStoreValues" . | regexMatch `(?m)^(\S*bootstrap\.servers|\w+\.(security\.protocol|ssl\.\S+|sasl\.\S+)):` -}}
 {{- $hasCertificate := not (has (include "topoxy.storeCertificate" .) (list "" .Values.upstream.tls.clientSecret)) -}}
-{{- /* With credentials in clusterSettings, Topoxy's own clients would not use those of upstream.sasl. */ -}}
+{{- /* With credentials in clusterSettings, Topoxy's own clients would not use those of upstream.sasl or upstream.tls. */ -}}
 {{- $others := pick ((.Values.clusterSettings).upstream | default dict) "command.config" "client.properties" -}}
-{{- $keepsUser := and $others (not (has .Values.upstream.sasl.mechanism (list "" "OAUTHBEARER"))) -}}
+{{- $mechanism := .Values.upstream.sasl.mechanism -}}
+{{- $keepsUser := and $others (or $mechanism (include "topoxy.storeCertificate" .)) (ne $mechanism "OAUTHBEARER") -}}
 {{- if or $hasSettings $hasCertificate .Values.store.sasl.mechanism $keepsUser }}true{{ end }}
 {{- end }}
 {{- end }}

@@ -72,6 +72,17 @@ class StoreSecretsTest {
     }
 
     @Test
+    void a_store_keeps_the_certificate_of_upstream_if_the_queries_have_other_settings() {
+        Manifests manifests = Chart.render("""
+                bootstrapServers: kafka:9093
+                upstream: {sharedLogin: true, tls: {enabled: true, clientSecret: client}}
+                clusterSettings: {upstream: {command.config: /etc/queries/client.properties}}
+                """);
+
+        assertThat(manifests.configurations().get(0)).contains("${mounted:/etc/topoxy/store-client:tls.key}");
+    }
+
+    @Test
     void the_config_providers_of_the_values_are_kept() {
         assertThat(Chart.render(SCRAM + "store: {" + OWN_USER
                                 + ", config: {client.config.providers: env, admin.config.providers: vault}}")
