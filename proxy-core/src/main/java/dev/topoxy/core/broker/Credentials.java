@@ -3,6 +3,7 @@ package dev.topoxy.core.broker;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.file.FileChanges;
 import dev.topoxy.core.log.RateLimitedLog;
+import java.io.File;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
@@ -15,6 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.config.SaslConfigs;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,8 +39,13 @@ public final class Credentials {
 
     static final Duration RENEWAL_PAUSE = Duration.ofSeconds(10);
 
+    /** Follows a renewal that got no token or ticket. Kafka's own refresh may be asking for one too. */
+    private static final Duration PAUSE_AFTER_FAILED_LOGIN = Duration.ofSeconds(30);
+
     /** Other authentications wait this long for a renewal, and then go on without it, because a KDC may be silent. */
     private static final Duration RENEWAL_WAIT = Duration.ofSeconds(1);
+
+    private static final Pattern KEYTAB = Pattern.compile("keyTab\\s*=\\s*\"(?:file:)?([^\"]+)\"");
 
     private static final Logger log = LoggerFactory.getLogger(Credentials.class);
 
@@ -103,6 +112,20 @@ public final class Credentials {
     /** Returns whether a file has changed since it was read. May block. */
     public boolean hasChangedFiles() {
         return !files.isUnchanged();
+    }
+
+    /**
+     * Returns a number that changes with the {@link #generation}, with what the files and config providers contain now, and
+     * with the keytab. Asks no broker, KDC or token endpoint, but may block.
+     */
+    public int fingerprint() {
+        try {
+            Map<String, Object> sasl = SaslSettings.of(key.settings.reread());
+            Matcher keytab = KEYTAB.matcher(String.valueOf(sasl.get(SaslConfigs.SASL_JAAS_CONFIG)));
+            return Objects.hash(generation(), sasl, keytab.find() ? new File(keytab.group(1)).lastModified() : 0);
+        } catch (IOException unreadable) {
+            return generation();
+        }
     }
 
     /** Returns the version in use. The first call reads the files. */
@@ -196,6 +219,7 @@ public final class Credentials {
     }
 
     private void renew(CredentialsVersion current, boolean hasChanged, boolean isAfterFailure) {
+        Duration pause = RENEWAL_PAUSE;
         try {
             files = new FileChanges(key.settings.files());
             CredentialsVersion latest = readAgain(current, isAfterFailure);
@@ -205,13 +229,14 @@ public final class Credentials {
                 propose(new Candidate(latest, isForAllBrokers));
             }
         } catch (IOException e) {
+            pause = PAUSE_AFTER_FAILED_LOGIN;
             warnings.warn(
                     "renewal",
                     "Cannot renew the credentials for {}, so the previous ones stay in use: {}",
                     key.bootstrapServers,
                     String.valueOf(e.getMessage()));
         } finally {
-            endRenewal(isAfterFailure);
+            endRenewal(isAfterFailure, pause);
         }
     }
 
@@ -244,9 +269,9 @@ public final class Credentials {
         }
     }
 
-    private synchronized void endRenewal(boolean isAfterFailure) {
+    private synchronized void endRenewal(boolean isAfterFailure, Duration pause) {
         if (isAfterFailure) {
-            nextRenewalNanos = nanoTime.getAsLong() + RENEWAL_PAUSE.toNanos();
+            nextRenewalNanos = nanoTime.getAsLong() + pause.toNanos();
         }
         Objects.requireNonNull(renewal).complete(null);
         renewal = null;

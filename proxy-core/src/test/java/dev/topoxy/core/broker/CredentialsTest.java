@@ -10,6 +10,7 @@ import dev.topoxy.core.tls.Secret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -164,6 +165,40 @@ class CredentialsTest {
 
         assertThat(Issuer.requests).hasValue(1 + 6);
         assertThat(credentials.generation()).isZero();
+    }
+
+    @Test
+    void a_token_endpoint_that_refuses_gets_two_requests_a_minute_and_is_used_again_once_it_works() throws IOException {
+        open(tokens());
+        Issuer.response = CompletableFuture.failedFuture(new IOException("invalid_client"));
+        try {
+            for (int second = 0; second < 60; second++) {
+                authenticate(FIRST, token -> false);
+                now.addAndGet(Duration.ofSeconds(1).toNanos());
+            }
+        } finally {
+            Issuer.response = CompletableFuture.completedFuture(null);
+        }
+        assertThat(Issuer.requests).hasValue(1 + 2);
+
+        now.addAndGet(Duration.ofSeconds(1).toNanos());
+        assertThat(authenticate(FIRST, "token4.")).isTrue();
+    }
+
+    @Test
+    void the_fingerprint_changes_with_the_keytab() throws IOException {
+        Path keytab = Files.writeString(directory.resolve("my keytab"), "old");
+        String entry = "Krb5LoginModule required useKeyTab=true keyTab=\"" + keytab + "\";";
+        var settings =
+                new LoginSettings.Written("GSSAPI", Map.of("sasl.jaas.config", Secret.of(entry)), ClientPlugins.NONE);
+        credentials = new Credentials(settings, "first:9092", false, now::get);
+        credentials.retain();
+        int before = credentials.fingerprint();
+        assertThat(credentials.fingerprint()).isEqualTo(before);
+
+        Files.setLastModifiedTime(keytab, FileTime.fromMillis(1_000));
+
+        assertThat(credentials.fingerprint()).isNotEqualTo(before);
     }
 
     @Test

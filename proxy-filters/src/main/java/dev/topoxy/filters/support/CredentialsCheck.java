@@ -8,10 +8,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.KafkaException;
@@ -25,10 +27,15 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The clients cannot do that themselves. A Kafka client keeps the credentials that it was created with, and only times
  * out if a broker rejects them by closing the connection.
+ *
+ * <p>Failed attempts can lock an account. So credentials that no broker has accepted get one attempt after each backoff,
+ * until they change.
  */
 final class CredentialsCheck {
 
     static final Duration PAUSE = Duration.ofSeconds(15);
+
+    private static final Backoff REJECTED = Backoff.of(30_000, 300_000, 0.2);
 
     private static final int MAX_BROKERS = 3;
 
@@ -52,12 +59,22 @@ final class CredentialsCheck {
         Outcome authenticate(HostPort broker, Map<String, Object> sasl);
     }
 
+    /**
+     * Checks in a row in which the same credentials have failed, and no broker has accepted them.
+     *
+     * @param fingerprint see {@link Credentials#fingerprint}
+     */
+    private record Rejections(int fingerprint, int count, long retryAtNanos) {}
+
     private final Credentials credentials;
     private final LongSupplier nanoTime;
     private final AtomicInteger recoveries = new AtomicInteger();
 
     /** The brokers that have not accepted the credentials since they rejected them. Only the running check uses this. */
     private final Set<HostPort> failing = new HashSet<>();
+
+    /** Only the running check uses this. */
+    private @Nullable Rejections rejections;
 
     private @Nullable Brokers requested;
     private boolean isRunning;
@@ -98,7 +115,7 @@ final class CredentialsCheck {
     private void run(Brokers brokers) {
         credentials.retain();
         try {
-            check(brokers);
+            checkUnlessRejected(brokers);
         } catch (IOException | KafkaException e) {
             log.debug("Cannot check the credentials", e);
         } finally {
@@ -107,15 +124,40 @@ final class CredentialsCheck {
         }
     }
 
-    private void check(Brokers brokers) throws IOException {
+    private void checkUnlessRejected(Brokers brokers) throws IOException {
+        int fingerprint = credentials.fingerprint();
+        if (rejections != null && rejections.fingerprint != fingerprint) {
+            rejections = null;
+        }
+        if (rejections != null && nanoTime.getAsLong() - rejections.retryAtNanos < 0) {
+            return;
+        }
+        int count = rejections == null ? 0 : rejections.count;
+        Set<Outcome> outcomes = check(brokers, count > 0);
+        if (outcomes.contains(Outcome.ACCEPTED)) {
+            rejections = null;
+        } else if (outcomes.contains(Outcome.FAILED)) {
+            long delayNanos = TimeUnit.MILLISECONDS.toNanos(REJECTED.delayMs(count));
+            rejections = new Rejections(fingerprint, count + 1, nanoTime.getAsLong() + delayNanos);
+        }
+    }
+
+    private Set<Outcome> check(Brokers brokers, boolean endsAtFirstFailure) throws IOException {
         List<HostPort> addresses = brokers.addresses();
         failing.retainAll(addresses);
         int generation = credentials.generation();
         boolean hasRecovered = false;
+        Set<Outcome> outcomes = EnumSet.noneOf(Outcome.class);
         for (HostPort broker : choose(addresses, brokers)) {
-            Outcome outcome = checkBroker(brokers, broker);
+            Outcome outcome = endsAtFirstFailure
+                    ? authenticate(brokers, broker, credentials.chooseFor(broker))
+                    : checkBroker(brokers, broker);
+            outcomes.add(outcome);
             if (outcome == Outcome.FAILED) {
                 failing.add(broker);
+                if (endsAtFirstFailure) {
+                    break;
+                }
             } else if (outcome == Outcome.ACCEPTED) {
                 hasRecovered |= failing.remove(broker);
             }
@@ -123,6 +165,7 @@ final class CredentialsCheck {
         if (hasRecovered && generation == credentials.generation()) {
             recoveries.incrementAndGet();
         }
+        return outcomes;
     }
 
     /** Returns the brokers that have failed before, and others at random. */

@@ -15,6 +15,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -183,8 +184,45 @@ class CredentialsCheckTest {
 
     private void runOneCheck(Credentials checked, CredentialsCheck.Brokers addresses) {
         new CredentialsCheck(checked, now::get).request(addresses);
-        await().until(() -> Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(thread -> thread.getName().equals("credentials-check")));
+        awaitEndOfCheck();
+    }
+
+    private static void awaitEndOfCheck() {
+        await().pollInterval(Duration.ofMillis(1))
+                .until(() -> Thread.getAllStackTraces().keySet().stream()
+                        .noneMatch(thread -> thread.getName().equals("credentials-check")));
+    }
+
+    /** Lets the time pass while a client keeps failing. */
+    private void failFor(Duration time) {
+        for (long i = 0; i < time.dividedBy(CredentialsCheck.PAUSE); i++) {
+            now.addAndGet(CredentialsCheck.PAUSE.toNanos());
+            check.request(brokers);
+            awaitEndOfCheck();
+        }
+    }
+
+    @Test
+    void a_wrong_password_is_tried_every_few_minutes_and_a_corrected_one_at_once() throws IOException {
+        brokers.accept("newer");
+        failFor(Duration.ofMinutes(10));
+        brokers.attempts.set(0);
+
+        failFor(Duration.ofMinutes(10));
+        assertThat(brokers.attempts).hasValueBetween(2, 3);
+
+        Files.writeString(file, "newer");
+        failFor(CredentialsCheck.PAUSE);
+        assertThat(passwordInUse()).contains("newer");
+    }
+
+    @Test
+    void a_broker_that_rejects_everything_does_not_slow_down_the_checks_of_the_others() {
+        brokers.passwords.put(SECOND, "unknown");
+
+        failFor(CredentialsCheck.PAUSE.multipliedBy(8));
+
+        assertThat(brokers.checks).hasValue(8);
     }
 
     @Test
