@@ -35,7 +35,8 @@ final class CredentialsCheck {
 
     static final Duration PAUSE = Duration.ofSeconds(15);
 
-    private static final Backoff REJECTED = Backoff.of(30_000, 300_000, 0.2);
+    /** With the {@link #PAUSE}, credentials that the brokers learn late are in use within two minutes. */
+    private static final Backoff REJECTED = Backoff.of(30_000, 105_000, 0.2);
 
     private static final int MAX_BROKERS = 3;
 

@@ -203,17 +203,32 @@ class CredentialsCheckTest {
     }
 
     @Test
-    void a_wrong_password_is_tried_every_few_minutes_and_a_corrected_one_at_once() throws IOException {
+    void a_wrong_password_is_tried_less_than_once_a_minute_and_a_corrected_one_at_once() throws IOException {
         brokers.accept("newer");
         failFor(Duration.ofMinutes(10));
         brokers.attempts.set(0);
 
         failFor(Duration.ofMinutes(10));
-        assertThat(brokers.attempts).hasValueBetween(2, 3);
+        assertThat(brokers.attempts).hasValueBetween(5, 7);
 
         Files.writeString(file, "newer");
         failFor(CredentialsCheck.PAUSE);
         assertThat(passwordInUse()).contains("newer");
+    }
+
+    @Test
+    void a_password_that_the_brokers_learn_late_wakes_the_clients_within_two_minutes() {
+        brokers.accept("other");
+        failFor(Duration.ofMinutes(10));
+        int attempts = brokers.attempts.get();
+        while (brokers.attempts.get() == attempts) {
+            failFor(CredentialsCheck.PAUSE);
+        }
+
+        brokers.accept("old");
+        failFor(Duration.ofMinutes(2));
+
+        assertThat(check.recoveries() + credentials.generation()).isPositive();
     }
 
     @Test
