@@ -41,10 +41,8 @@ final class BrokerClient implements Brokers {
 
     /**
      * The requests are sent one after another, so a broker that does not respond delays those to all other brokers.
-     * After it has used up a full timeout, it only gets this one for {@link #SUSPECTED_FOR}.
+     * After it has used up a full timeout, it gets half of that for this long, which is enough if it is merely slow.
      */
-    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
-
     private static final Duration SUSPECTED_FOR = Duration.ofMinutes(2);
 
     /** When each address has last used up a full timeout, by {@link Time#nanoseconds}. */
@@ -102,12 +100,10 @@ final class BrokerClient implements Brokers {
     @Override
     public <R extends ApiMessage> R ask(Node broker, AbstractRequest.Builder<?> request, Class<R> type)
             throws IOException {
-        String address = broker.host() + ":" + broker.port();
+        String address = addressOf(broker);
         long start = Time.SYSTEM.nanoseconds();
-        timedOutAt.values().removeIf(time -> start - time > SUSPECTED_FOR.toNanos());
-        boolean isSuspected = timedOutAt.containsKey(address);
-        long connectMs = isSuspected ? SHORT_TIMEOUT.toMillis() : CONNECT_TIMEOUT_MS;
-        int responseMs = (int) (isSuspected ? SHORT_TIMEOUT : timeout).toMillis();
+        int responseMs = (int) timeoutOf(broker).toMillis();
+        int connectMs = Math.min(CONNECT_TIMEOUT_MS, responseMs);
         try {
             if (!NetworkClientUtils.awaitReady(client, broker, Time.SYSTEM, connectMs)) {
                 throw new IOException("Cannot connect to " + address);
@@ -121,11 +117,21 @@ final class BrokerClient implements Brokers {
             // Without this close, the network client would remember the failure, and fail the next request during its
             // backoff.
             client.close(broker.idString());
-            if (!isSuspected && Time.SYSTEM.nanoseconds() - start > SHORT_TIMEOUT.toNanos()) {
-                timedOutAt.put(address, Time.SYSTEM.nanoseconds());
+            if (Time.SYSTEM.nanoseconds() - start > timeout.dividedBy(2).toNanos()) {
+                timedOutAt.putIfAbsent(address, Time.SYSTEM.nanoseconds());
             }
             throw e;
         }
+    }
+
+    /** Returns how long the next request to a broker waits for its response. */
+    Duration timeoutOf(Node broker) {
+        timedOutAt.values().removeIf(time -> Time.SYSTEM.nanoseconds() - time > SUSPECTED_FOR.toNanos());
+        return timedOutAt.containsKey(addressOf(broker)) ? timeout.dividedBy(2) : timeout;
+    }
+
+    private static String addressOf(Node broker) {
+        return broker.host() + ":" + broker.port();
     }
 
     @Override

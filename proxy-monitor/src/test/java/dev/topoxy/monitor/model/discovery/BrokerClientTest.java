@@ -49,6 +49,24 @@ class BrokerClientTest {
         }
     }
 
+    @Test
+    void a_broker_that_has_not_responded_gets_half_of_the_timeout() throws IOException {
+        Duration timeout = Duration.ofMillis(200);
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                BrokerClient brokers = (BrokerClient)
+                        new BrokerClientConnector(KafkaAccess.plain("127.0.0.1:" + silent.getLocalPort()), timeout)
+                                .open(MAX_RESPONSE_BYTES)) {
+            Node broker = brokers.bootstrapServers().get(0);
+
+            assertThatIOException()
+                    .isThrownBy(
+                            () -> brokers.ask(broker, MetadataRequest.Builder.allTopics(), MetadataResponseData.class));
+
+            assertThat(brokers.timeoutOf(broker)).isEqualTo(timeout.dividedBy(2));
+            assertThat(brokers.timeoutOf(new Node(1, "other", broker.port()))).isEqualTo(timeout);
+        }
+    }
+
     private static void serve(ServerSocket server) {
         while (!server.isClosed()) {
             try (Socket client = server.accept()) {
