@@ -48,6 +48,9 @@ public final class AdminConnection implements AutoCloseable {
     /** The separate connection mostly asks for leaders and coordinators that are still missing. */
     private static final int MAX_SEPARATE_RETRIES = 3;
 
+    /** A probe that times out ends its connection. The next probe must not use up its timeout before it may connect. */
+    private static final int SEPARATE_RECONNECT_MS = 100;
+
     private static final Map<String, Object> SETTINGS = Map.of(
             AdminClientConfig.CLIENT_ID_CONFIG,
             "topoxy-queries",
@@ -128,6 +131,7 @@ public final class AdminConnection implements AutoCloseable {
         this.budget = budget;
         settings.putAll(shared);
         settings.put(AdminClientConfig.RETRIES_CONFIG, MAX_SEPARATE_RETRIES);
+        settings.put(AdminClientConfig.RECONNECT_BACKOFF_MS_CONFIG, SEPARATE_RECONNECT_MS);
         separate = Optional.empty();
     }
 
