@@ -19,7 +19,6 @@ import org.apache.kafka.clients.admin.AbstractOptions;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
-import org.apache.kafka.clients.admin.DescribeProducersOptions;
 import org.apache.kafka.clients.admin.DescribeShareGroupsOptions;
 import org.apache.kafka.clients.admin.DescribeStreamsGroupsOptions;
 import org.apache.kafka.clients.admin.GroupListing;
@@ -307,17 +306,14 @@ public final class AdminQueries implements BrokerQueries {
     @Override
     public Map<TopicPartition, String> transactions(Map<TopicPartition, Long> firstOffsets) {
         Map<TopicPartition, Long> producers = new HashMap<>();
-        ask(
-                        firstOffsets.keySet(),
-                        admin -> admin.describeProducers(firstOffsets.keySet(), timed(new DescribeProducersOptions()))
-                                ::partitionResult)
+        ask(firstOffsets.keySet(), admin -> admin.describeProducers(firstOffsets.keySet())::partitionResult)
                 .values()
                 .forEach((partition, state) -> state.activeProducers().stream()
                         .filter(each -> each.currentTransactionStartOffset()
                                 .equals(OptionalLong.of(firstOffsets.getOrDefault(partition, -1L))))
                         .forEach(each -> producers.put(partition, each.producerId())));
         Set<Long> ids = Set.copyOf(producers.values());
-        var options = timed(new ListTransactionsOptions()).filterProducerIds(ids);
+        var options = new ListTransactionsOptions().filterProducerIds(ids);
         Map<Long, String> idOfProducer = new HashMap<>();
         if (!ids.isEmpty()) {
             aboutCluster(admin -> admin.listTransactions(options).byBrokerId())

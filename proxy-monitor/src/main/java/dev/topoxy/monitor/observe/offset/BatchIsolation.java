@@ -1,7 +1,6 @@
 package dev.topoxy.monitor.observe.offset;
 
 import dev.topoxy.monitor.observe.offset.BrokerQueries.Answers;
-import java.time.Duration;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -11,9 +10,6 @@ import java.util.function.Function;
  * @param <K> a group id or a partition
  */
 interface BatchIsolation<K> {
-
-    /** How long a healthy broker may take to answer a batch. */
-    Duration SHORT_TIMEOUT = Duration.ofSeconds(3);
 
     /** A query that can be sent for any part of its keys. */
     interface Query<K, V> {

@@ -1,5 +1,6 @@
 package dev.topoxy.monitor.observe.offset;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -13,20 +14,30 @@ import java.util.Set;
  * thread-safe.
  */
 final class BatchParts<K> {
+    /** How long a healthy broker may take to answer a part. */
+    static final Duration TIMEOUT = Duration.ofSeconds(3);
+
     private static final int PARTS = 8;
 
     private final Deque<Set<K>> remaining = new ArrayDeque<>();
-    private int timeoutsInARow;
+
+    /** How many more parts may time out in a row. */
+    private int timeoutsLeft = PARTS;
 
     /** Adds the parts of a batch, which come before those of earlier batches. */
     void add(Set<K> timedOut) {
         divide(timedOut).forEach(remaining::addFirst);
-        timeoutsInARow = 0;
+        timeoutsLeft = PARTS;
+    }
+
+    /** Makes {@link #hasNext} false if this many of the next parts time out before any is answered. */
+    void pauseAfterTimeouts(int count) {
+        timeoutsLeft = count;
     }
 
     /** Returns false if all parts were tried, or so many in a row have timed out that a whole broker seems to hang. */
     boolean hasNext() {
-        return !remaining.isEmpty() && timeoutsInARow < PARTS;
+        return !remaining.isEmpty() && timeoutsLeft > 0;
     }
 
     Set<K> next() {
@@ -35,7 +46,7 @@ final class BatchParts<K> {
 
     /** Records which keys of a part have timed out. */
     void tried(Set<K> part, Set<K> timedOut) {
-        timeoutsInARow = timedOut.size() == part.size() ? timeoutsInARow + 1 : 0;
+        timeoutsLeft = timedOut.size() == part.size() ? timeoutsLeft - 1 : PARTS;
         remaining.addAll(divide(timedOut));
     }
 
@@ -43,7 +54,7 @@ final class BatchParts<K> {
     void resumeWith(Set<K> unanswered) {
         remaining.forEach(part -> part.retainAll(unanswered));
         remaining.removeIf(Set::isEmpty);
-        timeoutsInARow = 0;
+        timeoutsLeft = PARTS;
     }
 
     /** Returns no parts for a single key. */

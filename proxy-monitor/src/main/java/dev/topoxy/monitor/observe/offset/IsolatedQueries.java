@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -58,7 +59,8 @@ public final class IsolatedQueries implements BrokerQueries, AutoCloseable {
     public static IsolatedQueries forMonitor(
             String cluster, BrokerQueries brokers, HeapShare share, TaskRunner runner) {
         TaskQueue probes = runner.newQueue("probes-" + cluster);
-        var context = new Quarantine.Context(cluster, brokers, probes, share, runner.clock()::nanoTime);
+        LongSupplier nanoTime = runner.clock()::nanoTime;
+        var context = new Quarantine.Context(cluster, brokers, probes, new AdaptiveTimeout(nanoTime), share, nanoTime);
         return new IsolatedQueries(brokers, Optional.of(probes), new Isolations() {
             @Override
             public <K, V> BatchIsolation<K> create(
@@ -121,10 +123,10 @@ public final class IsolatedQueries implements BrokerQueries, AutoCloseable {
         });
     }
 
-    /** Needs no retries, because each transaction is only looked up once. */
+    /** Keeps the full timeout, because each transaction is only looked up once. */
     @Override
     public Map<TopicPartition, String> transactions(Map<TopicPartition, Long> firstOffsets) {
-        return brokers.within(BatchIsolation.SHORT_TIMEOUT).transactions(firstOffsets);
+        return brokers.transactions(firstOffsets);
     }
 
     @Override

@@ -34,7 +34,7 @@ final class OffsetFetchBatches {
             return;
         }
         budget.spend(1);
-        var options = new DescribeFeaturesOptions().timeoutMs((int) BatchIsolation.SHORT_TIMEOUT.toMillis());
+        var options = new DescribeFeaturesOptions().timeoutMs((int) BatchParts.TIMEOUT.toMillis());
         try {
             if (admin.describeFeatures(options) instanceof InternalDescribeFeaturesResult result) {
                 areSupported = Optional.ofNullable(

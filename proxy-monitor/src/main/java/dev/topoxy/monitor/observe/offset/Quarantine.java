@@ -26,13 +26,12 @@ import org.slf4j.Logger;
  * once. So one key that hangs holds up its batch, and every other query to that broker. Therefore:
  *
  * <ul>
- *   <li>A batch only gets the {@link #SHORT_TIMEOUT}, and the keys that time out are held.
+ *   <li>A batch only gets the {@link #BATCH_TIMEOUT}, and the keys that time out are held.
  *   <li>A held key fails at once with a {@link NoResponseException}, and the brokers are not asked.
  *   <li>Probes use separate connections. They first ask for {@link BatchParts} of the held keys, which releases those
  *       that have only shared a request with a hanging key. They then ask for all held keys with the full timeout and a
  *       growing pause.
- *   <li>If the first probes get a value for every key of a batch, the brokers are only slow. Batches then get the full
- *       timeout, until one times out or they have been quick for a minute.
+ *   <li>A slow response to a batch or a probe lengthens the {@link AdaptiveTimeout} for all kinds of queries.
  *   <li>While no broker responds, no key is held.
  * </ul>
  *
@@ -41,8 +40,12 @@ import org.slf4j.Logger;
 final class Quarantine<K> implements BatchIsolation<K> {
     private static final Logger log = FeatureLoggers.of(Quarantine.class);
 
-    private static final Duration FULL_TIMEOUT = AdminConnection.QUERY_TIMEOUT;
-    private static final Duration SLOW_FOR = Duration.ofMinutes(1);
+    /** A round can wait this long for its commits and for its end offsets before the last round's values expire. */
+    private static final Duration BATCH_TIMEOUT = Duration.ofSeconds(5);
+
+    /** If this many parts time out before any is answered, the brokers may be too slow for the timeout of a part. */
+    private static final int FIRST_PARTS = 4;
+
     private static final Backoff BETWEEN_PROBES = Backoff.of(2_000, 15_000, 0);
 
     /** A key that is released sooner is not logged, because the election of a leader may take that long. */
@@ -56,7 +59,13 @@ final class Quarantine<K> implements BatchIsolation<K> {
      *
      * @param probes the only queue that uses the {@linkplain BrokerQueries#separately separate connections}
      */
-    record Context(String cluster, BrokerQueries brokers, TaskQueue probes, HeapShare share, LongSupplier nanoTime) {}
+    record Context(
+            String cluster,
+            BrokerQueries brokers,
+            TaskQueue probes,
+            AdaptiveTimeout timeout,
+            HeapShare share,
+            LongSupplier nanoTime) {}
 
     private record Held(String reason, long since, boolean isLogged) {}
 
@@ -72,11 +81,6 @@ final class Quarantine<K> implements BatchIsolation<K> {
     /** Identifies the probe that was scheduled last, which replaces the earlier ones. */
     private long nextProbe;
 
-    /** The keys that have last missed the short timeout and have no value yet. Emptied if one of them is at fault. */
-    private final Set<K> mayBeSlow = new HashSet<>();
-
-    private long slowUntil;
-
     /**
      * Creates an empty quarantine.
      *
@@ -89,16 +93,19 @@ final class Quarantine<K> implements BatchIsolation<K> {
         this.defaultReason = defaultReason;
         this.probe = probe;
         held = new BoundedMap<>(context.share, UNWANTED_AFTER, context.nanoTime);
-        slowUntil = now();
     }
 
     @Override
     public <V> Answers<K, V> ask(Set<K> keys, Query<K, V> query) {
         return askResponsive(keys, free -> {
             long start = now();
-            Answers<K, V> answers = query.send(context.brokers.within(timeout()), free);
+            Answers<K, V> answers = query.send(context.brokers.within(context.timeout.atLeast(BATCH_TIMEOUT)), free);
             Set<K> timedOut = answers.timedOut();
-            batchEnded(timedOut, hasWaitedSince(start));
+            if (timedOut.isEmpty()) {
+                context.timeout.responded(start);
+            } else if (context.brokers.whyUnavailable().isEmpty()) {
+                hold(timedOut, hasWaitedSince(start));
+            }
             Map<K, Throwable> errors = new HashMap<>(answers.errors());
             timedOut.forEach(key -> errors.put(key, new NoResponseException(defaultReason.apply(key))));
             return new Answers<>(answers.values(), errors);
@@ -130,32 +137,20 @@ final class Quarantine<K> implements BatchIsolation<K> {
         return new Answers<>(answers.values(), errors);
     }
 
-    private synchronized Duration timeout() {
-        return now() - slowUntil < 0 ? FULL_TIMEOUT : SHORT_TIMEOUT;
-    }
-
     /**
      * Returns whether a query was kept waiting. The admin client also reports a timeout if it gives up at once, as for a
      * partition without a leader. Such a key holds up no other key.
      */
     private boolean hasWaitedSince(long start) {
-        return now() - start > SHORT_TIMEOUT.toNanos() / 2;
+        return now() - start > BatchParts.TIMEOUT.toNanos() / 2;
     }
 
-    private synchronized void batchEnded(Set<K> timedOut, boolean hasWaited) {
-        boolean wasSlow = timeout().equals(FULL_TIMEOUT);
-        if (hasWaited && wasSlow) {
-            slowUntil = timedOut.isEmpty() ? now() + SLOW_FOR.toNanos() : now();
-        }
-        if (timedOut.isEmpty() || context.brokers.whyUnavailable().isPresent()) {
-            return;
-        }
+    private synchronized void hold(Set<K> timedOut, boolean hasWaited) {
         timedOut.forEach(key -> held.tryPutQuietly(key, new Held(defaultReason.apply(key), now(), false)));
         if (hasWaited) {
-            mayBeSlow.clear();
-            mayBeSlow.addAll(wasSlow ? Set.of() : timedOut);
             parts.resumeWith(Set.copyOf(held.keys()));
             parts.add(timedOut);
+            parts.pauseAfterTimeouts(FIRST_PARTS);
         }
         fullProbes = 0;
         scheduleProbe(Duration.ZERO);
@@ -183,7 +178,12 @@ final class Quarantine<K> implements BatchIsolation<K> {
         long start = now();
         Answers<K, ?> answers = Answers.none();
         try {
-            answers = probe.send(isPart ? separate.within(SHORT_TIMEOUT) : separate, keys);
+            answers =
+                    probe.send(isPart ? separate.within(context.timeout.atLeast(BatchParts.TIMEOUT)) : separate, keys);
+            // The probe for all held keys may also contain some that never respond, such as an offline partition.
+            if (answers.timedOut().isEmpty() || (!isPart && !answers.values().isEmpty())) {
+                context.timeout.responded(start);
+            }
         } finally {
             probeEnded(id, keys, answers, isPart, hasWaitedSince(start));
         }
@@ -194,14 +194,10 @@ final class Quarantine<K> implements BatchIsolation<K> {
             long id, Set<K> keys, Answers<K, ?> answers, boolean isPart, boolean hasWaited) {
         Set<K> timedOut = answers.timedOut();
         keys.stream().filter(key -> !timedOut.contains(key)).forEach(held::remove);
-        if (mayBeSlow.removeAll(answers.values().keySet()) && mayBeSlow.isEmpty()) {
-            slowUntil = now() + SLOW_FOR.toNanos();
-        }
         if (isPart) {
             parts.tried(keys, hasWaited ? timedOut : Set.of());
         } else {
             Set<K> stillHeld = Set.copyOf(held.keys());
-            mayBeSlow.clear();
             parts.resumeWith(stillHeld);
             if (hasWaited && !parts.hasNext()) {
                 // A key that has recovered may share its request with one that still hangs.

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 /** Asks for 500 partitions of one broker, which responds to no request that names a hanging partition. */
 class IsolatedQueriesTest {
 
+    private static final String GROUP = "shop";
     private static final Set<TopicPartition> ALL =
             IntStream.range(0, 500).mapToObj(IsolatedQueriesTest::partition).collect(Collectors.toSet());
 
@@ -102,12 +103,15 @@ class IsolatedQueriesTest {
 
         @Override
         public Answers<String, Boolean> haveMembers(Set<String> groups) {
-            return Answers.none();
+            return offsets(ALL, Bound.END).values().isEmpty()
+                    ? new Answers<>(Map.of(), Map.of(GROUP, new TimeoutException()))
+                    : new Answers<>(Map.of(GROUP, true), Map.of());
         }
 
         @Override
         public Map<TopicPartition, String> transactions(Map<TopicPartition, Long> firstOffsets) {
-            return Map.of();
+            return offsets(firstOffsets.keySet(), Bound.END).values().keySet().stream()
+                    .collect(Collectors.toMap(each -> each, each -> "open"));
         }
     }
 
@@ -176,6 +180,55 @@ class IsolatedQueriesTest {
             assertThat(last.values()).hasSize(ALL.size());
             askFor(5);
         }
+    }
+
+    @Test
+    void a_broker_that_becomes_slower_step_by_step_misses_no_batch() {
+        for (int seconds : new int[] {4, 9, 1, 8}) {
+            latency = Duration.ofSeconds(seconds);
+            askFor(10);
+            assertThat(last.values()).hasSize(ALL.size());
+        }
+    }
+
+    @Test
+    void a_broker_that_is_suddenly_very_slow_is_recognized_before_all_parts_are_tried() {
+        latency = Duration.ofSeconds(7);
+        askFor(35);
+        assertThat(last.values()).hasSize(ALL.size());
+    }
+
+    @Test
+    void a_slow_response_to_one_kind_of_query_gives_the_other_kinds_more_time() {
+        latency = Duration.ofSeconds(7);
+        askFor(60);
+        assertThat(queries.haveMembers(Set.of(GROUP)).values()).containsOnlyKeys(GROUP);
+    }
+
+    @Test
+    void a_partition_that_hangs_is_also_found_at_a_slow_broker() {
+        latency = Duration.ofSeconds(4);
+        askFor(10);
+        hanging.add(partition(7));
+        askFor(180);
+        assertThat(last.timedOut()).containsExactly(partition(7));
+    }
+
+    @Test
+    void a_broker_that_is_quick_again_gets_the_short_timeout_again() {
+        latency = Duration.ofSeconds(7);
+        askFor(60);
+        latency = Duration.ZERO;
+        askFor(100);
+        hanging.add(partition(7));
+        askFor(10);
+        assertThat(last.timedOut()).contains(partition(7));
+    }
+
+    @Test
+    void a_slow_broker_names_a_transaction_at_the_only_attempt() {
+        latency = Duration.ofSeconds(7);
+        assertThat(queries.transactions(Map.of(partition(7), 0L))).containsOnlyKeys(partition(7));
     }
 
     @Test
