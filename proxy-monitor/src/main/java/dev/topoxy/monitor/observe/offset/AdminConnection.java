@@ -233,7 +233,8 @@ public final class AdminConnection implements AutoCloseable {
     private void fail(KafkaAccess current, int retryTrigger, Exception error) {
         closeClient();
         Throwable cause = error.getCause() == null ? error : error.getCause();
-        boolean outage = current.equals(answered) && !(cause instanceof AuthenticationException);
+        // The separate connection is opened after the first one has worked, and often while a broker hangs.
+        boolean outage = (isSeparate() || current.equals(answered)) && !(cause instanceof AuthenticationException);
         if (outage) {
             current.searchForBrokers(settings);
         } else {
@@ -248,6 +249,10 @@ public final class AdminConnection implements AutoCloseable {
         long delay = (outage ? OUTAGE : REJECTION).delayMs(attempt);
         failure = new Failure(
                 current, retryTrigger, reason, attempt, nanoTime.getAsLong() + TimeUnit.MILLISECONDS.toNanos(delay));
+        if (outage && isSeparate()) {
+            // No lag is lost, because the keys of a probe that cannot be sent return to the first connection.
+            return;
+        }
         log.log(
                 outage ? Level.INFO : Level.WARN,
                 cluster + outage,

@@ -6,6 +6,7 @@ import dev.topoxy.filters.support.KafkaAccess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -57,6 +58,16 @@ class AdminConnectionTest {
         assertThat(connection.admin()).isEmpty();
         assertThat(connection.whyUnavailable().orElseThrow()).contains("command.config");
         assertThat(attempts).hasValue(0);
+    }
+
+    @Test
+    void the_separate_connection_does_not_blame_the_settings_with_which_the_first_one_works() {
+        try (AdminConnection impatient = new AdminConnection("main", Duration.ofMillis(100), () -> 0)) {
+            impatient.configure(Optional.of(KafkaAccess.plain("127.0.0.1:" + broker.getLocalPort())));
+            assertThat(impatient.separate().admin()).isEmpty();
+            assertThat(impatient.separate().whyUnavailable().orElseThrow()).doesNotContain("doctor");
+            assertThat(impatient.whyUnavailable()).isEmpty();
+        }
     }
 
     @Test
