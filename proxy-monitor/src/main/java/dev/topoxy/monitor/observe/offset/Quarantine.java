@@ -99,11 +99,14 @@ final class Quarantine<K> implements BatchIsolation<K> {
     public <V> Answers<K, V> ask(Set<K> keys, Query<K, V> query) {
         return askResponsive(keys, free -> {
             long start = now();
-            Answers<K, V> answers = query.send(context.brokers.within(context.timeout.atLeast(BATCH_TIMEOUT)), free);
+            Duration timeout = context.timeout.atLeast(BATCH_TIMEOUT);
+            Answers<K, V> answers = query.send(context.brokers.within(timeout), free);
             Set<K> timedOut = answers.timedOut();
-            if (timedOut.isEmpty()) {
+            // A batch without any answer is followed by a check of the connection, which slow brokers drag out.
+            if (timedOut.isEmpty() || now() - start > 2 * timeout.toNanos()) {
                 context.timeout.responded(start);
-            } else if (context.brokers.whyUnavailable().isEmpty()) {
+            }
+            if (!timedOut.isEmpty() && context.brokers.whyUnavailable().isEmpty()) {
                 hold(timedOut, hasWaitedSince(start));
             }
             Map<K, Throwable> errors = new HashMap<>(answers.errors());
@@ -181,7 +184,7 @@ final class Quarantine<K> implements BatchIsolation<K> {
             answers =
                     probe.send(isPart ? separate.within(context.timeout.atLeast(BatchParts.TIMEOUT)) : separate, keys);
             // The probe for all held keys may also contain some that never respond, such as an offline partition.
-            if (answers.timedOut().isEmpty() || (!isPart && !answers.values().isEmpty())) {
+            if (!answers.values().isEmpty() && (!isPart || answers.timedOut().isEmpty())) {
                 context.timeout.responded(start);
             }
         } finally {

@@ -43,14 +43,35 @@ class IsolatedQueriesTest {
     private final Set<TopicPartition> offline = new HashSet<>();
     private Optional<String> outage = Optional.empty();
     private Duration latency = Duration.ZERO;
+    private Duration connectionCheck = Duration.ZERO;
+    private boolean canProbe = true;
     private int requests;
     private Answers<TopicPartition, Long> last = Answers.none();
 
-    private final class Broker implements FakeQueries {
+    private class Broker implements FakeQueries {
         private final Duration timeout;
 
         Broker(Duration timeout) {
             this.timeout = timeout;
+        }
+
+        @Override
+        public BrokerQueries separately() {
+            if (canProbe) {
+                return this;
+            }
+            return new Broker(timeout) {
+                @Override
+                public BrokerQueries within(Duration limit) {
+                    return this;
+                }
+
+                @Override
+                public Answers<TopicPartition, Long> offsets(Set<TopicPartition> partitions, Bound bound) {
+                    tasks.sleep(AdminConnection.QUERY_TIMEOUT);
+                    return Answers.none();
+                }
+            };
         }
 
         @Override
@@ -65,7 +86,7 @@ class IsolatedQueriesTest {
             }
             requests++;
             boolean responds = Collections.disjoint(partitions, hanging) && latency.compareTo(timeout) < 0;
-            tasks.sleep(responds ? latency : timeout);
+            tasks.sleep(responds ? latency : timeout.plus(connectionCheck));
             Answers<TopicPartition, Long> answers = new Answers<>(new HashMap<>(), new HashMap<>());
             for (TopicPartition each : partitions) {
                 if (responds && !offline.contains(each)) {
@@ -223,6 +244,26 @@ class IsolatedQueriesTest {
         hanging.add(partition(7));
         askFor(10);
         assertThat(last.timedOut()).contains(partition(7));
+    }
+
+    @Test
+    void a_broker_that_is_too_slow_for_a_second_connection_gets_its_time_on_the_first() {
+        canProbe = false;
+        latency = Duration.ofSeconds(6);
+        connectionCheck = Duration.ofSeconds(11);
+        askFor(150);
+        assertThat(last.values()).hasSize(ALL.size());
+    }
+
+    @Test
+    void a_probe_that_cannot_connect_does_not_lengthen_the_timeout() {
+        canProbe = false;
+        hanging.addAll(ALL);
+        askFor(20);
+        hanging.clear();
+        latency = Duration.ofSeconds(6);
+        askFor(120);
+        assertThat(last.values()).isEmpty();
     }
 
     @Test
