@@ -2,6 +2,7 @@ package dev.topoxy.monitor;
 
 import dev.topoxy.filters.coordinator.version.DescriptionSizes;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
+import dev.topoxy.monitor.Verdict.Status;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.observe.offset.BrokerQueries;
@@ -45,19 +46,6 @@ public final class Applications {
                 .thenComparing(each -> each.verdict.name());
     }
 
-    /** How an application is doing, most urgent first. */
-    public enum Status {
-        CRITICAL,
-        WARNING,
-        RESTORING,
-        /**
-         * No problem was found, but there is no evidence that the application keeps up with its input. An application
-         * also has this status while its diagnosis fails or is overdue.
-         */
-        UNKNOWN,
-        HEALTHY
-    }
-
     /** The catalog also decides which applications this view shows. */
     private final GroupCatalog groups;
 
@@ -68,7 +56,7 @@ public final class Applications {
     private final DescriptionSizes sizes;
     private final InstantSource clock;
 
-    Applications(
+    private Applications(
             GroupCatalog groups,
             LiveMetrics metrics,
             Optional<Diagnostician> diagnosis,
@@ -81,6 +69,16 @@ public final class Applications {
         this.clock = clock;
         verdicts = diagnosis.map(Diagnostician::verdicts);
         sizes = new DescriptionSizes(groups);
+    }
+
+    /**
+     * Returns a view of all applications. It is valid until the sources of the diagnosis are replaced.
+     *
+     * @param brokers the queries that a user's request may send
+     */
+    static Applications of(Diagnostician diagnosis, Optional<BrokerQueries> brokers, InstantSource clock) {
+        ApplicationSources sources = diagnosis.sources();
+        return new Applications(sources.catalog(), sources.metrics(), Optional.of(diagnosis), brokers, clock);
     }
 
     /** Returns a view for a cluster whose monitor is off. */

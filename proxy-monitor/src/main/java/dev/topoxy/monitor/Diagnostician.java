@@ -3,6 +3,7 @@ package dev.topoxy.monitor;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.filters.description.lineage.LineageExporter;
 import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.Rebalance.Reason;
 import dev.topoxy.filters.support.TaskRunner;
@@ -18,7 +19,6 @@ import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.progress.ClusterOffsets;
 import dev.topoxy.monitor.model.topic.ApplicationTopics;
-import dev.topoxy.monitor.observe.offset.BrokerQueries;
 import dev.topoxy.monitor.report.timeline.TimelineRecorder;
 import dev.topoxy.monitor.share.checkpoint.Checkpoints;
 import dev.topoxy.monitor.share.fleet.Fleet;
@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
@@ -75,6 +76,7 @@ final class Diagnostician {
             ApplicationSnapshots snapshots,
             Optional<RiskChecks> risks,
             Checkpoints checkpoints,
+            Consumer<LineageExporter> updateLineage,
             HeapShare share,
             HeapShare verdictsShare,
             TaskRunner runner) {
@@ -92,25 +94,19 @@ final class Diagnostician {
         clock = runner.clock();
         health = new DiagnosisHealth(cluster, runner.clock()::nanoTime);
         verdicts = new Verdicts(verdictsShare, health);
-        descriptions = new BackgroundDescriptionTasks(
-                runner.newQueue("versions-" + cluster), new LineageUpdates(fleet.groups()));
+        descriptions = new BackgroundDescriptionTasks(runner.newQueue("versions-" + cluster), updateLineage);
         problems.subscribe(timelines::record);
         problems.keepIn(checkpoints, runner.clock());
         offsets.keepIn(checkpoints);
     }
 
-    /**
-     * Returns a view of all applications. The caller must get a new view whenever it replaces the data sources of the
-     * snapshots.
-     */
-    Applications newView(BrokerQueries brokers) {
+    /** Says what the current sources cannot show, without waiting for the next diagnosis. */
+    void updateOverview() {
         verdicts.replace(snapshots.overview(checkpoints));
-        return view(Optional.of(brokers));
     }
 
-    private Applications view(Optional<BrokerQueries> brokers) {
-        return new Applications(
-                snapshots.sources().catalog(), snapshots.sources().metrics(), Optional.of(this), brokers, clock);
+    ApplicationSources sources() {
+        return snapshots.sources();
     }
 
     Verdicts verdicts() {
@@ -143,7 +139,7 @@ final class Diagnostician {
         Set<String> known = names();
         Set<String> skipped = schedule.startRun(known, fleet::observed);
         if (skipped.isEmpty() || !skipped.equals(known)) {
-            descriptions.start(snapshots.sources(), known, () -> view(Optional.empty()));
+            descriptions.start(snapshots.sources(), known);
         }
         checkpoints.restore(known);
         checkpoints.betweenRestores(() -> replaceVerdicts(skipped));
@@ -268,7 +264,7 @@ final class Diagnostician {
                 findings(application, topics, problems.withCurrentLag(application)),
                 snapshot.visibility());
         verdicts.put(verdict, !reported.isEmpty() || snapshots.exists(application));
-        if (found.isEmpty() && reported.isEmpty() && verdict.status() == Applications.Status.HEALTHY) {
+        if (found.isEmpty() && reported.isEmpty() && verdict.status() == Verdict.Status.HEALTHY) {
             schedule.foundHealthy(application);
         } else {
             schedule.reset(name);

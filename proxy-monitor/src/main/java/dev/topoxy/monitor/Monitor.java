@@ -7,6 +7,7 @@ import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.coordinator.CoordinatorAssembly;
 import dev.topoxy.filters.coordinator.version.TopologyVersions;
+import dev.topoxy.filters.description.lineage.LineageExporter;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.support.TaskQueue;
@@ -80,6 +81,7 @@ public final class Monitor implements AutoCloseable {
     private final FleetDeployments deployments;
     private final Feature observers;
     private final ApplicationSnapshots snapshots;
+    private final LineageUpdates lineage;
     private final Diagnostician diagnostician;
     private final TaskQueue signsOfLife;
     private final TaskQueue diagnoses;
@@ -161,8 +163,16 @@ public final class Monitor implements AutoCloseable {
         Optional<RiskChecks> risks = setup.hasReaders()
                 ? Optional.of(new RiskChecks(setup.cluster(), setup.mode(), fleet, queries, clients::of, share, runner))
                 : Optional.empty();
-        diagnostician =
-                new Diagnostician(setup.cluster(), snapshots, risks, checkpoints, share, setup.verdictsShare(), runner);
+        lineage = new LineageUpdates(groups);
+        diagnostician = new Diagnostician(
+                setup.cluster(),
+                snapshots,
+                risks,
+                checkpoints,
+                this::updateLineage,
+                share,
+                setup.verdictsShare(),
+                runner);
         // This tick has its own queue, so that a slow diagnosis is not mistaken for a pause of the whole process.
         signsOfLife = runner.newQueue("alive-" + setup.cluster());
         signsOfLife.repeat(() -> Application.INTERVAL, groups.pauses()::tick);
@@ -181,6 +191,10 @@ public final class Monitor implements AutoCloseable {
         if (diagnostician.verdicts().hasProblem(Kind.BROKER_UNAVAILABLE) && brokerChecks.isIdle()) {
             brokerChecks.execute(() -> waits.lookForReturn(queries));
         }
+    }
+
+    private void updateLineage(LineageExporter catalog) {
+        lineage.update(Applications.of(diagnostician, Optional.empty(), clock), catalog);
     }
 
     /**
@@ -204,6 +218,7 @@ public final class Monitor implements AutoCloseable {
         Optional<TopologyHistory> history = coordinator.builtInStore();
         diagnostician.timelines().storeIn(history.flatMap(TopologyHistory::timelines));
         checkpoints.storeIn(history.flatMap(TopologyHistory::checkpoints));
+        diagnostician.updateOverview();
     }
 
     private void configureTelemetry(MonitorSettings previous) {
@@ -280,7 +295,7 @@ public final class Monitor implements AutoCloseable {
 
     /** Returns a view of the applications that users may see. The view is valid until the settings change. */
     Applications newView() {
-        Applications all = diagnostician.newView(queries.separately());
+        Applications all = Applications.of(diagnostician, Optional.of(queries.separately()), clock);
         return setup.ownApplicationsOnly()
                 ? all.restrictedTo(name -> coordinator.deployments().hasHeldJoins(name) || own.contains(name))
                 : all;

@@ -1,6 +1,5 @@
 package dev.topoxy.monitor;
 
-import dev.topoxy.monitor.Applications.Status;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Severity;
@@ -39,6 +38,19 @@ public record Verdict(
         boolean isStopped,
         Findings findings,
         Visibility visibility) {
+
+    /** How an application is doing, most urgent first. */
+    public enum Status {
+        CRITICAL,
+        WARNING,
+        RESTORING,
+        /**
+         * No problem was found, but there is no evidence that the application keeps up with its input. An application
+         * also has this status while its diagnosis fails or is overdue.
+         */
+        UNKNOWN,
+        HEALTHY
+    }
 
     /** The packed snapshot of an application, beside those of its facts that are needed too often to unpack it. */
     public record Snapshot(

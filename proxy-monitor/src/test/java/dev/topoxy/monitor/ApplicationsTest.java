@@ -10,7 +10,7 @@ import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.testkit.LogLines;
 import dev.topoxy.filters.testkit.TestClient;
-import dev.topoxy.monitor.Applications.Status;
+import dev.topoxy.monitor.Verdict.Status;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.ProblemEvent;
 import dev.topoxy.monitor.judge.diagnosis.ProblemLog;

@@ -239,16 +239,19 @@ public final class StubbedModel {
                     parts.clock);
             var checkpoints = new Checkpoints(parts.fleet, parts.mode, parts.groupsShare, parts.runner);
             checkpoints.storeIn(parts.history.flatMap(TopologyHistory::checkpoints));
+            var lineage = new LineageUpdates(parts.fleet.groups());
             diagnostician = new Diagnostician(
                     "main",
                     snapshots,
                     Optional.empty(),
                     checkpoints,
+                    catalog -> lineage.update(applications(), catalog),
                     parts.groupsShare,
                     parts.verdictsShare,
                     parts.runner);
             diagnostician.timelines().storeIn(parts.history.flatMap(TopologyHistory::timelines));
-            applications = diagnostician.newView(parts.brokers);
+            diagnostician.updateOverview();
+            applications = Applications.of(diagnostician, Optional.of(parts.brokers), parts.clock);
         }
 
         public Applications applications() {

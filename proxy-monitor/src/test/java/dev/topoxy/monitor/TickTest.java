@@ -106,7 +106,7 @@ class TickTest {
                 model.diagnose();
             }
 
-            assertThat(model.applications().verdictOn("shop").status()).isEqualTo(Applications.Status.CRITICAL);
+            assertThat(model.applications().verdictOn("shop").status()).isEqualTo(Verdict.Status.CRITICAL);
             await().untilAsserted(() -> assertThat(hanging).isEqualTo(blocking));
         } finally {
             end.complete(null);

@@ -66,7 +66,7 @@ class UnmonitoredApplicationsTest {
         assertThat(monitorShare.used()).isZero();
         assertThat(applications().list())
                 .extracting(Verdict::name, Verdict::status)
-                .containsExactly(tuple("shop", Applications.Status.UNKNOWN));
+                .containsExactly(tuple("shop", Verdict.Status.UNKNOWN));
         assertThat(applications().groups().group("shop").orElseThrow().members())
                 .isOne();
         assertThat(applications().restrictedTo("other"::equals).find("shop")).isEmpty();

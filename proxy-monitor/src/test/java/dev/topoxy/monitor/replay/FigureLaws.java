@@ -1,7 +1,7 @@
 package dev.topoxy.monitor.replay;
 
-import dev.topoxy.monitor.Applications.Status;
 import dev.topoxy.monitor.Verdict;
+import dev.topoxy.monitor.Verdict.Status;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.monitor.recording.Mark;

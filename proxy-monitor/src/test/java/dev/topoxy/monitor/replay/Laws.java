@@ -1,6 +1,6 @@
 package dev.topoxy.monitor.replay;
 
-import dev.topoxy.monitor.Applications.Status;
+import dev.topoxy.monitor.Verdict.Status;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.recording.Mark;

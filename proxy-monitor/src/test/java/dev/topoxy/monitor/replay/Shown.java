@@ -1,8 +1,8 @@
 package dev.topoxy.monitor.replay;
 
 import dev.topoxy.monitor.Applications;
-import dev.topoxy.monitor.Applications.Status;
 import dev.topoxy.monitor.Verdict;
+import dev.topoxy.monitor.Verdict.Status;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Severity;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;

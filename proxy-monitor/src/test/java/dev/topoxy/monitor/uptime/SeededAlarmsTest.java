@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.monitor.Applications;
+import dev.topoxy.monitor.Verdict;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.share.fleet.Mode;
 import dev.topoxy.monitor.uptime.SimulatedBrokers.Access;
@@ -221,7 +222,7 @@ class SeededAlarmsTest {
             assertThat(all.verdictOn(victim.group).problems()).as(subject).isEmpty();
             // A webhook gets the end of a problem for these two results only.
             if (evidence == Evidence.RECOVERY) {
-                assertThat(all.verdictOn(victim.group).status()).as(subject).isEqualTo(Applications.Status.HEALTHY);
+                assertThat(all.verdictOn(victim.group).status()).as(subject).isEqualTo(Verdict.Status.HEALTHY);
             } else {
                 assertThat(all.isDeleted(victim.group)).as(subject).isTrue();
                 assertThat(all.diagnosed())

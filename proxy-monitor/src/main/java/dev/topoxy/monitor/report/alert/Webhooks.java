@@ -124,7 +124,7 @@ public final class Webhooks implements AutoCloseable {
                 problem -> isOnlyListed
                         || (receiver.isOriginal
                                 && verdict.findings().inherited().contains(problem)),
-                !isOnlyListed && verdict.status() == Applications.Status.HEALTHY,
+                !isOnlyListed && verdict.status() == Verdict.Status.HEALTHY,
                 applications.isDeleted(name));
     }
 

@@ -187,7 +187,7 @@ class DiscoveryTest {
         });
 
         assertThat(reported).isEmpty();
-        assertThat(applications.verdictOn("shop").status()).isEqualTo(Applications.Status.HEALTHY);
+        assertThat(applications.verdictOn("shop").status()).isEqualTo(Verdict.Status.HEALTHY);
     }
 
     @Test
@@ -424,11 +424,11 @@ class DiscoveryTest {
     void a_failed_connection_names_the_fix_and_leaves_no_application_healthy() {
         commit(100);
         pass(10);
-        assertThat(applications.verdictOn("shop").status()).isEqualTo(Applications.Status.HEALTHY);
+        assertThat(applications.verdictOn("shop").status()).isEqualTo(Verdict.Status.HEALTHY);
         cluster.isDown = true;
         pass(60);
         assertThat(applications.discoveryGaps()).singleElement().asString().contains("--command-config");
-        assertThat(applications.verdictOn("shop").status()).isEqualTo(Applications.Status.UNKNOWN);
+        assertThat(applications.verdictOn("shop").status()).isEqualTo(Verdict.Status.UNKNOWN);
         assertThat(shop().lag()).isEmpty();
 
         cluster.loginFailure = Optional.of(new SaslAuthenticationException("wrong password"));

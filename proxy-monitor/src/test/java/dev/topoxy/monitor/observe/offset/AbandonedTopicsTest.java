@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.RebalanceTrigger;
-import dev.topoxy.monitor.Applications.Status;
+import dev.topoxy.monitor.Verdict.Status;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.testkit.LastingRecords;
 import java.time.Duration;

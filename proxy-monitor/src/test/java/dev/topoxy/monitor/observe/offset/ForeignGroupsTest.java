@@ -3,7 +3,7 @@ package dev.topoxy.monitor.observe.offset;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.monitor.Applications;
+import dev.topoxy.monitor.Verdict;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.limit.MonitorHeapParts;
 import java.util.HashMap;
@@ -53,7 +53,7 @@ class ForeignGroupsTest {
                                 .applications
                                 .verdictOn(Simulation.GROUP)
                                 .status())
-                        .isEqualTo(Applications.Status.HEALTHY));
+                        .isEqualTo(Verdict.Status.HEALTHY));
 
         assertThat(followedForeignGroups()).isBetween(1L, 10L);
         assertThat(world.proxy.share.rejections()).isZero();

@@ -9,7 +9,7 @@ import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.filters.testkit.TestClient;
-import dev.topoxy.monitor.Applications;
+import dev.topoxy.monitor.Verdict;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.UnknownStatusReason;
 import dev.topoxy.monitor.model.expectation.DeclaredLimits;
@@ -101,7 +101,7 @@ class HarmlessEndsTest {
                         new TopicPartition(Simulation.TOPIC, 0), world.log(0).end());
             }
             world.run(60, () -> {
-                assertThat(world.proxy.applications.verdictOn(GROUP).status()).isEqualTo(Applications.Status.UNKNOWN);
+                assertThat(world.proxy.applications.verdictOn(GROUP).status()).isEqualTo(Verdict.Status.UNKNOWN);
                 assertThat(world.shop().offsets().consumedPerSecond()).isEmpty();
             });
         }

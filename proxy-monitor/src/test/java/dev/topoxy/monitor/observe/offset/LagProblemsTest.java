@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.Applications;
+import dev.topoxy.monitor.Verdict;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.judge.diagnosis.ProblemEvent;
@@ -357,7 +358,7 @@ class LagProblemsTest {
                                 .applications
                                 .verdictOn(Simulation.GROUP)
                                 .status())
-                        .isNotEqualTo(Applications.Status.HEALTHY));
+                        .isNotEqualTo(Verdict.Status.HEALTHY));
         assertThat(world.shop().offsets().partitions())
                 .extracting(PartitionOffsets::state)
                 .containsExactly(PartitionState.CURRENT, PartitionState.BLOCKED);

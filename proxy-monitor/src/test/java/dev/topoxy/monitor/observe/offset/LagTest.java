@@ -9,7 +9,7 @@ import com.sun.management.ThreadMXBean;
 import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.testkit.RelayedConnection;
-import dev.topoxy.monitor.Applications.Status;
+import dev.topoxy.monitor.Verdict.Status;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
 import dev.topoxy.monitor.model.offset.OffsetBreak.Cause;

@@ -2,7 +2,7 @@ package dev.topoxy.monitor.observe.offset;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.monitor.Applications.Status;
+import dev.topoxy.monitor.Verdict.Status;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.observe.group.ObservationGaps;

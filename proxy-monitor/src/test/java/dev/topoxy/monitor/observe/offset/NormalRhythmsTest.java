@@ -3,7 +3,7 @@ package dev.topoxy.monitor.observe.offset;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.group.GroupKind;
-import dev.topoxy.monitor.Applications.Status;
+import dev.topoxy.monitor.Verdict.Status;
 import dev.topoxy.monitor.judge.diagnosis.Diagnosis;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;

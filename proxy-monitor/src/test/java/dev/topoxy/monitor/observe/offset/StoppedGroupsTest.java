@@ -4,7 +4,7 @@ import static dev.topoxy.monitor.observe.offset.Simulation.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.monitor.Applications;
-import dev.topoxy.monitor.Applications.Status;
+import dev.topoxy.monitor.Verdict.Status;
 import dev.topoxy.monitor.judge.diagnosis.Diagnosis;
 import dev.topoxy.monitor.share.fleet.Mode;
 import dev.topoxy.monitor.testkit.LastingRecords;
