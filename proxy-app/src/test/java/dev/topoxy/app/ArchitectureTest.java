@@ -134,6 +134,7 @@ class ArchitectureTest {
                         "monitor.observe.telemetry",
                         "monitor.observe.activity",
                         "monitor.observe.offset",
+                        "monitor.observe.query",
                         "monitor.observe.broker",
                         "monitor.observe.traffic",
                         "monitor.observe.group..",

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.monitor.judge.diagnosis.LongerRetention;
 import dev.topoxy.monitor.judge.diagnosis.ShellCommand;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.observe.offset.CleanupPolicy;
+import dev.topoxy.monitor.observe.query.CleanupPolicy;
 import dev.topoxy.testkit.AuditRun;
 import dev.topoxy.testkit.BrokerSasl;
 import dev.topoxy.testkit.ClusterSpec;

@@ -3,7 +3,7 @@ package dev.topoxy.bench;
 import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.app.startup.RunningProxy;
-import dev.topoxy.monitor.observe.offset.QueryBudget;
+import dev.topoxy.monitor.observe.query.QueryBudget;
 import dev.topoxy.testkit.ChildJvm;
 import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.Coordinators;

@@ -7,7 +7,7 @@ import dev.topoxy.filters.coordinator.CoordinatorAssembly;
 import dev.topoxy.filters.coordinator.CoordinatorSettings;
 import dev.topoxy.filters.deploy.KnownDeployments;
 import dev.topoxy.filters.support.TaskRunner;
-import dev.topoxy.monitor.observe.offset.BrokerQueries;
+import dev.topoxy.monitor.observe.query.BrokerQueries;
 import dev.topoxy.monitor.share.fleet.Mode;
 import java.time.Duration;
 import java.util.HashSet;

@@ -8,7 +8,7 @@ import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.tap.Recorder;
 import dev.topoxy.filters.coordinator.CoordinatorAssembly;
 import dev.topoxy.filters.support.TaskRunner;
-import dev.topoxy.monitor.observe.offset.BrokerQueries;
+import dev.topoxy.monitor.observe.query.BrokerQueries;
 import dev.topoxy.monitor.observe.telemetry.TelemetryFilters;
 import dev.topoxy.monitor.observe.telemetry.TelemetrySettings;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.topoxy.monitor;
 
-import dev.topoxy.monitor.model.discovery.Brokers;
 import dev.topoxy.monitor.model.expectation.DeclaredLimitsByPattern;
+import dev.topoxy.monitor.observe.query.Brokers;
 import dev.topoxy.monitor.observe.telemetry.TelemetrySettings;
 import dev.topoxy.monitor.share.transport.FleetTransport;
 import java.time.Duration;

@@ -18,7 +18,7 @@ import dev.topoxy.monitor.model.topic.ApplicationTopics.Role;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Source;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Use;
 import dev.topoxy.monitor.model.topic.BrokerTopic;
-import dev.topoxy.monitor.observe.offset.BrokerQueries.Answers;
+import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

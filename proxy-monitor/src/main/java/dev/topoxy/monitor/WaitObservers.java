@@ -10,7 +10,7 @@ import dev.topoxy.monitor.observe.activity.ActivityTracker;
 import dev.topoxy.monitor.observe.activity.GroupWaits;
 import dev.topoxy.monitor.observe.broker.BrokerObstacles;
 import dev.topoxy.monitor.observe.broker.BrokerTracker;
-import dev.topoxy.monitor.observe.offset.BrokerQueries;
+import dev.topoxy.monitor.observe.query.BrokerQueries;
 import dev.topoxy.monitor.observe.traffic.TrafficTracker;
 import dev.topoxy.monitor.share.checkpoint.Checkpoints;
 import dev.topoxy.monitor.share.fleet.Fleet;

@@ -1,7 +1,7 @@
 package dev.topoxy.app.cli;
 
-import static dev.topoxy.monitor.observe.offset.ClusterFeatures.METADATA_LEVEL_4_2;
-import static dev.topoxy.monitor.observe.offset.ClusterFeatures.METADATA_LEVEL_4_4;
+import static dev.topoxy.monitor.observe.query.ClusterFeatures.METADATA_LEVEL_4_2;
+import static dev.topoxy.monitor.observe.query.ClusterFeatures.METADATA_LEVEL_4_4;
 
 import dev.topoxy.app.config.cluster.ClusterConfig;
 import dev.topoxy.filters.deploy.GroupReset;

@@ -8,7 +8,7 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.coordinator.repair.StreamsRepairs;
 import dev.topoxy.filters.description.plugin.PluginOperation;
 import dev.topoxy.filters.support.TaskRunner;
-import dev.topoxy.monitor.observe.offset.QueryBudget;
+import dev.topoxy.monitor.observe.query.QueryBudget;
 import dev.topoxy.monitor.observe.telemetry.DropReason;
 import dev.topoxy.monitor.report.alert.Webhooks;
 import java.io.IOException;

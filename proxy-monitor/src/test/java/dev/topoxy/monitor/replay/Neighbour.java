@@ -3,7 +3,7 @@ package dev.topoxy.monitor.replay;
 import dev.topoxy.filters.testkit.ScriptedConnection;
 import dev.topoxy.filters.testkit.StubBroker;
 import dev.topoxy.monitor.ClusterModel;
-import dev.topoxy.monitor.observe.offset.BrokerQueries.Answers;
+import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashSet;

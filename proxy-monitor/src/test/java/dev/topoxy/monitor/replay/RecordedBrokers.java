@@ -3,7 +3,7 @@ package dev.topoxy.monitor.replay;
 import dev.topoxy.core.filter.BrokerApis;
 import dev.topoxy.core.wire.ApiVersionRange;
 import dev.topoxy.filters.testkit.TestConnection;
-import dev.topoxy.monitor.observe.offset.TopicQueries;
+import dev.topoxy.monitor.observe.query.TopicQueries;
 import dev.topoxy.monitor.recording.Truth;
 import dev.topoxy.monitor.testkit.FakeQueries;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package dev.topoxy.monitor.replay;
 
-import dev.topoxy.monitor.observe.offset.BrokerQueries;
-import dev.topoxy.monitor.observe.offset.client.ResponseTimes;
+import dev.topoxy.monitor.observe.query.BrokerQueries;
+import dev.topoxy.monitor.observe.query.ResponseTimes;
 import dev.topoxy.monitor.testkit.FakeQueries;
 import dev.topoxy.monitor.testkit.WaitingQueries;
 import java.time.Duration;

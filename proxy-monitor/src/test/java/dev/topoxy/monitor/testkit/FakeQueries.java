@@ -1,12 +1,12 @@
 package dev.topoxy.monitor.testkit;
 
-import dev.topoxy.monitor.observe.offset.AdminConnection;
-import dev.topoxy.monitor.observe.offset.AdminQueries;
-import dev.topoxy.monitor.observe.offset.BrokerQueries;
-import dev.topoxy.monitor.observe.offset.QueryBudget;
-import dev.topoxy.monitor.observe.offset.RequestedTopics;
-import dev.topoxy.monitor.observe.offset.TopicQueries;
-import dev.topoxy.monitor.observe.offset.client.ResponseTimes;
+import dev.topoxy.monitor.observe.query.AdminConnection;
+import dev.topoxy.monitor.observe.query.AdminQueries;
+import dev.topoxy.monitor.observe.query.BrokerQueries;
+import dev.topoxy.monitor.observe.query.QueryBudget;
+import dev.topoxy.monitor.observe.query.RequestedTopics;
+import dev.topoxy.monitor.observe.query.ResponseTimes;
+import dev.topoxy.monitor.observe.query.TopicQueries;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

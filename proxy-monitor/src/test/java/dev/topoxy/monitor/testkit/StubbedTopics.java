@@ -1,10 +1,10 @@
 package dev.topoxy.monitor.testkit;
 
-import dev.topoxy.monitor.observe.offset.CleanupPolicy;
-import dev.topoxy.monitor.observe.offset.ClusterFeatures;
-import dev.topoxy.monitor.observe.offset.LogSettings;
-import dev.topoxy.monitor.observe.offset.RequestedTopics;
-import dev.topoxy.monitor.observe.offset.TopicQueries;
+import dev.topoxy.monitor.observe.query.CleanupPolicy;
+import dev.topoxy.monitor.observe.query.ClusterFeatures;
+import dev.topoxy.monitor.observe.query.LogSettings;
+import dev.topoxy.monitor.observe.query.RequestedTopics;
+import dev.topoxy.monitor.observe.query.TopicQueries;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

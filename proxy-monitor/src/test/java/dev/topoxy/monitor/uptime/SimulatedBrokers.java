@@ -1,9 +1,9 @@
 package dev.topoxy.monitor.uptime;
 
-import dev.topoxy.monitor.observe.offset.BrokerQueries;
-import dev.topoxy.monitor.observe.offset.BrokerQueries.Answers;
-import dev.topoxy.monitor.observe.offset.BrokerQueries.Bound;
-import dev.topoxy.monitor.observe.offset.BrokerQueries.Stamp;
+import dev.topoxy.monitor.observe.query.BrokerQueries;
+import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
+import dev.topoxy.monitor.observe.query.BrokerQueries.Bound;
+import dev.topoxy.monitor.observe.query.BrokerQueries.Stamp;
 import dev.topoxy.monitor.testkit.FakeQueries;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package dev.topoxy.monitor.judge.diagnosis;
 
-import dev.topoxy.monitor.observe.offset.CleanupPolicy;
+import dev.topoxy.monitor.observe.query.CleanupPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

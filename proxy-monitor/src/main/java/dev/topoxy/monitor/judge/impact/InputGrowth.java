@@ -10,7 +10,7 @@ import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.topology.TopicFlow;
 import dev.topoxy.filters.topology.TopicFlow.Subtopology;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Role;
-import dev.topoxy.monitor.observe.offset.BrokerQueries.Answers;
+import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

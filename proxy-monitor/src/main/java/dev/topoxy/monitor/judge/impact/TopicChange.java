@@ -9,7 +9,7 @@ import static dev.topoxy.monitor.judge.impact.Impact.Outcome.WRONG_RESULTS;
 import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Source;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Use;
-import dev.topoxy.monitor.observe.offset.BrokerQueries.Answers;
+import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
 import java.util.stream.Stream;
 
 /** A change of a topic that somebody plans. An application is only called fine if its topology proves that. */

@@ -14,7 +14,7 @@ import dev.topoxy.filters.topology.TopologyNames;
 import dev.topoxy.monitor.judge.protocol.SwitchFinding.Effect;
 import dev.topoxy.monitor.judge.protocol.SwitchFinding.Subject;
 import dev.topoxy.monitor.observe.group.Membership;
-import dev.topoxy.monitor.observe.offset.ClusterFeatures;
+import dev.topoxy.monitor.observe.query.ClusterFeatures;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.topoxy.monitor.judge.risk;
 
 import dev.topoxy.filters.support.Backoff;
 import dev.topoxy.filters.support.ModelClock;
-import dev.topoxy.monitor.observe.offset.BrokerQueries.Answers;
+import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Supplier;

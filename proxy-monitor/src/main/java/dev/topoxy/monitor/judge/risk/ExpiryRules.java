@@ -11,7 +11,7 @@ import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.discovery.DiscoveredGroup;
 import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
-import dev.topoxy.monitor.observe.offset.LogSettings;
+import dev.topoxy.monitor.observe.query.LogSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;

@@ -5,7 +5,7 @@ import dev.topoxy.monitor.judge.diagnosis.FindingText;
 import dev.topoxy.monitor.judge.diagnosis.ShellCommand;
 import dev.topoxy.monitor.judge.risk.Risk.Kind;
 import dev.topoxy.monitor.judge.risk.UncheckedRisks.Cause;
-import dev.topoxy.monitor.observe.offset.LogSettings;
+import dev.topoxy.monitor.observe.query.LogSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

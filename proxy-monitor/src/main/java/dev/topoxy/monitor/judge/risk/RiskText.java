@@ -1,7 +1,7 @@
 package dev.topoxy.monitor.judge.risk;
 
 import dev.topoxy.filters.support.HumanReadable;
-import dev.topoxy.monitor.observe.offset.CleanupPolicy;
+import dev.topoxy.monitor.observe.query.CleanupPolicy;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;

@@ -5,7 +5,7 @@ import dev.topoxy.core.filter.FieldObserver;
 import dev.topoxy.core.wire.Field;
 import dev.topoxy.core.wire.FieldSelection;
 import dev.topoxy.filters.topology.InternalTopics;
-import dev.topoxy.monitor.observe.offset.CleanupPolicy;
+import dev.topoxy.monitor.observe.query.CleanupPolicy;
 import dev.topoxy.monitor.observe.traffic.ClientAttribution;
 import dev.topoxy.monitor.observe.traffic.ClientRole;
 import dev.topoxy.monitor.observe.traffic.TopicNames;

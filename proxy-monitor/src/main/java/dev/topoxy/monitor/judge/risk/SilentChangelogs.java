@@ -1,10 +1,10 @@
 package dev.topoxy.monitor.judge.risk;
 
 import dev.topoxy.filters.topology.PartialTopology;
-import dev.topoxy.monitor.observe.offset.BrokerQueries;
-import dev.topoxy.monitor.observe.offset.BrokerQueries.Answers;
-import dev.topoxy.monitor.observe.offset.BrokerQueries.Stamp;
 import dev.topoxy.monitor.observe.offset.StreamTime;
+import dev.topoxy.monitor.observe.query.BrokerQueries;
+import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
+import dev.topoxy.monitor.observe.query.BrokerQueries.Stamp;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -4,7 +4,7 @@ import dev.topoxy.monitor.judge.diagnosis.FindingText;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.ShellCommand;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.observe.offset.LogSettings;
+import dev.topoxy.monitor.observe.query.LogSettings;
 import dev.topoxy.monitor.observe.traffic.Failure;
 import java.util.Locale;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package dev.topoxy.monitor.judge.risk;
 
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
-import dev.topoxy.monitor.observe.offset.LogSettings;
+import dev.topoxy.monitor.observe.query.LogSettings;
 import java.time.Duration;
 import java.util.List;
 

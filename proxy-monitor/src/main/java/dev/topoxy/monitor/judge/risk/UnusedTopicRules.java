@@ -9,7 +9,7 @@ import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.topic.ApplicationTopics;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Role;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Use;
-import dev.topoxy.monitor.observe.offset.LogSettings;
+import dev.topoxy.monitor.observe.query.LogSettings;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

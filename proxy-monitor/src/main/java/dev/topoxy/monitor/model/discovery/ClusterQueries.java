@@ -1,6 +1,7 @@
 package dev.topoxy.monitor.model.discovery;
 
 import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.monitor.observe.query.Brokers;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Comparator;

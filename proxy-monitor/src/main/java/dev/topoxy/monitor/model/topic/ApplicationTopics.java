@@ -1,7 +1,7 @@
 package dev.topoxy.monitor.model.topic;
 
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.observe.offset.RequestedTopics;
+import dev.topoxy.monitor.observe.query.RequestedTopics;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;

@@ -1,8 +1,8 @@
 package dev.topoxy.monitor.model.topic;
 
 import dev.topoxy.filters.support.HumanReadable;
-import dev.topoxy.monitor.observe.offset.BrokerQueries;
-import dev.topoxy.monitor.observe.offset.BrokerQueries.Answers;
+import dev.topoxy.monitor.observe.query.BrokerQueries;
+import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

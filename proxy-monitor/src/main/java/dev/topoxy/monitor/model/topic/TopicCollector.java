@@ -12,7 +12,7 @@ import dev.topoxy.monitor.model.topic.ApplicationTopics.Role;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Source;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Use;
 import dev.topoxy.monitor.observe.group.Membership;
-import dev.topoxy.monitor.observe.offset.RequestedTopics;
+import dev.topoxy.monitor.observe.query.RequestedTopics;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
 import java.time.Instant;

@@ -1,8 +1,9 @@
 package dev.topoxy.monitor.observe.offset;
 
 import dev.topoxy.core.limit.BoundedMap;
-import dev.topoxy.monitor.observe.offset.BrokerQueries.Answers;
-import dev.topoxy.monitor.observe.offset.BrokerQueries.Bound;
+import dev.topoxy.monitor.observe.query.BrokerQueries;
+import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
+import dev.topoxy.monitor.observe.query.BrokerQueries.Bound;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

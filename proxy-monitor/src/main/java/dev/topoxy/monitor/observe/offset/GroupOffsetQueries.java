@@ -1,8 +1,9 @@
 package dev.topoxy.monitor.observe.offset;
 
-import dev.topoxy.monitor.observe.offset.BrokerQueries.Answers;
-import dev.topoxy.monitor.observe.offset.BrokerQueries.Bound;
-import dev.topoxy.monitor.observe.offset.BrokerQueries.ShareOffset;
+import dev.topoxy.monitor.observe.query.BrokerQueries;
+import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
+import dev.topoxy.monitor.observe.query.BrokerQueries.Bound;
+import dev.topoxy.monitor.observe.query.BrokerQueries.ShareOffset;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

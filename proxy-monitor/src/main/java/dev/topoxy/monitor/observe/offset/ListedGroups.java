@@ -1,8 +1,10 @@
 package dev.topoxy.monitor.observe.offset;
 
-import dev.topoxy.monitor.observe.offset.BrokerQueries.Stamp;
 import dev.topoxy.monitor.observe.offset.RecordArrivals.Arrival;
-import dev.topoxy.monitor.observe.offset.RecordTimestampSearch.Place;
+import dev.topoxy.monitor.observe.query.BrokerQueries;
+import dev.topoxy.monitor.observe.query.BrokerQueries.Stamp;
+import dev.topoxy.monitor.observe.query.QueryBudget;
+import dev.topoxy.monitor.observe.query.RecordTimestampSearch.Place;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;

@@ -1,5 +1,6 @@
 package dev.topoxy.monitor.observe.offset;
 
+import dev.topoxy.monitor.observe.query.NoResponseException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -8,7 +9,7 @@ import org.apache.kafka.common.errors.AuthorizationException;
 /**
  * Remembers this proxy's own queries about one group: when the brokers were last asked, how quickly they answered, whether
  * they reported members, and which queries were denied or have failed. A denied or failed query is only repeated after a
- * pause. A query without a response needs none, because the {@link Quarantine} decides when the brokers are asked. Not
+ * pause. A query without a response needs none, because the {@code Quarantine} decides when the brokers are asked. Not
  * thread-safe.
  */
 final class QueryHistory {

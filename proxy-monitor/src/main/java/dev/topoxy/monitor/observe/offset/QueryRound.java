@@ -1,7 +1,9 @@
 package dev.topoxy.monitor.observe.offset;
 
-import dev.topoxy.monitor.observe.offset.BrokerQueries.Answers;
-import dev.topoxy.monitor.observe.offset.BrokerQueries.Bound;
+import dev.topoxy.monitor.observe.query.BrokerQueries;
+import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
+import dev.topoxy.monitor.observe.query.BrokerQueries.Bound;
+import dev.topoxy.monitor.observe.query.IsolatedQueries;
 import dev.topoxy.monitor.observe.traffic.OpenTransactions;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -147,7 +149,7 @@ final class QueryRound {
         groups.keySet().removeAll(answers.errors().keySet());
         answers.values()
                 .forEach((id, offsets) -> recordCommits(id, asked.getOrDefault(id, Set.of()), offsets, askedAt));
-        if (pace == Pace.QUICK && tracker.millis() - askedAt > Quarantine.BATCH_TIMEOUT.toMillis()) {
+        if (pace == Pace.QUICK && tracker.millis() - askedAt > IsolatedQueries.BATCH_TIMEOUT.toMillis()) {
             // The offsets of the other groups would expire during further queries to such a broker.
             groups.keySet().removeAll(slow);
         }

@@ -2,7 +2,10 @@ package dev.topoxy.monitor.observe.offset;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.monitor.observe.offset.RecordTimestampSearch.Place;
+import dev.topoxy.monitor.observe.query.BrokerQueries;
+import dev.topoxy.monitor.observe.query.QueryBudget;
+import dev.topoxy.monitor.observe.query.RecordTimestampSearch;
+import dev.topoxy.monitor.observe.query.RecordTimestampSearch.Place;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

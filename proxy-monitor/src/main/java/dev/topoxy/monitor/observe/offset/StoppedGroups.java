@@ -1,10 +1,12 @@
 package dev.topoxy.monitor.observe.offset;
 
 import dev.topoxy.monitor.observe.group.GroupRegistry;
-import dev.topoxy.monitor.observe.offset.BrokerQueries.Answers;
-import dev.topoxy.monitor.observe.offset.BrokerQueries.Bound;
 import dev.topoxy.monitor.observe.offset.RecordArrivals.Arrival;
-import dev.topoxy.monitor.observe.offset.RecordTimestampSearch.Place;
+import dev.topoxy.monitor.observe.query.BrokerQueries;
+import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
+import dev.topoxy.monitor.observe.query.BrokerQueries.Bound;
+import dev.topoxy.monitor.observe.query.QueryBudget;
+import dev.topoxy.monitor.observe.query.RecordTimestampSearch.Place;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;

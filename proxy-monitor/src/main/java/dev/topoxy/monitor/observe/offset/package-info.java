@@ -1,8 +1,8 @@
 /**
  * Tracks how far each group has read. Commits and partition end offsets are taken from the relayed traffic.
- * {@link BrokerQueries} asks the brokers for the values that the traffic does not show. {@link OffsetTracker} keeps the
- * result, and returns snapshots as {@link ObservedOffsets}. The snapshots of several proxies can be merged. Lag and
- * problems are derived in other packages.
+ * A {@link QueryRound} fills in what the traffic does not show, with the queries of {@code observe.query}.
+ * {@link OffsetTracker} keeps the result, and returns snapshots as {@link ObservedOffsets}. The snapshots of several
+ * proxies can be merged. Lag and problems are derived in other packages.
  */
 @NullMarked
 package dev.topoxy.monitor.observe.offset;

@@ -11,7 +11,7 @@ import dev.topoxy.filters.topology.TopologyNames;
 import dev.topoxy.monitor.judge.impact.Impact.Outcome;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.topic.TopicCollector;
-import dev.topoxy.monitor.observe.offset.BrokerQueries.Answers;
+import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
 import java.time.Duration;
 import java.time.Instant;

@@ -9,7 +9,7 @@ import dev.topoxy.monitor.model.topic.ApplicationTopics;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Role;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Source;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Use;
-import dev.topoxy.monitor.observe.offset.BrokerQueries.Answers;
+import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

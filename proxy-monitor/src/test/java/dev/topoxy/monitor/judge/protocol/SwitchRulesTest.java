@@ -7,7 +7,7 @@ import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Tasks;
 import dev.topoxy.monitor.judge.protocol.SwitchFinding.Subject;
 import dev.topoxy.monitor.observe.group.Membership;
-import dev.topoxy.monitor.observe.offset.ClusterFeatures;
+import dev.topoxy.monitor.observe.query.ClusterFeatures;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

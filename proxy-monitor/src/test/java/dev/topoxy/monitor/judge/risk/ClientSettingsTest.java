@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.testkit.VirtualTime;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
-import dev.topoxy.monitor.observe.offset.CleanupPolicy;
+import dev.topoxy.monitor.observe.query.CleanupPolicy;
 import dev.topoxy.monitor.observe.traffic.TrafficTracker;
 import dev.topoxy.monitor.share.checkpoint.Checkpoints;
 import dev.topoxy.monitor.share.fleet.Fleet;

@@ -13,7 +13,7 @@ import dev.topoxy.monitor.observe.activity.Activity;
 import dev.topoxy.monitor.observe.activity.GroupActivity;
 import dev.topoxy.monitor.observe.activity.ThreadActivity.Span;
 import dev.topoxy.monitor.observe.group.Membership;
-import dev.topoxy.monitor.observe.offset.RequestedTopics;
+import dev.topoxy.monitor.observe.query.RequestedTopics;
 import dev.topoxy.monitor.testkit.Offsets;
 import dev.topoxy.monitor.testkit.PartitionBuilder;
 import java.time.Duration;

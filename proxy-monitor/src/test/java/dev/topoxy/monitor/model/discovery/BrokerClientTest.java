@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.topoxy.core.wire.Messages;
 import dev.topoxy.filters.client.KafkaAccess;
+import dev.topoxy.monitor.observe.query.BrokerClient;
+import dev.topoxy.monitor.observe.query.BrokerClientConnector;
+import dev.topoxy.monitor.observe.query.Brokers;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.DataInputStream;

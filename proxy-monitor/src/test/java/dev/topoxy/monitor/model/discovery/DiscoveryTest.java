@@ -16,6 +16,7 @@ import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
 import dev.topoxy.monitor.observe.offset.PolledOffsets;
+import dev.topoxy.monitor.observe.query.Brokers;
 import dev.topoxy.monitor.share.fleet.Fleet;
 import dev.topoxy.monitor.testkit.Clocks;
 import dev.topoxy.monitor.testkit.Heartbeats;

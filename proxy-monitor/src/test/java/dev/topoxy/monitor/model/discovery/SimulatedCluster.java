@@ -1,5 +1,6 @@
 package dev.topoxy.monitor.model.discovery;
 
+import dev.topoxy.monitor.observe.query.Brokers;
 import dev.topoxy.monitor.testkit.FakeQueries;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,7 +2,9 @@ package dev.topoxy.monitor.observe.offset;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.monitor.observe.offset.RecordTimestampSearch.Place;
+import dev.topoxy.monitor.observe.query.QueryBudget;
+import dev.topoxy.monitor.observe.query.RecordTimestampSearch;
+import dev.topoxy.monitor.observe.query.RecordTimestampSearch.Place;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package dev.topoxy.monitor.observe.offset;
 
+import dev.topoxy.monitor.observe.query.BrokerQueries;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -15,6 +15,7 @@ import dev.topoxy.monitor.model.application.TrafficSource;
 import dev.topoxy.monitor.model.discovery.DiscoveredGroups;
 import dev.topoxy.monitor.model.progress.ClusterOffsets;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
+import dev.topoxy.monitor.observe.query.TopicQueries;
 import dev.topoxy.monitor.observe.traffic.TrafficTracker;
 import dev.topoxy.monitor.share.fleet.Fleet;
 import dev.topoxy.monitor.share.fleet.FleetExchange;
