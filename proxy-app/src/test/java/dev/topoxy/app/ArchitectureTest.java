@@ -27,7 +27,6 @@ import dev.topoxy.filters.coordinator.version.TopologyVersions;
 import dev.topoxy.filters.deploy.RollingDeployments;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.group.StreamsGroups;
-import dev.topoxy.monitor.Applications;
 import dev.topoxy.monitor.ClusterModel;
 import dev.topoxy.monitor.Monitor;
 import dev.topoxy.monitor.judge.diagnosis.ProblemTracker;
@@ -35,10 +34,15 @@ import dev.topoxy.monitor.model.discovery.DiscoveredGroups;
 import dev.topoxy.monitor.model.progress.ClusterOffsets;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
 import dev.topoxy.monitor.observe.offset.OffsetTracker;
+import dev.topoxy.monitor.observe.query.BrokerQueries;
 import dev.topoxy.monitor.observe.telemetry.LiveMetrics;
 import dev.topoxy.monitor.observe.traffic.TrafficTracker;
 import dev.topoxy.monitor.report.timeline.TimelineRecorder;
+import dev.topoxy.monitor.round.ApplicationSnapshots;
+import dev.topoxy.monitor.round.Diagnostician;
+import dev.topoxy.monitor.round.Verdicts;
 import dev.topoxy.monitor.share.fleet.Fleet;
+import dev.topoxy.monitor.view.Applications;
 import dev.topoxy.plugin.TopologyDescriptionStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -111,10 +115,21 @@ class ArchitectureTest {
             slices().matching("dev.topoxy.core.(*)..").should().beFreeOfCycles();
 
     @ArchTest
+    static final ArchRule packages_of_the_monitor_have_no_cyclic_dependencies = slices().matching("dev.topoxy.(**)")
+            .that(DescribedPredicate.describe(
+                    "belong to the monitor", slice -> slice.getNamePart(1).startsWith("monitor")))
+            .should()
+            .beFreeOfCycles();
+
+    @ArchTest
     static void each_feature_only_depends_on_those_below_it(JavaClasses classes) {
         List<String> topDown = Stream.of(
-                        "monitor.report.alert",
                         "monitor",
+                        "monitor.report.alert",
+                        "monitor.report.command",
+                        "monitor.report.lineage",
+                        "monitor.view",
+                        "monitor.round",
                         "monitor.report.timeline",
                         "monitor.judge.impact",
                         "monitor.judge.protocol",
@@ -131,6 +146,7 @@ class ArchitectureTest {
                         "monitor.share.checkpoint",
                         "monitor.share.fleet",
                         "monitor.share.transport",
+                        "monitor.observe.backlog",
                         "monitor.observe.telemetry",
                         "monitor.observe.activity",
                         "monitor.observe.offset",
@@ -183,6 +199,10 @@ class ArchitectureTest {
                                     ClusterModel.class,
                                     CoordinatorAssembly.class,
                                     Monitor.class,
+                                    Diagnostician.class,
+                                    ApplicationSnapshots.class,
+                                    Verdicts.class,
+                                    BrokerQueries.class,
                                     StreamsGroups.class,
                                     Fleet.class,
                                     GroupRegistry.class,

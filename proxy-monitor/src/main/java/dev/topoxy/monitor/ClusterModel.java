@@ -9,6 +9,7 @@ import dev.topoxy.filters.deploy.KnownDeployments;
 import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.monitor.observe.query.BrokerQueries;
 import dev.topoxy.monitor.share.fleet.Mode;
+import dev.topoxy.monitor.view.Applications;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;

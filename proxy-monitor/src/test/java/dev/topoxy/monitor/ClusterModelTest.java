@@ -16,6 +16,7 @@ import dev.topoxy.monitor.share.fleet.Mode;
 import dev.topoxy.monitor.testkit.CheckpointHistory;
 import dev.topoxy.monitor.testkit.LastingRecords;
 import dev.topoxy.monitor.testkit.TestModel;
+import dev.topoxy.monitor.view.Applications;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;

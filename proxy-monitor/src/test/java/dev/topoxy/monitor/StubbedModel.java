@@ -28,6 +28,10 @@ import dev.topoxy.monitor.observe.query.BrokerQueries;
 import dev.topoxy.monitor.observe.telemetry.LiveMetrics;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
 import dev.topoxy.monitor.observe.traffic.TrafficTracker;
+import dev.topoxy.monitor.report.lineage.LineageUpdates;
+import dev.topoxy.monitor.round.ApplicationSnapshots;
+import dev.topoxy.monitor.round.ApplicationSources;
+import dev.topoxy.monitor.round.Diagnostician;
 import dev.topoxy.monitor.share.checkpoint.Checkpoints;
 import dev.topoxy.monitor.share.fleet.Fleet;
 import dev.topoxy.monitor.share.fleet.Mode;
@@ -35,6 +39,7 @@ import dev.topoxy.monitor.testkit.Clocks;
 import dev.topoxy.monitor.testkit.Fleets;
 import dev.topoxy.monitor.testkit.GlobalTables;
 import dev.topoxy.monitor.testkit.Offsets;
+import dev.topoxy.monitor.view.Applications;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -267,7 +272,7 @@ public final class StubbedModel {
             diagnostician.diagnoseAll();
         }
 
-        void tick() {
+        public void tick() {
             parts.fleet.groups().pauses().tick();
             diagnose();
         }

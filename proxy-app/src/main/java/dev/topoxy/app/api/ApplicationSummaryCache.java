@@ -1,9 +1,9 @@
 package dev.topoxy.app.api;
 
 import dev.topoxy.app.api.ApplicationSummary.Description;
-import dev.topoxy.monitor.Applications;
-import dev.topoxy.monitor.Verdict;
 import dev.topoxy.monitor.limit.Packed;
+import dev.topoxy.monitor.round.Verdict;
+import dev.topoxy.monitor.view.Applications;
 import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;

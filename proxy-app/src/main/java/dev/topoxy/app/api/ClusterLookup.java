@@ -14,7 +14,7 @@ import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.RejectedVersion;
-import dev.topoxy.monitor.Applications;
+import dev.topoxy.monitor.view.Applications;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -4,8 +4,8 @@ import dev.topoxy.app.http.AdminRequest;
 import dev.topoxy.app.http.AdminResponse;
 import dev.topoxy.app.http.HttpException;
 import dev.topoxy.app.http.Route;
-import dev.topoxy.monitor.TopicReport;
 import dev.topoxy.monitor.judge.impact.TopicChange;
+import dev.topoxy.monitor.report.command.TopicReport;
 import java.util.Optional;
 
 /** API endpoint that says who uses a topic, and what more partitions or its deletion would break. Changes nothing. */

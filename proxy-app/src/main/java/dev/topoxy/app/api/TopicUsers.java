@@ -1,10 +1,10 @@
 package dev.topoxy.app.api;
 
-import dev.topoxy.monitor.TopicReport;
 import dev.topoxy.monitor.judge.impact.Impact.Outcome;
 import dev.topoxy.monitor.judge.impact.TopicChange;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Role;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Source;
+import dev.topoxy.monitor.report.command.TopicReport;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

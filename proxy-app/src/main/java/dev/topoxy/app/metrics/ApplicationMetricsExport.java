@@ -1,7 +1,5 @@
 package dev.topoxy.app.metrics;
 
-import dev.topoxy.monitor.Applications;
-import dev.topoxy.monitor.Verdict;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.judge.diagnosis.ShellCommand;
@@ -14,6 +12,8 @@ import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.monitor.report.alert.ChatText;
 import dev.topoxy.monitor.report.alert.PageLinks;
+import dev.topoxy.monitor.round.Verdict;
+import dev.topoxy.monitor.view.Applications;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.topoxy.app.metrics;
 
-import dev.topoxy.monitor.Applications;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
+import dev.topoxy.monitor.view.Applications;
 import java.util.Map;
 
 /**

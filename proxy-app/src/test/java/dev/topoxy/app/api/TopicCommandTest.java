@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.app.cli.Command;
 import dev.topoxy.app.cli.CommandException;
 import dev.topoxy.app.drawing.Described;
-import dev.topoxy.monitor.TopicReport;
+import dev.topoxy.monitor.report.command.TopicReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,12 +2,12 @@ package dev.topoxy.app.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.monitor.Verdict;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.model.offset.PartitionState;
 import dev.topoxy.monitor.report.alert.ChatText;
+import dev.topoxy.monitor.round.Verdict;
 import dev.topoxy.monitor.testkit.Offsets;
 import dev.topoxy.monitor.testkit.PartitionBuilder;
 import dev.topoxy.monitor.testkit.ReportedMetrics;

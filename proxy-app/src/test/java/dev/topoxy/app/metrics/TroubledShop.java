@@ -1,7 +1,6 @@
 package dev.topoxy.app.metrics;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.monitor.Applications;
 import dev.topoxy.monitor.StubbedModel;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.State;
@@ -10,6 +9,7 @@ import dev.topoxy.monitor.report.alert.PageLinks;
 import dev.topoxy.monitor.testkit.Clocks;
 import dev.topoxy.monitor.testkit.GlobalTables;
 import dev.topoxy.monitor.testkit.ReportedMetrics;
+import dev.topoxy.monitor.view.Applications;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;

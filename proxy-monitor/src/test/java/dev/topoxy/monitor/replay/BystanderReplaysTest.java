@@ -3,12 +3,12 @@ package dev.topoxy.monitor.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import dev.topoxy.monitor.Verdict;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.recording.Mark.Quantity;
 import dev.topoxy.monitor.recording.RecordingFiles;
 import dev.topoxy.monitor.replay.Neighbour.Fault;
 import dev.topoxy.monitor.replay.Neighbour.Trouble;
+import dev.topoxy.monitor.round.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

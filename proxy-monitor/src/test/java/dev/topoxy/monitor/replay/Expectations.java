@@ -1,12 +1,12 @@
 package dev.topoxy.monitor.replay;
 
-import dev.topoxy.monitor.Verdict.Status;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.recording.Mark;
 import dev.topoxy.monitor.recording.Mark.Fault;
 import dev.topoxy.monitor.recording.Mark.Recovered;
 import dev.topoxy.monitor.recording.Recording;
+import dev.topoxy.monitor.round.Verdict.Status;
 import dev.topoxy.monitor.share.fleet.Mode;
 import java.util.HashMap;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.topoxy.monitor.replay;
 
-import dev.topoxy.monitor.Verdict;
-import dev.topoxy.monitor.Verdict.Status;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.monitor.recording.Mark;
 import dev.topoxy.monitor.recording.Recording;
+import dev.topoxy.monitor.round.Verdict;
+import dev.topoxy.monitor.round.Verdict.Status;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Locale;

@@ -3,7 +3,7 @@ package dev.topoxy.monitor.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.monitor.Verdict.Status;
+import dev.topoxy.monitor.round.Verdict.Status;
 import dev.topoxy.monitor.share.fleet.Mode;
 import java.util.ArrayList;
 import java.util.List;

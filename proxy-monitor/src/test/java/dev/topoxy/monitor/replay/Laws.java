@@ -1,11 +1,11 @@
 package dev.topoxy.monitor.replay;
 
-import dev.topoxy.monitor.Verdict.Status;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.recording.Mark;
 import dev.topoxy.monitor.recording.Mark.Fault;
 import dev.topoxy.monitor.recording.Recording;
+import dev.topoxy.monitor.round.Verdict.Status;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;

@@ -2,10 +2,10 @@ package dev.topoxy.monitor.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.monitor.Verdict;
 import dev.topoxy.monitor.observe.activity.Activity;
 import dev.topoxy.monitor.observe.activity.GroupActivity;
 import dev.topoxy.monitor.observe.activity.ThreadActivity;
+import dev.topoxy.monitor.round.Verdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;

@@ -1,13 +1,13 @@
 package dev.topoxy.monitor.replay;
 
-import dev.topoxy.monitor.Applications;
-import dev.topoxy.monitor.Verdict;
-import dev.topoxy.monitor.Verdict.Status;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Severity;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.monitor.recording.Mark.Quantity;
+import dev.topoxy.monitor.round.Verdict;
+import dev.topoxy.monitor.round.Verdict.Status;
+import dev.topoxy.monitor.view.Applications;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

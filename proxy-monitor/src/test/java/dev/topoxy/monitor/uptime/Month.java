@@ -3,9 +3,9 @@ package dev.topoxy.monitor.uptime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.group.Protocol;
-import dev.topoxy.monitor.Verdict;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.observe.group.RetentionPeriods;
+import dev.topoxy.monitor.round.Verdict;
 import dev.topoxy.monitor.share.fleet.Mode;
 import dev.topoxy.monitor.uptime.SimulatedBrokers.Access;
 import java.util.ArrayList;

@@ -3,11 +3,11 @@ package dev.topoxy.monitor.uptime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.group.Protocol;
-import dev.topoxy.monitor.Applications;
-import dev.topoxy.monitor.Verdict;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
+import dev.topoxy.monitor.round.Verdict;
 import dev.topoxy.monitor.share.fleet.Mode;
 import dev.topoxy.monitor.uptime.SimulatedBrokers.Access;
+import dev.topoxy.monitor.view.Applications;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

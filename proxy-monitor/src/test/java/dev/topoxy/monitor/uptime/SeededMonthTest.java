@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.store.GroupRecords;
 import dev.topoxy.filters.group.Protocol;
-import dev.topoxy.monitor.Verdict;
+import dev.topoxy.monitor.round.Verdict;
 import dev.topoxy.monitor.share.fleet.Mode;
 import dev.topoxy.monitor.uptime.SimulatedBrokers.Access;
 import java.io.IOException;

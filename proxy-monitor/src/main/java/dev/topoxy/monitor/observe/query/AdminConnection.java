@@ -38,7 +38,7 @@ public final class AdminConnection implements AutoCloseable {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
     /** The time after which a proxy's query fails, unless the query sets another timeout. */
-    public static final Duration QUERY_TIMEOUT = RESPONSE_TIMEOUT.plus(RETRIES);
+    static final Duration QUERY_TIMEOUT = RESPONSE_TIMEOUT.plus(RETRIES);
 
     /**
      * The admin client looks up a missing leader or coordinator again without any backoff, so only a number of retries

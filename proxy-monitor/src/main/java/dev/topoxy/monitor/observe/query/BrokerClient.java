@@ -32,7 +32,7 @@ import org.apache.kafka.common.utils.internals.LogContext;
  * <p>Kafka's admin client is unsuitable for two reasons. It drops the user data of classic members, which contains
  * their tasks, and it accepts responses of any size.
  */
-public final class BrokerClient implements Brokers {
+final class BrokerClient implements Brokers {
 
     private static final String CLIENT_ID = "topoxy-discovery";
     private static final int CONNECT_TIMEOUT_MS = 10_000;
@@ -125,7 +125,7 @@ public final class BrokerClient implements Brokers {
     }
 
     /** Returns how long the next request to a broker waits for its response. */
-    public Duration timeoutOf(Node broker) {
+    Duration timeoutOf(Node broker) {
         timedOutAt.values().removeIf(time -> Time.SYSTEM.nanoseconds() - time > SUSPECTED_FOR.toNanos());
         return timedOutAt.containsKey(addressOf(broker)) ? timeout.dividedBy(2) : timeout;
     }

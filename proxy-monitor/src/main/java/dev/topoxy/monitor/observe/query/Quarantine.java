@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * once. So one key that hangs holds up its batch, and every other query to that broker. Therefore:
  *
  * <ul>
- *   <li>A batch only gets the {@link #IsolatedQueries.BATCH_TIMEOUT}, and the keys that time out are held.
+ *   <li>A batch only gets the {@link IsolatedQueries#BATCH_TIMEOUT}, and the keys that time out are held.
  *   <li>A held key fails at once with a {@link NoResponseException}, and the brokers are not asked.
  *   <li>Probes use separate connections. They first ask for {@link BatchParts} of the held keys, which releases those
  *       that have only shared a request with a hanging key. They then ask for all held keys with the full timeout and a

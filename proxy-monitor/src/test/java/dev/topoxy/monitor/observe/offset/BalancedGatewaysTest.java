@@ -3,12 +3,12 @@ package dev.topoxy.monitor.observe.offset;
 import static dev.topoxy.monitor.observe.offset.Simulation.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.monitor.Verdict.Status;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.model.offset.PartitionState;
 import dev.topoxy.monitor.observe.offset.Simulation.Proxy;
+import dev.topoxy.monitor.round.Verdict.Status;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;

@@ -5,9 +5,9 @@ import static dev.topoxy.monitor.observe.offset.Simulation.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.group.Protocol;
-import dev.topoxy.monitor.Verdict.Status;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.monitor.round.Verdict.Status;
 import dev.topoxy.monitor.testkit.LastingRecords;
 import java.util.List;
 import java.util.Optional;

@@ -5,10 +5,10 @@ import static dev.topoxy.monitor.observe.offset.Simulation.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.monitor.Verdict;
 import dev.topoxy.monitor.model.discovery.DiscoveredGroup;
 import dev.topoxy.monitor.model.discovery.DiscoveredGroups;
 import dev.topoxy.monitor.observe.group.Membership;
+import dev.topoxy.monitor.round.Verdict;
 import dev.topoxy.monitor.share.fleet.Mode;
 import java.time.Duration;
 import java.util.List;

@@ -3,9 +3,9 @@ package dev.topoxy.monitor.observe.offset;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.monitor.Verdict;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.limit.MonitorHeapParts;
+import dev.topoxy.monitor.round.Verdict;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -3,14 +3,14 @@ package dev.topoxy.monitor.observe.offset;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.support.HumanReadable;
-import dev.topoxy.monitor.Applications;
-import dev.topoxy.monitor.Verdict;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.judge.diagnosis.ProblemEvent;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.model.offset.PartitionState;
 import dev.topoxy.monitor.report.timeline.TimelineEvent;
+import dev.topoxy.monitor.round.Verdict;
+import dev.topoxy.monitor.view.Applications;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,10 +2,10 @@ package dev.topoxy.monitor.observe.offset;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.monitor.Verdict.Status;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.observe.group.ObservationGaps;
+import dev.topoxy.monitor.round.Verdict.Status;
 import dev.topoxy.monitor.share.fleet.FleetLink;
 import java.time.Duration;
 import java.util.Optional;

@@ -3,12 +3,12 @@ package dev.topoxy.monitor.observe.offset;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.group.GroupKind;
-import dev.topoxy.monitor.Verdict.Status;
 import dev.topoxy.monitor.judge.diagnosis.Diagnosis;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.model.expectation.DeclaredLimits;
 import dev.topoxy.monitor.model.expectation.DeclaredLimitsByPattern;
+import dev.topoxy.monitor.round.Verdict.Status;
 import dev.topoxy.monitor.testkit.LastingRecords;
 import java.time.Duration;
 import java.time.Instant;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.topoxy.monitor.Verdict;
-import dev.topoxy.monitor.Verdict.Status;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.monitor.round.Verdict;
+import dev.topoxy.monitor.round.Verdict.Status;
 import dev.topoxy.monitor.share.fleet.Mode;
 import dev.topoxy.monitor.testkit.LastingRecords;
 import java.time.Duration;

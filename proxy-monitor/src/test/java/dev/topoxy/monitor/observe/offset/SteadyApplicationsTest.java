@@ -2,8 +2,8 @@ package dev.topoxy.monitor.observe.offset;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.monitor.Verdict;
-import dev.topoxy.monitor.Verdict.Status;
+import dev.topoxy.monitor.round.Verdict;
+import dev.topoxy.monitor.round.Verdict.Status;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashSet;

@@ -3,11 +3,11 @@ package dev.topoxy.monitor.observe.offset;
 import static dev.topoxy.monitor.observe.offset.Simulation.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.monitor.Applications;
-import dev.topoxy.monitor.Verdict.Status;
 import dev.topoxy.monitor.judge.diagnosis.Diagnosis;
+import dev.topoxy.monitor.round.Verdict.Status;
 import dev.topoxy.monitor.share.fleet.Mode;
 import dev.topoxy.monitor.testkit.LastingRecords;
+import dev.topoxy.monitor.view.Applications;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -1,0 +1,240 @@
+package dev.topoxy.monitor.report.command;
+
+import dev.topoxy.filters.coordinator.version.GroupCatalog;
+import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
+import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.filters.support.LegalTopicNames;
+import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.filters.topology.TopicFlow;
+import dev.topoxy.monitor.judge.impact.Impact;
+import dev.topoxy.monitor.judge.impact.TopicChange;
+import dev.topoxy.monitor.judge.impact.TopicUser;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.discovery.InternalTopicOwners;
+import dev.topoxy.monitor.model.offset.PartitionOffsets;
+import dev.topoxy.monitor.model.topic.ApplicationTopics;
+import dev.topoxy.monitor.model.topic.ApplicationTopics.Role;
+import dev.topoxy.monitor.model.topic.ApplicationTopics.Source;
+import dev.topoxy.monitor.model.topic.ApplicationTopics.Use;
+import dev.topoxy.monitor.model.topic.BrokerTopic;
+import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
+import dev.topoxy.monitor.round.Verdict;
+import dev.topoxy.monitor.view.Applications;
+import dev.topoxy.monitor.view.Coverage;
+import dev.topoxy.monitor.view.TopicDirectory;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Who uses one topic, what Topoxy cannot see of that, and what a change of the topic would do. The report adds what the
+ * brokers say to the {@link TopicDirectory}. It names no application that its view hides. Not thread-safe.
+ */
+public final class TopicReport {
+
+    private static final String RESTRICTED = Coverage.RESTRICTED + " Others may use the topic too.";
+
+    /** The topics of applications are read and queried in batches of about this size, which bounds the memory. */
+    private static final int TOPICS_PER_BATCH = 1_000;
+
+    private final Applications applications;
+    private final GroupCatalog groups;
+    private final TopicDirectory directory;
+    private final String topic;
+    private final BrokerTopic atBrokers;
+    private final SortedMap<String, List<Use>> users = new TreeMap<>();
+
+    /** Looks a topic up. Blocks while descriptions are read, and while the brokers respond. */
+    public TopicReport(Applications applications, String topic) {
+        this.applications = applications;
+        this.groups = applications.groups();
+        this.directory = new TopicDirectory(applications);
+        this.topic = topic;
+        applications.demandAll();
+        directory.usersOf(topic).forEach(user -> users.put(user.application(), user.usesOf(topic)));
+        atBrokers = askBrokers();
+        atBrokers.withOffsets().forEach(group -> addUser(group, Role.OFFSETS, Source.OBSERVED));
+        InternalTopicOwners.owner(topic, atBrokers.groups())
+                .ifPresent(group -> addUser(
+                        group,
+                        InternalTopics.isChangelog(group, topic) ? Role.CHANGELOG : Role.REPARTITION,
+                        Source.GUESSED));
+    }
+
+    private BrokerTopic askBrokers() {
+        // That a topic exists may already reveal a hidden application.
+        if (groups.isRestricted() && users.isEmpty()) {
+            return BrokerTopic.unknown(RESTRICTED);
+        }
+        if (!LegalTopicNames.isLegal(topic)) {
+            return BrokerTopic.unknown("Kafka allows no topic with this name.");
+        }
+        return applications
+                .brokers()
+                .map(brokers -> BrokerTopic.ask(brokers, topic))
+                .orElseGet(() -> BrokerTopic.unknown(
+                        "Monitoring is off, so Topoxy only knows topologies. Set monitor.applications to true."));
+    }
+
+    private void addUser(String group, Role role, Source source) {
+        if (groups.shows(group)) {
+            users.putIfAbsent(group, List.of(new Use(topic, role, source, Optional.empty())));
+        }
+    }
+
+    /** Returns the uses of the topic by application, sorted by name. */
+    public SortedMap<String, List<Use>> uses() {
+        return Collections.unmodifiableSortedMap(users);
+    }
+
+    /** Returns the number of partitions, if the brokers show the topic. */
+    public OptionalInt partitions() {
+        return atBrokers.partitions();
+    }
+
+    /** Returns the number of descriptions that could not be read. */
+    public int skipped() {
+        return directory.skipped();
+    }
+
+    /** Returns whether the topic has had records, although no application is known to have written it. */
+    public boolean hasUnknownWriter() {
+        return !groups.isRestricted()
+                && atBrokers.isWritten()
+                && allUses().noneMatch(use -> use.source() != Source.GUESSED && isOrWasWriter(use.role()));
+    }
+
+    private static boolean isOrWasWriter(Role role) {
+        return role == Role.OUTPUT || role == Role.LEFTOVER || role.isInternal();
+    }
+
+    private Stream<Use> allUses() {
+        return users.values().stream().flatMap(List::stream);
+    }
+
+    /** Returns what no answer of this proxy includes, as sentences for the user. */
+    public List<String> limits() {
+        List<String> limits = new ArrayList<>();
+        if (!applications.isShared()) {
+            limits.add(Coverage.OWN_CLIENTS + " Others only show by their committed offsets.");
+        }
+        limits.add("Topoxy cannot see producers outside of applications, or consumers that commit no offsets, such as"
+                + " the global table of an application that bypasses it.");
+        return limits;
+    }
+
+    /** Returns why this answer lacks users that Topoxy could know, as sentences for the user. */
+    public List<String> gaps() {
+        List<String> gaps = new ArrayList<>(atBrokers.gaps());
+        if (groups.isRestricted()) {
+            gaps.add(RESTRICTED);
+        }
+        gaps.addAll(new Coverage(applications).gaps());
+        if (skipped() > 0) {
+            gaps.add("Topoxy cannot read " + HumanReadable.plural(skipped(), "description") + ". Try again.");
+        }
+        if (!groups.isRestricted()
+                && !atBrokers.isWritten()
+                && atBrokers.groups().stream().anyMatch(this::isUnknown)) {
+            gaps.add("The topic has had no records, so no offsets show whether it has readers that bypass Topoxy, or"
+                    + " stopped ones with a pattern.");
+        }
+        return gaps.stream().distinct().toList();
+    }
+
+    private boolean isUnknown(String group) {
+        Optional<Verdict> seen = applications
+                .lastVerdict(group)
+                .filter(verdict -> !verdict.visibility().isOnlyListed());
+        return directory.hasPattern(group)
+                ? seen.filter(verdict -> !verdict.isStopped()).isEmpty()
+                : seen.isEmpty() && groups.summary(group).isEmpty();
+    }
+
+    /** Returns the {@link #gaps}, and the further reasons why a change cannot be called safe. */
+    public List<String> gaps(TopicChange change) {
+        boolean mayHaveWriter = allUses().noneMatch(use -> isOrWasWriter(use.role()));
+        return change instanceof TopicChange.Delete && mayHaveWriter
+                ? Stream.concat(
+                                gaps().stream(),
+                                Stream.of("A writer only shows when it writes through Topoxy, or its topology names the"
+                                        + " topic. A dead-letter topic may have neither."))
+                        .toList()
+                : gaps();
+    }
+
+    /** Returns what a change would do to each user of the topic, sorted by name. Blocks while the brokers respond. */
+    public SortedMap<String, Impact> impacts(TopicChange change) {
+        SortedMap<String, Impact> impacts = new TreeMap<>();
+        List<TopicUser> batch = new ArrayList<>();
+        int topics = 0;
+        for (String name : users.keySet()) {
+            TopicUser user = user(name);
+            batch.add(user);
+            topics += user.topics().uses().size();
+            if (topics >= TOPICS_PER_BATCH || name.equals(users.lastKey())) {
+                impacts.putAll(impacts(change, batch));
+                batch.clear();
+                topics = 0;
+            }
+        }
+        return impacts;
+    }
+
+    private Map<String, Impact> impacts(TopicChange change, List<TopicUser> batch) {
+        Set<String> related = batch.stream()
+                .flatMap(change::needsPartitionsOf)
+                .filter(LegalTopicNames::isLegal)
+                .collect(Collectors.toSet());
+        Answers<String, Integer> counts = applications
+                .brokers()
+                .filter(any -> partitions().isPresent() && !related.isEmpty())
+                .map(brokers -> brokers.topics().partitionCounts(related))
+                .orElse(Answers.notAsked());
+        return batch.stream().collect(Collectors.toMap(TopicUser::name, user -> change.impactOn(user, counts)));
+    }
+
+    private TopicUser user(String name) {
+        ApplicationTopics known = directory.of(name);
+        ApplicationTopics topics = known.usesOf(topic).isEmpty()
+                ? new ApplicationTopics(
+                        name,
+                        known.isDescribed(),
+                        known.hasAllChangelogs(),
+                        users.getOrDefault(name, List.of()),
+                        known.stores())
+                : known;
+        Optional<TopicFlow> flow = directory.flowOf(name);
+        Optional<Application> current =
+                applications.lastVerdict(name).filter(Verdict::isCurrent).map(Verdict::application);
+        Map<String, Integer> tasks = current.map(TopicUser::runningTasks).orElse(Map.of());
+        boolean isClassic =
+                current.filter(each -> each.membership().uses(Protocol.CLASSIC)).isPresent();
+        boolean isChanging = groups.deployment(name).isPresent()
+                || groups.rejection(name).isPresent()
+                || groups.topologyState(name).mismatch().isPresent()
+                || !groups.topologyState(name).subscriptions().isEmpty()
+                || current.filter(this::mayHaveOutlivedItsPush).isPresent();
+        return new TopicUser(topics, flow, tasks, isClassic, isChanging);
+    }
+
+    /** Returns whether an application has a pushed description, but now runs where no proxy would get the next one. */
+    private boolean mayHaveOutlivedItsPush(Application application) {
+        boolean bypasses = application.hasLiveMembers()
+                ? application.discovered().isPresent()
+                : application.offsets().partitions().stream().anyMatch(PartitionOffsets::readElsewhere);
+        return bypasses
+                && groups.current(application.name())
+                        .filter(version -> version.origin() == Origin.PUSHED)
+                        .isPresent();
+    }
+}

@@ -1,0 +1,163 @@
+package dev.topoxy.monitor.view;
+
+import dev.topoxy.filters.coordinator.version.DescriptionUnavailableException;
+import dev.topoxy.filters.coordinator.version.GroupCatalog;
+import dev.topoxy.filters.coordinator.version.TopologySummary;
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.topology.PartialTopology;
+import dev.topoxy.filters.topology.TopicFlow;
+import dev.topoxy.filters.topology.TopologyNames;
+import dev.topoxy.monitor.model.topic.ApplicationTopics;
+import dev.topoxy.monitor.model.topic.ApplicationTopics.Use;
+import dev.topoxy.monitor.model.topic.TopicCollector;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Tells which topics and state stores the applications of a view use, for one request. Methods may block while a topology
+ * description is read. A description that cannot be read is counted as skipped, and does not fail the request. Not
+ * thread-safe.
+ */
+public final class TopicDirectory {
+
+    private final Applications applications;
+    private final GroupCatalog groups;
+    private final Set<String> skipped = new HashSet<>();
+
+    public TopicDirectory(Applications applications) {
+        this.applications = applications;
+        this.groups = applications.groups();
+    }
+
+    /** Returns the topics of an application. The lists are empty if nothing is known. */
+    public ApplicationTopics of(String name) {
+        return withTraffic(name, topologyOf(name));
+    }
+
+    /** Returns the topics of all applications, sorted by name. They are read one at a time. */
+    public Stream<ApplicationTopics> all() {
+        return applications.names().stream().map(this::of);
+    }
+
+    /** Returns the applications that use a topic in any way, sorted by name. Only unpacks the snapshots of these. */
+    public Stream<ApplicationTopics> usersOf(String topic) {
+        return applications.names().stream()
+                .flatMap(name -> {
+                    TopicCollector topology = topologyOf(name);
+                    boolean mayUse = topology.has(topic)
+                            || applications
+                                    .lastVerdict(name)
+                                    .filter(verdict ->
+                                            verdict.snapshot().topics().contains(topic))
+                                    .isPresent();
+                    return mayUse ? Stream.of(withTraffic(name, topology)) : Stream.empty();
+                })
+                .filter(each -> !each.usesOf(topic).isEmpty());
+    }
+
+    /**
+     * Returns whether the id of a group, or the name of a topic or state store that the group uses, contains a text.
+     *
+     * @param part text in lower case
+     */
+    public boolean matches(String name, String part) {
+        return name.toLowerCase(Locale.ROOT).contains(part) || of(name).hasNameWith(part);
+    }
+
+    /**
+     * Returns the topics that the current version is seen to write although its description lacks them, such as a
+     * dead-letter topic. Sorted. The traffic includes that of earlier versions, so their sinks are left out. A write
+     * of the previous version still counts, because such a topic may get a record only rarely.
+     */
+    public List<String> undescribedOutputs(String name) {
+        List<Use> writes = of(name).undescribedWrites();
+        try {
+            Predicate<Use> isOfEarlierVersion = writes.isEmpty() ? any -> false : writesOfEarlierVersions(name);
+            return writes.stream()
+                    .filter(isOfEarlierVersion.negate())
+                    .map(Use::topic)
+                    .toList();
+        } catch (DescriptionUnavailableException e) {
+            skipped.add(name);
+            return List.of();
+        }
+    }
+
+    private Predicate<Use> writesOfEarlierVersions(String name) {
+        Optional<DescriptionVersion> previous = groups.document(name)
+                .flatMap(document -> groups.current(document).flatMap(document::previous));
+        if (previous.isEmpty()) {
+            return any -> false;
+        }
+        Collection<String> sinks = TopologyNames.sinkTopics(
+                groups.reader().description(previous.get(), 1).subtopologies());
+        Instant since = previous.get().storedAt();
+        return use -> sinks.contains(use.topic())
+                || use.lastSeen().filter(since::isAfter).isPresent();
+    }
+
+    /** Returns whether the description of an application has a source that subscribes to a pattern. */
+    public boolean hasPattern(String name) {
+        return description(name).filter(summary -> summary.flow().hasPattern()).isPresent();
+    }
+
+    /** Returns the number of descriptions that could not be read. */
+    public int skipped() {
+        return skipped.size();
+    }
+
+    /** Returns how records flow through the topics of an application, if its topology is known. */
+    public Optional<TopicFlow> flowOf(String name) {
+        return description(name)
+                .map(TopologySummary::flow)
+                .or(() -> partialTopology(name).map(topology -> TopicFlow.of(name, topology)));
+    }
+
+    private TopicCollector topologyOf(String name) {
+        TopicCollector collector = new TopicCollector(name);
+        return description(name)
+                .map(summary -> withStoredOutputs(name, collector.described(summary)))
+                .or(() ->
+                        partialTopology(name).map(topology -> collector.observed(topology, groups.topologyState(name))))
+                .or(() -> groups.seenTopics(name).map(collector::assigned))
+                .orElse(collector);
+    }
+
+    private TopicCollector withStoredOutputs(String name, TopicCollector collector) {
+        return groups.current(name)
+                .filter(version -> version.origin() == DescriptionVersion.Origin.PUBLISHED)
+                .flatMap(any -> partialTopology(name))
+                .map(collector::storedOutputs)
+                .orElse(collector);
+    }
+
+    private ApplicationTopics withTraffic(String name, TopicCollector collector) {
+        applications.lastVerdict(name).ifPresent(verdict -> collector.traffic(verdict.application()));
+        return collector.collect();
+    }
+
+    private Optional<TopologySummary> description(String name) {
+        try {
+            return groups.topology(name);
+        } catch (DescriptionUnavailableException e) {
+            skipped.add(name);
+            return Optional.empty();
+        }
+    }
+
+    private Optional<PartialTopology> partialTopology(String name) {
+        try {
+            return skipped.contains(name) ? groups.topologyState(name).topology() : groups.partialTopology(name);
+        } catch (DescriptionUnavailableException e) {
+            skipped.add(name);
+            return Optional.empty();
+        }
+    }
+}

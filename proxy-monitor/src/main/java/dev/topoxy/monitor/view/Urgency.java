@@ -1,0 +1,42 @@
+package dev.topoxy.monitor.view;
+
+import dev.topoxy.monitor.judge.diagnosis.Problem;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The sort order of applications that have the same status. Applications that lose data come first, then those that
+ * delay the most other applications, and then those with the newest problem. The lag is not used, because it would
+ * reorder the list every few seconds.
+ *
+ * @param since the start of the application's most important problem
+ */
+record Urgency(boolean losesData, long delayedApplications, Instant since) implements Comparable<Urgency> {
+
+    private static final Comparator<Urgency> MOST_FIRST = Comparator.comparing(Urgency::losesData)
+            .thenComparingLong(Urgency::delayedApplications)
+            .thenComparing(Urgency::since)
+            .reversed();
+
+    private static final Urgency NONE = new Urgency(false, 0, Instant.MIN);
+
+    /** Returns the urgency of an application. Its most important problem must be first in the list. */
+    static Urgency of(List<Problem> problems) {
+        if (problems.isEmpty()) {
+            return NONE;
+        }
+        return new Urgency(
+                problems.stream().anyMatch(problem -> problem.kind().leavesHarm()),
+                problems.stream()
+                        .flatMap(problem -> problem.affects().stream())
+                        .distinct()
+                        .count(),
+                problems.get(0).since());
+    }
+
+    @Override
+    public int compareTo(Urgency other) {
+        return MOST_FIRST.compare(this, other);
+    }
+}
