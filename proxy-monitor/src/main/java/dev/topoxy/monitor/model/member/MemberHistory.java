@@ -102,7 +102,7 @@ public record MemberHistory(List<Run> runs, List<Rejoin> rejoins) {
         /**
          * Members that join within this time count as having started together, even if each of them ends immediately.
          */
-        private static final Duration SAME_REBALANCE = Duration.ofSeconds(1);
+        private static final Duration SIMULTANEOUS_START = Duration.ofSeconds(1);
 
         /** Returns a run that has just started, for the member that has joined or left. */
         static Run of(MemberChange change, Instant start) {
@@ -118,7 +118,7 @@ public record MemberHistory(List<Run> runs, List<Rejoin> rejoins) {
         public boolean follows(Run earlier) {
             return start.isAfter(earlier.end.minus(OVERLAP))
                     && start.isAfter(earlier.start.plus(earlier.length().dividedBy(2)))
-                    && start.isAfter(earlier.start.plus(SAME_REBALANCE));
+                    && start.isAfter(earlier.start.plus(SIMULTANEOUS_START));
         }
 
         Run until(Instant time, Optional<RebalanceTrigger> reason) {

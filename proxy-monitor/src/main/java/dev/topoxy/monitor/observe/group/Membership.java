@@ -47,7 +47,7 @@ public record Membership(
     private static final Duration CLOCK_ERROR = Duration.ofSeconds(1);
 
     /** Time within which the remaining members get the tasks of a member that the broker has removed. */
-    private static final Duration TAKEOVER = Duration.ofSeconds(30);
+    private static final Duration TASK_REASSIGNMENT = Duration.ofSeconds(30);
 
     // The last criterion of each comparator only breaks ties.
     private static final Comparator<Member> BY_LAST_HEARTBEAT = Comparator.comparing(Member::lastSeen)
@@ -84,7 +84,7 @@ public record Membership(
      */
     public Membership withUnobserved(List<Member> unobserved, Instant now) {
         // Keep an expired member a little longer. Otherwise, its tasks would be missing until another member has them.
-        Duration takeover = members.isEmpty() ? Duration.ZERO : TAKEOVER;
+        Duration reassignment = members.isEmpty() ? Duration.ZERO : TASK_REASSIGNMENT;
         List<Member> all = latest(Stream.concat(members.stream(), unobserved.stream()));
         Set<String> observed = members.stream().map(Member::id).collect(Collectors.toSet());
         Map<Boolean, List<Member>> bySession = all.stream()
@@ -92,7 +92,7 @@ public record Membership(
                 // A pending join has ended, because the member lost its connection when the proxy vanished.
                 .map(member -> member.toBuilder().joiningSince(Optional.empty()).build())
                 .collect(Collectors.partitioningBy(
-                        member -> member.sessionEnd().plus(takeover).isAfter(now)));
+                        member -> member.sessionEnd().plus(reassignment).isAfter(now)));
         List<Member> remaining = bySession.getOrDefault(true, List.of()).stream()
                 .filter(member -> all.stream().noneMatch(other -> succeeds(other, member)))
                 .toList();

@@ -46,7 +46,7 @@ public final class Fleet {
     private static final int INTERVALS_TO_EXPIRY = 3;
 
     /** Time after the expiry of a summary within which the broker reassigns the tasks of dead members. */
-    private static final Duration TAKEOVER = Duration.ofSeconds(90);
+    private static final Duration REMOVAL_OF_LOST_MEMBERS = Duration.ofSeconds(90);
 
     /** The end of the last pause of a proxy. */
     private record Pause(Instant resumedAt) {}
@@ -437,7 +437,9 @@ public final class Fleet {
     /** Records the removal of members that have disappeared together with their proxy, such as a sidecar. */
     void recordLostMembers(String groupId) {
         List<Member> silent = membersOf(
-                groupId, summary -> !isCurrent(summary) && isRecent(summary.receivedNanos() + TAKEOVER.toNanos()));
+                groupId,
+                summary ->
+                        !isCurrent(summary) && isRecent(summary.receivedNanos() + REMOVAL_OF_LOST_MEMBERS.toNanos()));
         if (!silent.isEmpty()) {
             Membership current = observedMembership(groupId);
             silent.stream()
