@@ -42,6 +42,20 @@ class TopoxyTest {
     }
 
     @Test
+    void help_begins_with_the_purpose_and_with_a_few_commands_that_exist() {
+        run("--help");
+        String introduction = out.toString().substring(0, out.toString().indexOf("Usage:"));
+        assertThat(introduction).contains("KIP-1331", "bootstrap.servers");
+        assertThat(introduction.lines().filter(line -> line.startsWith("  topoxy ")))
+                .hasSizeBetween(3, 5)
+                .allSatisfy(line -> {
+                    String example = line.strip().split("  ", -1)[0];
+                    String arguments = example.substring("topoxy ".length()) + " --help";
+                    assertThat(run(arguments.split(" ", -1))).as(example).isZero();
+                });
+    }
+
+    @Test
     void help_says_what_each_command_does_and_has_an_example() {
         assertThat(run("--help")).isZero();
         assertThat(out.toString().lines())

@@ -24,6 +24,19 @@ public final class Help {
      */
     private static final int MAX_TYPOS = 2;
 
+    private static final String INTRODUCTION = """
+            Topoxy is a Kafka proxy for Kafka Streams applications, which only change bootstrap.servers.
+            It adds the topology descriptions of KIP-1331 to brokers that lack them. It also shows what is
+            wrong with an application, and what a change to a topic or a topology would break.
+
+            Start with these:
+              topoxy --bootstrap-servers broker1:9092  Run the proxy. Clients connect to 127.0.0.1:19092.
+              topoxy describe GROUP                    Print the topology of an application.
+              topoxy top                               Show all applications and their problems.
+              topoxy topic TOPIC                       See who uses a topic, before you change it.
+
+            """;
+
     private static final String RUN_USAGE =
             "Usage: topoxy [run|check] --bootstrap-servers HOST:PORT | --command-config FILE | --config FILE\n";
 
@@ -37,9 +50,9 @@ public final class Help {
 
     private Help() {}
 
-    /** Returns the text of {@code topoxy --help}: all commands, and the options of the proxy. */
+    /** Returns the text of {@code topoxy --help}: an introduction, all commands, and the options of the proxy. */
     public static String overview() {
-        StringBuilder text = new StringBuilder("Topoxy is a proxy for Kafka Streams applications.\n\n")
+        StringBuilder text = new StringBuilder(INTRODUCTION)
                 .append(RUN_USAGE)
                 .append("       topoxy COMMAND [OPTIONS]\n")
                 .append(list("Run the proxy", PROXY_COMMANDS));
