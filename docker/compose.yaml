@@ -35,6 +35,7 @@ services:
             bootstrap.servers: kafka:9092
             listen: 0.0.0.0:19092
             advertised: topoxy:19092
+            allow.hidden.addresses: true    # This broker has no ACLs that name a host.
     ports:
       - 127.0.0.1:9190:9190
     volumes:

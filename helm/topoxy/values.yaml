@@ -5,6 +5,10 @@ mode: gateway
 # Brokers of the cluster as `host:port`, separated by commas. Required unless `upstream.commandConfig` has them.
 bootstrapServers: ""
 
+# Required for a gateway. Accepts that the brokers see the gateway's IP address instead of each client's. Set it only if no
+# ACL names a host.
+allowHiddenAddresses: false
+
 # Name of the cluster in logs and metrics.
 clusterName: main
 
@@ -107,7 +111,7 @@ service:
   loadBalancerClass: ""
   # Allowed client addresses for `type: LoadBalancer`, such as `10.0.0.0/8`.
   loadBalancerSourceRanges: []
-  # For `type: LoadBalancer`. `Cluster` hides the clients' addresses, so that DENY ACLs for their hosts cannot match.
+  # For `type: LoadBalancer`. `Cluster` hides the clients' addresses from the gateway's logs and limits.
   externalTrafficPolicy: Local
   # `PreferClose` connects pods to a gateway in their own zone, if there is one. Requires Kubernetes 1.31.
   trafficDistribution: ""

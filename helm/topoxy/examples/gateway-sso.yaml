@@ -1,5 +1,6 @@
 # A gateway in each of three zones, and a viewer with single sign-on. Applications keep their own credentials.
 # Requires Kubernetes 1.31 for trafficDistribution.
+allowHiddenAddresses: true    # only if no ACL names a host, because brokers see the gateway's address
 replicas: 3
 service:
   trafficDistribution: PreferClose

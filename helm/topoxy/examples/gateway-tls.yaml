@@ -1,4 +1,5 @@
 # A gateway with TLS for clients and brokers, and one port for all brokers. For clients inside and outside of the cluster.
+allowHiddenAddresses: true    # only if no ACL names a host, because brokers see the gateway's address
 bootstrapServers: kafka-bootstrap.kafka:9093
 access: sni
 advertisedHost: kafka.example.com

@@ -7,7 +7,7 @@ for such a setup to "cluster", and prints nothing.
 */}}
 {{- define "topoxy.exposure" -}}
 {{- $errors := list -}}
-{{- range list "credentials" "encryption" "proxyProtocol" -}}
+{{- range list "credentials" "encryption" "proxyProtocol" "hiddenAddresses" -}}
 {{- $errors = include (print "topoxy.exposure." .) $ | trim | append $errors -}}
 {{- end -}}
 {{- with compact $errors -}}
@@ -53,6 +53,15 @@ tls.enabled: the gateway has no TLS although the brokers {{ if $hasTls }}do{{ el
 
 {{- define "topoxy.exposure.proxyProtocol" -}}
 {{- if and (has (get .cluster "proxy.protocol") (list "allowed" "required")) (not (get .cluster "proxy.protocol.trusted")) }}
-clusterSettings: any client could claim another address in a PROXY header, and so evade the ACLs and limits for its own: list your load balancers in proxy.protocol.trusted. If only they can connect, add --set 'clusterSettings.proxy\.protocol\.trusted={0.0.0.0/0,::/0}'
+clusterSettings: any client could claim another address in a PROXY header, and so evade the limits for its own: list your load balancers in proxy.protocol.trusted. If only they can connect, add --set 'clusterSettings.proxy\.protocol\.trusted={0.0.0.0/0,::/0}'
+{{- end -}}
+{{- end }}
+
+{{- define "topoxy.exposure.hiddenAddresses" -}}
+{{- if .Values.allowHiddenAddresses -}}
+{{- $_ := set .cluster "allow.hidden.addresses" true -}}
+{{- end -}}
+{{- if ne (get .cluster "allow.hidden.addresses" | toString) "true" }}
+allowHiddenAddresses: the brokers would see the gateway's IP address instead of each client's. An ACL that names a host would then apply to all of these clients or to none: use mode: sidecar, or if you have no such ACL, add --set allowHiddenAddresses=true
 {{- end -}}
 {{- end }}

@@ -337,6 +337,7 @@ spec:
                   open: metrics
                 clusters:
                 - advertised: topoxy.streams.svc.cluster.local:9092
+                  allow.hidden.addresses: true
                   bootstrap.servers: kafka:9092
                   listen: 0.0.0.0:9092
                   name: main

@@ -13,6 +13,8 @@ clusters:
     # To serve other machines, listen on all addresses and set the address that clients connect to:
     # listen: 0.0.0.0:19092
     # advertised: proxy.example.com:19092
+    # The brokers then see Topoxy's IP address instead of each client's. If no ACL names a host, accept that:
+    # allow.hidden.addresses: true
 
     # One port per broker instead of the automatic choice: node 0 at the first port, node 1 at the next.
     # brokers:

@@ -19,6 +19,9 @@ final class Chart {
     static final Path EXAMPLES = DIRECTORY.resolve("examples");
     static final String NAMESPACE = "streams";
 
+    /** The value without which no gateway is rendered. */
+    static final String HIDDEN_ADDRESSES = "allowHiddenAddresses";
+
     /** The first version that supports all features of the chart. */
     static final String KUBERNETES = "1.36.0";
 
@@ -53,9 +56,10 @@ final class Chart {
         return render(layers.toString(), command);
     }
 
-    /** Renders the chart with values in YAML. */
+    /** Renders the chart with values in YAML, and with the value that every gateway needs. */
     static Manifests render(String values) {
-        return withFile(values, file -> render(values, command().withValuesFile(file)));
+        return withFile(
+                values, file -> render(values, command().withValuesFile(file).set(HIDDEN_ADDRESSES, true)));
     }
 
     /** Returns the notes that {@code helm install} prints for values in YAML. */
@@ -70,6 +74,7 @@ final class Chart {
                         .withName("topoxy")
                         .withNamespace(NAMESPACE)
                         .withValuesFile(file)
+                        .set(HIDDEN_ADDRESSES, true)
                         .call()
                         .getOutput());
         return output.substring(output.indexOf("\nNOTES:"));

@@ -1,6 +1,7 @@
 package dev.topoxy.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.marcnuri.helm.Helm;
@@ -59,6 +60,7 @@ class ChartDocumentationTest {
                         .template()
                         .withKubeVersion(Chart.KUBERNETES)
                         .set("bootstrapServers", "kafka:9092")
+                        .set(Chart.HIDDEN_ADDRESSES, true)
                         .set("monitoring." + value + ".enabled", true)
                         .call())
                 .hasMessageContaining("lacks " + file);
@@ -98,6 +100,8 @@ class ChartDocumentationTest {
             assertThat(Chart.render(file, set).all()).isNotEmpty();
         });
         assertThat(Chart.examples())
-                .allSatisfy(example -> assertThat(README).content().contains("examples/" + example.getFileName()));
+                .allSatisfy(example -> assertThat(README).content().contains("examples/" + example.getFileName()))
+                .allSatisfy(
+                        example -> assertThatCode(() -> Chart.render(example)).doesNotThrowAnyException());
     }
 }

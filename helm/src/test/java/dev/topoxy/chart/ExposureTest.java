@@ -7,6 +7,7 @@ import dev.topoxy.app.config.cluster.ClusterConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -49,7 +50,8 @@ class ExposureTest {
             })
     void an_unsafe_gateway_needs_the_value_that_the_error_names(String valuesAndFix) throws IOException {
         String[] parts = valuesAndFix.split("\\|", 2);
-        Optional<Path> values = Optional.of(Files.writeString(directory.resolve("values.yaml"), parts[0]));
+        Optional<Path> values = Optional.of(
+                Files.writeString(directory.resolve("values.yaml"), Chart.HIDDEN_ADDRESSES + ": true\n" + parts[0]));
 
         assertThatThrownBy(() -> Chart.render(values, Map.of())).hasMessageContaining("--set " + parts[1] + "=true");
         assertThat(Chart.render(values, Map.of("mode", "sidecar")).configurations())
@@ -61,6 +63,25 @@ class ExposureTest {
                         .address()
                         .host())
                 .isEqualTo("0.0.0.0");
+    }
+
+    @Test
+    void only_a_gateway_needs_the_value_that_accepts_hidden_addresses() throws IOException {
+        Optional<Path> values = Optional.of(Files.writeString(directory.resolve("values.yaml"), PLAIN));
+
+        assertThatThrownBy(() -> Chart.render(values, Map.of()))
+                .hasMessageContainingAll("ACL that names a host", "--set allowHiddenAddresses=true");
+        assertThat(Chart.render(values, Map.of("mode", "sidecar", "viewer.enabled", "true"))
+                        .configurations())
+                .hasSize(2)
+                .noneMatch(configuration -> configuration.contains("allow.hidden.addresses"));
+        for (String value : List.of("allowHiddenAddresses", "clusterSettings.allow\\.hidden\\.addresses")) {
+            assertThat(cluster(Chart.render(values, Map.of(value, "true")))
+                            .listen()
+                            .address()
+                            .host())
+                    .isEqualTo("0.0.0.0");
+        }
     }
 
     @Test

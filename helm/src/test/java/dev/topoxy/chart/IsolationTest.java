@@ -136,7 +136,7 @@ class IsolationTest {
     }
 
     @Test
-    void a_load_balancer_keeps_the_addresses_that_acls_may_name() {
+    void a_load_balancer_keeps_the_addresses_of_clients() {
         assertThat(Chart.render("bootstrapServers: kafka:9092\nmode: gateway\nservice: {type: LoadBalancer}")
                         .ofKind("Service")
                         .filter(service -> service.at("/spec/type").asText().equals("LoadBalancer")))

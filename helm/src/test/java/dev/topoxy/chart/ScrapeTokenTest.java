@@ -78,7 +78,10 @@ class ScrapeTokenTest {
     }
 
     private Manifests render(String values, Map<String, String> set) throws IOException {
-        return Chart.render(Optional.of(Files.writeString(directory.resolve("values.yaml"), values)), set);
+        return Chart.render(
+                Optional.of(Files.writeString(
+                        directory.resolve("values.yaml"), Chart.HIDDEN_ADDRESSES + ": true\n" + values)),
+                set);
     }
 
     private static List<String> schemesWithToken(Manifests manifests) {

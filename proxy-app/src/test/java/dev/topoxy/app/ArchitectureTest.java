@@ -85,8 +85,6 @@ class ArchitectureTest {
                     // Schemas, error responses and enums of the protocol
                     "FieldLayout FilterCall DescriptionCodec PushErrorMapping PushOutcome PushDispatcher",
                     "PortReport",
-                    // The hosts that an ACL matches
-                    "DenyAcls",
                     "InitialRebalanceDelay WaitingResponses ErrorCodeObserver TrainingScript TrainingTopics",
                     // Logins and certificates, which must work as in Kafka's clients and brokers
                     "ClientSecurityValidator JaasFile JaasLogin KerberosFailure SaslSettings SaslProperties ServerTls TlsSection",

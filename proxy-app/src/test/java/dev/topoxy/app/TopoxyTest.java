@@ -214,6 +214,7 @@ class TopoxyTest {
                         "--bootstrap-servers=b:9092",
                         "--listen=0.0.0.0:19092",
                         "--advertised=proxy:29092",
+                        "--allow-hidden-addresses",
                         "--broker-ports=19100-19110",
                         "--topology-plugin=none",
                         "--max-bytes=7",

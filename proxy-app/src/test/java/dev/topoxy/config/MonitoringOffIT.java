@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.app.cli.Command;
 import dev.topoxy.app.cli.CommandException;
-import dev.topoxy.filters.client.DenyAclReader;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.testkit.Topologies;
 import dev.topoxy.monitor.Monitor;
@@ -113,8 +112,7 @@ class MonitoringOffIT {
                 objects.of(Monitor.class.getName()),
                 objects.of(offsets + ".FetchObserver"),
                 objects.of(offsets + ".ProduceObserver"),
-                // Every proxy has a queue for reading ACLs.
-                objects.of(TaskQueue.class.getName()) - objects.of(DenyAclReader.class.getName()),
+                objects.of(TaskQueue.class.getName()),
                 objects.of(KafkaAdminClient.class.getName()));
     }
 

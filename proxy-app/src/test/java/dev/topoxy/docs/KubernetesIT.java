@@ -28,7 +28,7 @@ class KubernetesIT {
     private static final String CHART_README = "helm/topoxy/README.md";
     private static final String IN_CHART = "cd topoxy; ";
     private static final String UPGRADE_SCALED =
-            "helm upgrade --install scaled topoxy --set bootstrapServers=kafka:9092,";
+            "helm upgrade --install scaled topoxy --set bootstrapServers=kafka:9092,allowHiddenAddresses=true,";
     private static final String GET_SCALED =
             "kubectl get deployment scaled-topoxy -o jsonpath='{.spec.replicas} {..containers[0].image}'";
 
@@ -112,7 +112,7 @@ class KubernetesIT {
     @Test
     void helm_test_checks_the_address_of_each_broker() {
         assertThat(shell.run(
-                        "helm template tested topoxy --set bootstrapServers=kafka:9092 -s templates/tests/ping.yaml"))
+                        "helm template tested topoxy -f topoxy/examples/gateway.yaml -s templates/tests/ping.yaml"))
                 .containsPattern("- ping\\s+- --all-brokers\\s+- --bootstrap-server");
     }
 

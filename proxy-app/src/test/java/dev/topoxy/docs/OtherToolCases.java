@@ -68,7 +68,8 @@ abstract class OtherToolCases {
     @Test
     void gateways_and_the_viewer_have_the_token_that_the_annotation_for_vault_names() throws IOException {
         shell.write("token.yaml", Example.find(PAGE, "Vault's token"));
-        String render = "helm template tools topoxy -f token.yaml --set bootstrapServers=kafka:9092";
+        String render =
+                "helm template tools topoxy -f token.yaml --set bootstrapServers=kafka:9092,allowHiddenAddresses=true";
 
         for (String pods : List.of(
                 " -s templates/deployment.yaml",

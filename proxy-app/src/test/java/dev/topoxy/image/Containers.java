@@ -65,6 +65,7 @@ final class Containers implements AutoCloseable {
                           - bootstrap.servers: kafka:9092
                             listen: 0.0.0.0:%d
                             advertised: 127.0.0.1:%d
+                            allow.hidden.addresses: true
                             brokers: {ports: %d-%d, node.id.first: 1}
                         """.formatted(ADMIN_PORT, port, port, port + 1, port + 1))
                 .withExposedPorts(ADMIN_PORT, port, port + 1)

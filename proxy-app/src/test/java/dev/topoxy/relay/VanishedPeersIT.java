@@ -95,6 +95,7 @@ class VanishedPeersIT {
                   - bootstrap.servers: %s
                     listen: 0.0.0.0:%d
                     advertised: %s:%d
+                    allow.hidden.addresses: true
                 """.formatted(BROKER, port, NetworkNamespace.HOST_ADDRESS, port);
         try (CheckedProxy proxy = CheckedProxy.withConfig(yaml, "0.0.0.0:" + port, "vanished-client")) {
             Process client = startRemoteClient(NetworkNamespace.HOST_ADDRESS);

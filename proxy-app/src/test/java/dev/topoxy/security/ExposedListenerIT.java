@@ -39,7 +39,8 @@ class ExposedListenerIT {
 
     private static final String MUTUAL = "MUTUAL";
     private static final String TOPIC = "secret";
-    private static final String EXPOSED = "proxy.protocol: allowed, advertised: '192.0.2.1:19092', ";
+    private static final String EXPOSED =
+            "proxy.protocol: allowed, advertised: '192.0.2.1:19092', allow.hidden.addresses: true, ";
     private static final String DISABLED_SUITE = "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256";
     private static final String OTHER_SUITE = "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384";
 

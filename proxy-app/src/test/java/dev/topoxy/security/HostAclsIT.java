@@ -10,271 +10,278 @@ import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.testkit.BrokerSasl;
-import dev.topoxy.testkit.CheckedProxy;
 import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.CommandScreen;
-import dev.topoxy.testkit.Forwarder;
 import dev.topoxy.testkit.FreePorts;
+import dev.topoxy.testkit.ImageRuntime;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;
+import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.RawClient;
+import dev.topoxy.testkit.Workspace;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateResponseData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests ACLs that name a host, with a gateway that does not monitor. The broker sees the gateway at 127.0.0.1, and the
- * clients have other addresses.
+ * Tests ACLs that name a host. The broker sees the gateway at 127.0.0.1, and alice connects from 127.0.0.2. The gateway
+ * binds only the loopback interface, and counts as reachable because it declares a load balancer. That name is missing from
+ * the gateway's hosts file, so {@code doctor} cannot connect to it, and no DNS server is asked.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
 class HostAclsIT {
 
-    private static final String TOPIC = "salaries";
+    private static final String TOPIC = "orders";
     private static final String PASSWORD = "secret";
-    private static final String BEHIND_LOAD_BALANCER = "10.1.2.3";
+    private static final String ALICES_HOST = "127.0.0.2";
+    private static final String EXPOSED = "proxy.protocol: allowed, advertised: 'balancer.invalid:19092'";
+    private static final String ACCEPTED = "allow.hidden.addresses: true";
+    private static final String OAUTH = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required;";
 
-    /** Each cluster of the proxy has two ports, and so has the load balancer. */
-    private final int port = FreePorts.consecutive(8);
+    @TempDir
+    static Path directory;
 
-    private final int balancerPort = port + 2;
-    private final int portWithoutAcl = port + 4;
-    private final int portWithoutCredentials = port + 6;
-    private KafkaCluster cluster;
-    private Admin admin;
-    private CheckedProxy proxy;
-    private Path config;
+    private static KafkaCluster cluster;
+    private static int brokerPort;
+    private static Admin admin;
+    private static Map<String, String> withoutDns;
+
+    private final int port = FreePorts.consecutive(2);
+    private final List<AclBinding> created = new ArrayList<>();
 
     @BeforeAll
-    void start(@TempDir Path directory) throws Exception {
+    static void start() throws Exception {
+        Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost\n");
+        withoutDns = Map.of("TOPOXY_JVM_OPTS", "-Djdk.net.hosts.file=" + hosts);
         BrokerSasl users = BrokerSasl.withAdmin();
         for (String user : List.of("topoxy", "alice", "bob")) {
             users = users.withPlainUser(user, PASSWORD);
         }
-        cluster = KafkaCluster.start(
-                ClusterSpec.of(KafkaArtifacts.V4_4).withSasl(users).withProperty("connections.max.reauth.ms", "10000"));
+        cluster = KafkaCluster.start(ClusterSpec.of(KafkaArtifacts.V4_4)
+                .withSasl(users)
+                .withProperty("sasl.enabled.mechanisms", "PLAIN,OAUTHBEARER")
+                .withProperty("listener.name.client.oauthbearer.sasl.jaas.config", OAUTH));
         cluster.createTopics(1, TOPIC);
+        brokerPort = HostPort.parse(cluster.bootstrap()).port();
         admin = cluster.admin();
-        create(new AclBinding(
+        createAndAwait(new AclBinding(
                 new ResourcePattern(ResourceType.CLUSTER, Resource.CLUSTER_NAME, PatternType.LITERAL),
                 new AccessControlEntry("User:topoxy", "*", DESCRIBE, ALLOW)));
-        create(acl(ALLOW, "*", "*", ALL, TOPIC));
-        create(acl(ALLOW, "bob", "127.0.0.9", DESCRIBE, "other"));
-        create(acl(DENY, "alice", "127.0.0.2", ALL, TOPIC));
-        create(acl(DENY, "*", "127.0.1.0/24", ALL, TOPIC));
-        create(acl(DENY, "bob", "127.0.0.0/29", ALL, "other"));
-
-        String yaml = "clusters:\n"
-                + entry(
-                        "main",
-                        port,
-                        login("topoxy") + ", advertised: '127.0.0.1:" + balancerPort
-                                + "', proxy.protocol: allowed, proxy.protocol.trusted: 127.0.0.1")
-                + entry("without-acl", portWithoutAcl, login("bob"))
-                + entry("without-credentials", portWithoutCredentials, "");
-        config = Files.writeString(directory.resolve("topoxy.yaml"), yaml);
-        proxy = CheckedProxy.withConfig(yaml, "127.0.0.1:" + portWithoutCredentials, "host-acls");
     }
 
-    private String entry(String name, int listen, String more) {
-        return "  - {name: %s, bootstrap.servers: '%s', listen: '127.0.0.1:%d', brokers: {ports: {0: %d}}, monitor.applications: false%s}\n"
-                .formatted(name, cluster.bootstrap(), listen, listen + 1, more);
-    }
-
-    private static String login(String user) {
-        return ", upstream: {security.protocol: SASL_PLAINTEXT, sasl.mechanism: PLAIN, sasl.username: %s, sasl.password: %s}"
-                .formatted(user, PASSWORD);
+    @AfterEach
+    void deleteAcls() throws Exception {
+        for (AclBinding acl : created) {
+            admin.deleteAcls(List.of(acl.toFilter())).all().get();
+            await().until(() ->
+                    admin.describeAcls(acl.toFilter()).values().get().isEmpty());
+        }
     }
 
     @AfterAll
-    void stop() {
-        try (KafkaCluster brokers = cluster;
-                Admin client = admin) {
-            proxy.close();
+    static void stop() {
+        try (KafkaCluster brokers = cluster) {
+            admin.close();
         }
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "alice, 127.0.0.2, TOPIC_AUTHORIZATION_FAILED",
-        "bob,   127.0.0.2, NONE",
-        "alice, 127.0.0.3, NONE",
-        "bob,   127.0.1.7, TOPIC_AUTHORIZATION_FAILED",
-        "bob,   127.0.2.7, NONE"
-    })
-    void a_client_gets_the_same_response_as_directly(String user, String address, Errors expected) throws IOException {
-        assertThat(describeTopic(HostPort.parse(cluster.bootstrap()).port(), user, address))
-                .as("directly")
-                .isEqualTo(expected);
-        assertThat(describeTopic(port, user, address)).isEqualTo(expected);
-    }
+    @CsvSource({"*, unrelated, PLAIN", "eve, orders, OAUTHBEARER"})
+    void a_deny_acl_that_does_not_concern_a_client_does_not_stop_it(String user, String topic, String mechanism)
+            throws Exception {
+        create(ALLOW, "alice", "*", TOPIC);
+        create(DENY, user, ALICES_HOST, topic);
 
-    @Test
-    void the_first_client_after_a_restart_is_refused_and_the_log_names_the_acl() throws IOException {
-        proxy.kill9();
-        proxy.restart();
-
-        assertThat(describeTopic(port, "alice", "127.0.0.2")).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
-        awaitWarning("refused", "User:alice", "host 127.0.0.2", TOPIC);
-    }
-
-    @Test
-    void a_sidecar_also_refuses_a_client_from_another_address() throws IOException {
-        int listen = FreePorts.consecutive(2);
-        String yaml = "mode: sidecar\nclusters:\n" + entry("main", listen, login("topoxy"));
-        try (CheckedProxy unused = CheckedProxy.withConfig(yaml, "127.0.0.1:" + listen, "host-acls-sidecar")) {
-            assertThat(describeTopic(listen, "alice", "127.0.0.2")).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
-            assertThat(describeTopic(listen, "bob", "127.0.0.2")).isEqualTo(Errors.NONE);
+        assertThat(describeTopic(brokerPort, mechanism)).as("directly").isEqualTo(Errors.NONE);
+        try (ProxyProcess unused = start(EXPOSED, ACCEPTED, login("topoxy"))) {
+            assertThat(describeTopic(port, mechanism)).isEqualTo(Errors.NONE);
         }
     }
 
     @Test
-    void connected_clients_behind_a_load_balancer_follow_an_acl_that_is_added_and_removed() throws Exception {
-        AclBinding deny = acl(DENY, "alice", BEHIND_LOAD_BALANCER, ALL, TOPIC);
-        try (Forwarder bootstrap = loadBalancer(0);
-                Forwarder node = loadBalancer(1);
-                var bystander = new KafkaProducer<>(client("bob"), new StringSerializer(), new StringSerializer());
-                var consumer =
-                        new KafkaConsumer<>(client("alice"), new StringDeserializer(), new StringDeserializer())) {
-            consumer.assign(List.of(new TopicPartition(TOPIC, 0)));
-            bystander.send(new ProducerRecord<>(TOPIC, "before")).get();
-            awaitRecord(consumer, "before");
+    void clients_with_their_own_passwords_do_not_wait_for_topoxys_token() throws Exception {
+        create(ALLOW, "alice", "*", TOPIC);
+        assertThat(describeTopic(brokerPort, "PLAIN")).as("directly").isEqualTo(Errors.NONE);
 
-            create(deny);
-            await().pollInSameThread()
-                    .untilAsserted(() -> assertThatThrownBy(() -> consumer.poll(Duration.ofSeconds(1)))
-                            .isInstanceOf(TopicAuthorizationException.class));
-            bystander.send(new ProducerRecord<>(TOPIC, "meanwhile")).get();
-            assertThatThrownBy(() -> consumer.poll(Duration.ofMinutes(1)))
-                    .isInstanceOf(TopicAuthorizationException.class);
-            try (var producer = new KafkaProducer<>(client("alice"), new StringSerializer(), new StringSerializer())) {
-                assertThatThrownBy(() -> producer.send(new ProducerRecord<>(TOPIC, "denied"))
-                                .get())
-                        .hasCauseInstanceOf(TopicAuthorizationException.class);
+        try (var silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            Path credentials = Files.writeString(
+                    directory.resolve("silent.properties"), """
+                    security.protocol=SASL_PLAINTEXT
+                    sasl.mechanism=OAUTHBEARER
+                    sasl.jaas.config=%s
+                    sasl.login.callback.handler.class=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler
+                    sasl.oauthbearer.token.endpoint.url=http://127.0.0.1:%d/token
+                    sasl.oauthbearer.client.credentials.client.id=topoxy
+                    sasl.oauthbearer.client.credentials.client.secret=secret
+                    sasl.login.read.timeout.ms=900000
+                    """.formatted(OAUTH, silent.getLocalPort()));
+            try (ProxyProcess proxy = start("upstream.command.config: '" + credentials + "'")) {
+                assertThat(describeTopic(port, "PLAIN")).isEqualTo(Errors.NONE);
+
+                Map<String, Object> alice = new HashMap<>(BrokerSasl.plainClient("alice", PASSWORD));
+                alice.put("bootstrap.servers", proxy.bootstrap());
+                try (var producer = new KafkaProducer<>(alice, new StringSerializer(), new StringSerializer())) {
+                    assertThat(producer.send(new ProducerRecord<>(TOPIC, "first"))
+                                    .get()
+                                    .hasOffset())
+                            .isTrue();
+                }
             }
-
-            admin.deleteAcls(List.of(deny.toFilter())).all().get();
-            awaitRecord(consumer, "meanwhile");
         }
     }
 
     @Test
-    void a_gateway_that_cannot_read_the_acls_serves_its_clients_and_says_so() throws IOException {
-        assertThat(describeTopic(portWithoutAcl, "bob", "127.0.0.2")).isEqualTo(Errors.NONE);
-        assertThat(describeTopic(portWithoutCredentials, "bob", "127.0.0.2")).isEqualTo(Errors.NONE);
+    void a_gateway_that_would_evade_a_deny_acl_does_not_start_whatever_its_credentials() throws Exception {
+        create(ALLOW, "alice", "*", TOPIC);
+        create(DENY, "alice", ALICES_HOST, TOPIC);
 
-        awaitWarning("without-acl", "Describe on the cluster");
-        awaitWarning("without-credentials", "cannot read the ACLs");
-        assertThat(CommandScreen.of("doctor", "--config", config.toString()).lines())
-                .filteredOn(line -> line.contains(" host ACLs "))
-                .satisfiesExactly(
-                        line -> assertThat(line).startsWith("yes").contains("refuses"),
-                        line -> assertThat(line).startsWith("note").contains("ALLOW", "127.0.0.9"),
-                        line -> assertThat(line).startsWith("unknown").contains("Describe on the cluster"),
-                        line -> assertThat(line).startsWith("unknown").contains("credentials"));
+        assertThat(describeTopic(brokerPort, "PLAIN")).as("directly").isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
+        assertRefused(EXPOSED);
+        assertRefused(EXPOSED, login("bob"));
+        assertThat(doctor(login("topoxy")))
+                .containsPattern("no host ACLs .*DENY .*User:alice .*" + ALICES_HOST)
+                .endsWith("exit 1");
+        assertThat(doctorOfExposedGateway(login("bob"))).containsPattern("(?m)^no +host ACLs .*may not read");
+        assertThat(doctorOfExposedGateway("")).containsPattern("(?m)^no +host ACLs .*no credentials");
+        assertThat(doctor()).containsPattern("unknown host ACLs .*\n.*Describe on the cluster");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"127.0.0.1", "127.0.0.0/31"})
+    void a_gateway_that_would_lend_an_allow_acl_for_its_host_does_not_start(String host) throws Exception {
+        create(ALLOW, "alice", host, TOPIC);
+
+        assertThat(describeTopic(brokerPort, "PLAIN")).as("directly").isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
+        assertRefused(EXPOSED, login("topoxy"));
+        assertThat(doctor(login("topoxy")))
+                .containsPattern("no host ACLs .*ALLOW .*User:alice .*" + host)
+                .endsWith("exit 1");
     }
 
     @Test
-    void doctor_says_that_deny_acls_need_the_addresses_that_a_load_balancer_may_hide(@TempDir Path directory)
-            throws IOException {
-        Path plain = Files.writeString(
-                directory.resolve("topoxy.yaml"), "clusters:\n" + entry("main", port, login("topoxy")));
+    void doctor_passes_if_no_acl_names_a_host() throws Exception {
+        create(DENY, "alice", "*", TOPIC);
 
-        assertThat(CommandScreen.of("doctor", "--config", plain.toString()).lines())
-                .anySatisfy(line -> assertThat(line).startsWith("note").contains("host ACLs", "load balancer"));
+        assertThat(doctor(login("topoxy"))).contains("yes host ACLs").endsWith("exit 0");
     }
 
-    private void awaitWarning(String... words) {
-        await().untilAsserted(() -> assertThat(proxy.logLines())
-                .anySatisfy(line -> assertThat(line).contains(" WARN ").contains(words)));
+    @Test
+    void doctor_passes_for_a_sidecar_on_the_loopback_interface() throws Exception {
+        create(DENY, "alice", ALICES_HOST, TOPIC);
+
+        assertThat(doctor(config("sidecar", login("topoxy"))))
+                .doesNotContain("host ACLs")
+                .endsWith("exit 0");
     }
 
-    private static void awaitRecord(KafkaConsumer<String, String> consumer, String value) {
-        await().pollInSameThread()
-                .ignoreException(TopicAuthorizationException.class)
-                .until(() -> {
-                    var records = consumer.poll(Duration.ofSeconds(1)).records(new TopicPartition(TOPIC, 0));
-                    return records.stream().anyMatch(record -> record.value().equals(value));
-                });
+    private static String login(String user) {
+        return "upstream: {security.protocol: SASL_PLAINTEXT, sasl.mechanism: PLAIN, sasl.username: %s, sasl.password: %s}"
+                .formatted(user, PASSWORD);
     }
 
-    private Map<String, Object> client(String user) {
-        Map<String, Object> settings = new HashMap<>(BrokerSasl.plainClient(user, PASSWORD));
-        settings.put("bootstrap.servers", "127.0.0.1:" + balancerPort);
-        settings.put("auto.offset.reset", "earliest");
-        return settings;
+    private Path config(String mode, String... settings) throws IOException {
+        return Files.writeString(
+                directory.resolve(port + ".yaml"),
+                "mode: %s\nclusters: [{bootstrap.servers: '%s', listen: '127.0.0.1:%d', brokers.ports: {0: %d}, %s}]"
+                        .formatted(mode, cluster.bootstrap(), port, port + 1, String.join(", ", settings)));
     }
 
-    private Forwarder loadBalancer(int offset) throws IOException {
-        byte[] header =
-                ("PROXY TCP4 " + BEHIND_LOAD_BALANCER + " 127.0.0.1 1000 2000\r\n").getBytes(StandardCharsets.US_ASCII);
-        return Forwarder.between(balancerPort + offset, port + offset, client -> connection -> {
-            AtomicBoolean isFirst = new AtomicBoolean(true);
-            connection.forwardBytes(
-                    (bytes, count, to) -> {
-                        if (isFirst.getAndSet(false)) {
-                            to.write(header);
-                        }
-                        to.write(bytes, 0, count);
-                    },
-                    (bytes, count, to) -> to.write(bytes, 0, count));
-        });
+    private ProxyProcess start(String... settings) throws IOException {
+        return ProxyProcess.start(
+                List.of("--config", config("gateway", settings).toString()),
+                withoutDns,
+                "127.0.0.1:" + port,
+                Workspace.target("logs").resolve("host-acls-" + port + ".log"));
     }
 
-    private static Errors describeTopic(int port, String user, String from) throws IOException {
-        var socket = new Socket(InetAddress.getLoopbackAddress(), port, InetAddress.getByName(from), 0);
+    private void assertRefused(String... settings) {
+        assertThatThrownBy(() -> start(settings).close())
+                .hasMessageContainingAll("can be reached from other machines", "'" + ACCEPTED + "'");
+    }
+
+    private String doctor(String... settings) throws IOException {
+        return doctor(config("gateway", settings));
+    }
+
+    private String doctorOfExposedGateway(String login) throws IOException {
+        Path config = config("gateway", EXPOSED, ACCEPTED, login);
+        return ImageRuntime.run("doctor", List.of("--config", config.toString()), withoutDns);
+    }
+
+    private static String doctor(Path config) {
+        return CommandScreen.of("doctor", "--config", config.toString());
+    }
+
+    /** Describes the topic as alice, from her host. */
+    private static Errors describeTopic(int port, String mechanism) throws IOException {
+        var socket = new Socket(InetAddress.getLoopbackAddress(), port, InetAddress.getByName(ALICES_HOST), 0);
         try (RawClient client = RawClient.over(socket, "host-acls")) {
-            assertThat(client.login(user, PASSWORD).errorCode()).isZero();
+            var login = mechanism.equals("PLAIN") ? client.login("alice", PASSWORD) : loginWithToken(client);
+            assertThat(login.errorCode()).isZero();
             var request = new MetadataRequestData().setTopics(List.of(new MetadataRequestTopic().setName(TOPIC)));
             MetadataResponseData response = client.call(request, 12).as(MetadataResponseData.class);
             return Errors.forCode(response.topics().find(TOPIC).errorCode());
         }
     }
 
-    private static AclBinding acl(
-            AclPermissionType permission, String user, String host, AclOperation operation, String topic) {
-        return new AclBinding(
-                new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
-                new AccessControlEntry("User:" + user, host, operation, permission));
+    /** Sends an unsigned token, which the broker's default validator accepts. */
+    private static SaslAuthenticateResponseData loginWithToken(RawClient client) throws IOException {
+        String claims = "{\"sub\":\"alice\",\"exp\":%d}".formatted(Instant.now().getEpochSecond() + 3600);
+        String message = "n,,\1auth=Bearer %s.%s.\1\1".formatted(base64("{\"alg\":\"none\"}"), base64(claims));
+        client.call(new SaslHandshakeRequestData().setMechanism("OAUTHBEARER"), 1);
+        return client.call(new SaslAuthenticateRequestData().setAuthBytes(message.getBytes(StandardCharsets.UTF_8)), 2)
+                .as(SaslAuthenticateResponseData.class);
     }
 
-    private void create(AclBinding acl) throws Exception {
+    private static String base64(String text) {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private void create(AclPermissionType permission, String user, String host, String topic) throws Exception {
+        var acl = new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
+                new AccessControlEntry("User:" + user, host, ALL, permission));
+        created.add(acl);
+        createAndAwait(acl);
+    }
+
+    private static void createAndAwait(AclBinding acl) throws Exception {
         admin.createAcls(List.of(acl)).all().get();
         await().until(() -> admin.describeAcls(acl.toFilter()).values().get().contains(acl));
     }

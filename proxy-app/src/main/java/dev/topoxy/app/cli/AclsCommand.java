@@ -73,9 +73,7 @@ final class AclsCommand extends Command {
                     .orElse(AclPrincipal.ASSUMED);
             // A team gets its prefixes in any case, so that it needs no further rights for a plugin.
             boolean describes = options.hasOption(PREFIX) || cluster.queries() || cluster.hasPlugin();
-            boolean needsAcls = cluster.kafkaStore().isPresent()
-                    || describes
-                    || HostAclCheck.isNeeded(config.mode(), cluster.listen());
+            boolean needsAcls = cluster.kafkaStore().isPresent() || describes;
             out.heading("Cluster " + cluster.name() + (needsAcls ? "" : " needs no ACLs."));
             Optional<Map<String, String>> store = TeamOption.kafkaStore(cluster, options);
             Optional<KafkaTopologyStore.Topics> topics =
@@ -93,17 +91,16 @@ final class AclsCommand extends Command {
                     out.heading("To let this team describe its own groups and topics, add --prefix.");
                 }
             } else if (cluster.queries()) {
-                grantQueries(out, user, scope);
+                grantQueries(out, user, scope, config.mode());
+                if (scope.equals(AclScope.EVERYTHING)) {
+                    suggestTransactions(out, user);
+                }
             } else if (describes) {
                 out.grant(
                         "Expiry in a plugin that extends TopologyDescriptionStore. Other plugins need no ACLs.",
                         user,
                         scope.groupsAndTopics(),
                         "Describe");
-            }
-            grantCluster(out, user, scope, config.mode(), cluster);
-            if (cluster.queries() && scope.equals(AclScope.EVERYTHING)) {
-                suggestTransactions(out, user);
             }
         }
         return out.text();
@@ -171,29 +168,14 @@ final class AclsCommand extends Command {
         }
     }
 
-    private static void grantQueries(AclWriter out, Grantee user, AclScope scope) {
+    private static void grantQueries(AclWriter out, Grantee user, AclScope scope, Mode mode) {
         out.grant(
                 "Lag and offsets of applications that have stopped, are blocked or use no proxy.",
                 user,
                 scope.groupsAndTopics(),
                 "Describe");
         out.grant("Risks in the settings of topics and brokers.", user, scope.clusterAndTopics(), "DescribeConfigs");
-    }
-
-    private static void grantCluster(AclWriter out, Grantee user, AclScope scope, Mode mode, ClusterConfig cluster) {
-        boolean queries = cluster.queries();
-        boolean appliesHostAcls = HostAclCheck.isNeeded(mode, cluster.listen());
-        if (scope.cluster().isEmpty()) {
-            if (appliesHostAcls) {
-                out.heading("Without Describe on the cluster, Topoxy cannot apply DENY ACLs that name a host.");
-            }
-        } else if (appliesHostAcls) {
-            out.grant(
-                    "DENY ACLs that name a client's host" + (queries ? ", and sizes of topics." : "."),
-                    user,
-                    scope.cluster(),
-                    "Describe");
-        } else if (mode == Mode.VIEWER && queries) {
+        if (mode != Mode.SIDECAR && !scope.cluster().isEmpty()) {
             out.grant("Sizes of topics.", user, scope.cluster(), "Describe");
         }
     }

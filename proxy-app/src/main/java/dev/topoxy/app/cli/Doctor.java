@@ -42,7 +42,7 @@ final class Doctor {
     private final Optional<Map<String, String>> kafkaStore;
     private final boolean hasClients;
     private final boolean isGateway;
-    private final boolean appliesHostAcls;
+    private final Optional<HostAclCheck> hostAcls;
     private final List<DoctorFinding> findings = new ArrayList<>();
 
     /**
@@ -53,16 +53,18 @@ final class Doctor {
         this.kafkaStore = kafkaStore;
         this.hasClients = mode != Mode.VIEWER;
         this.isGateway = mode == Mode.GATEWAY;
-        this.appliesHostAcls = HostAclCheck.isNeeded(mode, cluster.listen());
+        this.hostAcls = HostAclCheck.of(mode, cluster.listen());
         this.access = cluster.access();
     }
 
     List<DoctorFinding> examine() throws InterruptedException {
         if (cluster.upstream().sendsProxyHeader()) {
-            return List.of(DoctorFinding.unknown(
+            findings.add(DoctorFinding.unknown(
                     "connection",
                     "Topoxy's own clients send no PROXY header",
                     "run doctor with an address of the brokers that needs none"));
+            hostAcls.ifPresent(check -> findings.add(check.cannotCheck("doctor has not connected")));
+            return findings;
         }
         List<HostPort> servers = cluster.upstream().bootstrapServers();
         List<ConnectionCheck> checks = ConnectionCheck.of(servers, access.tls());
@@ -121,8 +123,8 @@ final class Doctor {
             if (cluster.queries()) {
                 findings.add(new QueryRightsCheck(cluster, admin).finding());
             }
-            if (appliesHostAcls) {
-                findings.addAll(HostAclCheck.findings(admin, cluster.listen()));
+            if (hostAcls.isPresent()) {
+                findings.add(hostAcls.get().finding(admin));
             }
             examineStore();
         } catch (ExecutionException e) {
@@ -177,9 +179,7 @@ final class Doctor {
                     .filter(DoctorFinding::isFailure)
                     .ifPresent(findings::add);
         }
-        if (appliesHostAcls) {
-            findings.add(HostAclCheck.WITHOUT_CREDENTIALS);
-        }
+        hostAcls.ifPresent(check -> findings.add(check.cannotCheck("Topoxy has no credentials of its own")));
         if (!storeNeedsLogin) {
             examineStore();
         }

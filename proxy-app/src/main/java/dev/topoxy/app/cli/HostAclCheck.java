@@ -1,79 +1,81 @@
 package dev.topoxy.app.cli;
 
 import dev.topoxy.app.config.ExposedListenerCheck;
-import dev.topoxy.core.acl.DenyAcls;
-import dev.topoxy.core.handshake.ProxyProtocolPolicy;
 import dev.topoxy.core.server.ListenSettings;
-import dev.topoxy.filters.client.DenyAclReader;
 import dev.topoxy.monitor.share.fleet.Mode;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
-import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.SecurityDisabledException;
 
-/** Checks for {@code topoxy doctor} what a gateway does to ACLs that name a host. Brokers only see the gateway's address. */
-final class HostAclCheck {
+/**
+ * Looks for ACLs that name a host, for {@code topoxy doctor}. Brokers compare such an ACL with Topoxy's address, so it
+ * applies to all clients of a gateway or to none.
+ *
+ * @param isExposed whether other machines can reach the listener, so that {@code doctor} also fails if it cannot look
+ */
+record HostAclCheck(boolean isExposed) {
 
     private static final String SUBJECT = "host ACLs";
+    private static final String ANY_HOST = "*";
 
-    static final DoctorFinding WITHOUT_CREDENTIALS = cannotCheck("it needs credentials of its own in --command-config");
-
-    private HostAclCheck() {}
-
-    /** Returns whether the proxy can have clients whose address is not its own. */
-    static boolean isNeeded(Mode mode, ListenSettings listen) {
-        return mode == Mode.GATEWAY || (mode == Mode.SIDECAR && ExposedListenerCheck.isExposed(listen));
+    /** Includes a gateway on the loopback interface, so that you can check a cluster before you serve other machines. */
+    static Optional<HostAclCheck> of(Mode mode, ListenSettings listen) {
+        return Optional.of(new HostAclCheck(ExposedListenerCheck.isExposed(listen)))
+                .filter(check -> mode == Mode.GATEWAY || (mode == Mode.SIDECAR && check.isExposed));
     }
 
-    static List<DoctorFinding> findings(Admin admin, ListenSettings listen) throws InterruptedException {
+    DoctorFinding finding(Admin admin) throws InterruptedException {
         try {
-            return findings(admin.describeAcls(AclBindingFilter.ANY).values().get(), listen);
+            return finding(admin.describeAcls(AclBindingFilter.ANY).values().get());
         } catch (ExecutionException e) {
-            if (DenyAclReader.meansNoAcls(e.getCause())) {
-                return List.of(DoctorFinding.yes(SUBJECT, "the brokers use no ACLs"));
+            if (e.getCause() instanceof SecurityDisabledException) {
+                return DoctorFinding.yes(SUBJECT, "the brokers use no ACLs");
             }
-            return List.of(cannotCheck(
+            return cannotCheck(
                     e.getCause() instanceof AuthorizationException
-                            ? "its principal needs Describe on the cluster"
-                            : "the request has failed with " + e.getCause()));
+                            ? "Topoxy's principal may not read the ACLs"
+                            : "the request has failed with " + e.getCause());
         }
     }
 
-    private static DoctorFinding cannotCheck(String reason) {
-        return DoctorFinding.unknown(
-                SUBJECT, "Topoxy cannot check whether a DENY ACL excludes a client's host: " + reason, "");
+    DoctorFinding cannotCheck(String reason) {
+        String text = "cannot check whether an ACL names a host: " + reason;
+        String fix = "run doctor with a --command-config whose principal has Describe on the cluster";
+        return isExposed ? DoctorFinding.no(SUBJECT, text, fix) : DoctorFinding.unknown(SUBJECT, text, fix);
     }
 
-    private static List<DoctorFinding> findings(Collection<AclBinding> acls, ListenSettings listen) {
-        int denying = DenyAcls.of(acls).size();
-        List<DoctorFinding> findings = new ArrayList<>();
-        findings.add(DoctorFinding.yes(
+    private static DoctorFinding finding(Collection<AclBinding> acls) {
+        List<String> namingHosts = acls.stream()
+                .filter(acl -> !acl.entry().host().equals(ANY_HOST))
+                .map(HostAclCheck::describe)
+                .sorted()
+                .toList();
+        if (namingHosts.isEmpty()) {
+            return DoctorFinding.yes(SUBJECT, "no ACL names a host");
+        }
+        return DoctorFinding.no(
                 SUBJECT,
-                denying == 0
-                        ? "no DENY ACL names a host"
-                        : "Topoxy refuses all requests of clients that a DENY ACL for their host concerns; such ACLs: "
-                                + denying));
-        if (denying > 0 && listen.proxyHeaders().mode() == ProxyProtocolPolicy.Mode.OFF) {
-            findings.add(DoctorFinding.no(
-                            SUBJECT,
-                            "these DENY ACLs cannot match behind a load balancer that hides the clients' addresses",
-                            "if you have one, set proxy.protocol, or in Kubernetes externalTrafficPolicy: Local")
-                    .requiredIf(false));
-        }
-        acls.stream()
-                .filter(acl -> acl.entry().permissionType() == AclPermissionType.ALLOW && DenyAcls.namesHost(acl))
-                .findFirst()
-                .ifPresent(acl -> findings.add(DoctorFinding.no(
-                                SUBJECT,
-                                "an ACL such as " + DenyAcls.describe(acl)
-                                        + " applies to all clients of a gateway on that host, and to none of other gateways",
-                                "let such clients use a sidecar, or base their ACLs on principals alone")
-                        .requiredIf(false)));
-        return findings;
+                "the brokers see only Topoxy's address, so an ACL that names a host applies to all of its clients or to"
+                        + " none: " + namingHosts.get(0)
+                        + (namingHosts.size() > 1 ? ", and " + (namingHosts.size() - 1) + " more" : ""),
+                "base these ACLs on principals alone, or give each application a sidecar on 127.0.0.1 (--mode sidecar)");
+    }
+
+    private static String describe(AclBinding acl) {
+        return "%s %s for %s from host %s on %s %s (%s)"
+                .formatted(
+                        acl.entry().permissionType(),
+                        acl.entry().operation(),
+                        acl.entry().principal(),
+                        acl.entry().host(),
+                        acl.pattern().resourceType(),
+                        acl.pattern().name(),
+                        acl.pattern().patternType());
     }
 }

@@ -17,6 +17,7 @@ public enum CommandLineSetting {
     LISTEN("--listen", "HOST:PORT", "Address for clients. Default: 127.0.0.1:19092"),
     ADVERTISED("--advertised", "HOST:PORT", "Address that clients connect to, if it differs."),
     ALLOW_PLAINTEXT("--allow-plaintext", "", "Serve other machines without the brokers' TLS."),
+    ALLOW_HIDDEN_ADDRESSES("--allow-hidden-addresses", "", "Serve other machines under Topoxy's IP address."),
     BROKER_PORTS("--broker-ports", "FIRST-LAST", "Proxy ports for the brokers, from node id 0 up."),
     MONITOR("--monitor-applications", "BOOL", "Monitor lag and problems. Default: true"),
     DISCOVER("--discover", "", "List all Streams applications of the cluster."),
@@ -66,6 +67,7 @@ public enum CommandLineSetting {
             case LISTEN -> ClusterSection.LISTEN;
             case ADVERTISED -> ClusterSection.ADVERTISED;
             case ALLOW_PLAINTEXT -> ClusterSection.ALLOW_PLAINTEXT;
+            case ALLOW_HIDDEN_ADDRESSES -> ClusterSection.ALLOW_HIDDEN_ADDRESSES;
             case BROKER_PORTS -> ClusterSection.PORTS;
             case MONITOR -> ClusterSection.MONITOR;
             case DISCOVER -> ClusterSection.DISCOVER;
@@ -82,8 +84,14 @@ public enum CommandLineSetting {
     /** The section that contains {@link #key}. */
     Section section() {
         return switch (this) {
-            case BOOTSTRAP_SERVERS, LISTEN, ADVERTISED, ALLOW_PLAINTEXT, MONITOR, DISCOVER, EXPORT_DISCOVERED ->
-                ClusterSection.SECTION;
+            case BOOTSTRAP_SERVERS,
+                    LISTEN,
+                    ADVERTISED,
+                    ALLOW_PLAINTEXT,
+                    ALLOW_HIDDEN_ADDRESSES,
+                    MONITOR,
+                    DISCOVER,
+                    EXPORT_DISCOVERED -> ClusterSection.SECTION;
             case COMMAND_CONFIG, CLIENT_LOGIN -> UpstreamSection.SECTION;
             case MODE -> ProxySection.SECTION;
             case BROKER_PORTS -> ClusterSection.BROKERS;

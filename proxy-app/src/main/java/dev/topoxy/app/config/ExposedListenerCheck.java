@@ -14,7 +14,8 @@ import dev.topoxy.core.tls.ClientAuthentication;
 
 /**
  * Rejects a listener through which other machines would get more than the brokers give them, unless a setting asks for
- * that. Such a listener lends Topoxy's credentials, drops the brokers' TLS, or lets clients choose their own address.
+ * that. Every such listener hides its clients' addresses from the brokers. It may also lend Topoxy's credentials, drop the
+ * brokers' TLS, or let clients choose their own address.
  *
  * <p>The check reads only the configuration, so no change to the cluster can keep a proxy from starting. The chart
  * repeats it in {@code _exposure.tpl}, to stop an upgrade before a pod is replaced.
@@ -37,6 +38,7 @@ public final class ExposedListenerCheck {
             check.checkCredentials();
             check.checkEncryption();
             check.checkProxyProtocol();
+            check.checkHiddenAddresses();
         }
     }
 
@@ -103,9 +105,17 @@ public final class ExposedListenerCheck {
         if (listen.proxyHeaders().mode() != ProxyProtocolPolicy.Mode.OFF
                 && !reader.has(ClusterSection.PROXY_PROTOCOL_TRUSTED)
                 && !AdminSection.isLoopback(listen.address().host())) {
-            reject("any client could claim another address in a PROXY header, and so evade the ACLs and limits for its"
+            reject("any client could claim another address in a PROXY header, and so evade the limits for its"
                     + " own: list your load balancers in proxy.protocol.trusted. If only they can connect, set"
                     + " 'proxy.protocol.trusted: [0.0.0.0/0, \"::/0\"]' in this cluster");
+        }
+    }
+
+    private void checkHiddenAddresses() {
+        if (!reader.getOrDefault(ClusterSection.ALLOW_HIDDEN_ADDRESSES)) {
+            reject("the brokers would see Topoxy's IP address instead of each client's. An ACL that names a host would"
+                    + " then apply to all of these clients or to none: if you have no such ACL, set"
+                    + " 'allow.hidden.addresses: true' in this cluster, or pass --allow-hidden-addresses");
         }
     }
 

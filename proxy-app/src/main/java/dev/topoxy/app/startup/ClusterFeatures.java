@@ -8,7 +8,6 @@ import dev.topoxy.app.metrics.GroupCatalogMetrics;
 import dev.topoxy.app.metrics.MetricSource;
 import dev.topoxy.app.metrics.RelayMetrics;
 import dev.topoxy.app.metrics.Samples;
-import dev.topoxy.core.acl.DenyAclSource;
 import dev.topoxy.core.address.AddressBook;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.address.NodeIdSource;
@@ -19,7 +18,6 @@ import dev.topoxy.core.sasl.CredentialsOwners;
 import dev.topoxy.core.server.BrokerTlsOwners;
 import dev.topoxy.core.server.ClusterSettings;
 import dev.topoxy.filters.client.ClusterInUse;
-import dev.topoxy.filters.client.DenyAclReader;
 import dev.topoxy.filters.client.NodeLookup;
 import dev.topoxy.filters.coordinator.CoordinatorSettings;
 import dev.topoxy.filters.coordinator.obstacle.ConnectionObstacles;
@@ -61,8 +59,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
             Optional<TopologyDescriptionSettings> descriptions,
             boolean repairs,
             boolean monitors,
-            Optional<Duration> interval,
-            Optional<DenyAclSource> denyAcls)
+            Optional<Duration> interval)
             implements ForwardingFeature {
 
         @Override
@@ -87,9 +84,6 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
 
     /** Empty unless the proxy is a sidecar. */
     private final Optional<SidecarUse> sidecar;
-
-    /** Only reads once a client from another address has connected, which a sidecar usually does not have. */
-    private final DenyAclReader aclReader;
 
     private final NodeLookup nodeLookup;
 
@@ -120,7 +114,6 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         connections = new ConnectionObstacles(() -> this.config.listen().advertised(), System::nanoTime);
         sidecar = proxy.mode() == Mode.SIDECAR ? Optional.of(new SidecarUse(name, connections)) : Optional.empty();
         nodeLookup = new NodeLookup(() -> this.config.access());
-        aclReader = new DenyAclReader(name, () -> this.config.access(), () -> this.config.upstream());
         if (sidecar.isPresent()) {
             coordination.coordinator().watchForObstacles(connections, joins);
         }
@@ -151,13 +144,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
                 next.listen(),
                 next.upstream(),
                 next.maxConnections(),
-                new Wiring(
-                        this,
-                        next.topologyDescription(),
-                        next.repairs(),
-                        next.monitors(),
-                        interval(next),
-                        Optional.of(aclReader)),
+                new Wiring(this, next.topologyDescription(), next.repairs(), next.monitors(), interval(next)),
                 relayMetrics.map(RelayListener.class::cast).orElse(RelayListener.NONE));
     }
 
@@ -242,7 +229,6 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
     /** Closes the plugin. Filters of connections that are still open return errors that clients retry. */
     @Override
     public void close() {
-        aclReader.close();
         monitoring.stopWebhooks();
         model.close();
         monitoring.close();

@@ -50,24 +50,8 @@ class AclsCommandTest {
     }
 
     @Test
-    void without_queries_a_sidecar_needs_nothing_and_a_gateway_only_reads_the_acls() throws Exception {
-        assertThat(new AclsCommand()
-                        .run(
-                                List.of("--bootstrap-servers=b:9092", "--mode=sidecar", "--monitor-applications=false"),
-                                Map.of()))
-                .contains("needs no ACLs")
-                .doesNotContain("--add");
-        assertThat(grants(script("broker.queries: false"))).containsExactly("--cluster Describe");
-        assertThat(script("broker.queries: false", "--no-wildcards")).contains("cannot apply DENY ACLs");
-    }
-
-    @Test
-    void a_sidecar_that_other_machines_can_reach_reads_the_acls_too() throws Exception {
-        String config = "{mode: sidecar, clusters: [{bootstrap.servers: 'b:9092', broker.queries: false,"
-                + " listen: '0.0.0.0:19092', advertised: 'topoxy:19092'}]}";
-
-        assertThat(grants(new AclsCommand().run(List.of(), Map.of("TOPOXY_CONFIG", config))))
-                .containsExactly("--cluster Describe");
+    void a_proxy_without_own_clients_needs_nothing() throws Exception {
+        assertThat(script("broker.queries: false")).contains("needs no ACLs").doesNotContain("--add");
     }
 
     @Test

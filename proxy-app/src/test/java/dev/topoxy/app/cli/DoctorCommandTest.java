@@ -7,6 +7,7 @@ import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.cluster.ClusterConfig;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.filters.client.KafkaAccess;
+import dev.topoxy.monitor.share.fleet.Mode;
 import dev.topoxy.testkit.FreePorts;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,8 +17,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
@@ -123,6 +126,27 @@ class DoctorCommandTest {
         assertThat(new AddressChecks(cluster).certificateFix()).contains("client.credentials.file");
     }
 
+    /** With a PROXY header for the brokers, {@code doctor} opens no connection and no port. */
+    @ParameterizedTest
+    @CsvSource({
+        "GATEWAY, 0.0.0.0,   NO",
+        "SIDECAR, 0.0.0.0,   NO",
+        "GATEWAY, 127.0.0.1, UNKNOWN",
+        "SIDECAR, 127.0.0.1,",
+        "VIEWER,  0.0.0.0,"
+    })
+    void acls_that_cannot_be_read_fail_only_a_listener_that_other_machines_can_reach(
+            Mode mode, String host, DoctorFinding.Answer expected) throws Exception {
+        ClusterConfig cluster = cluster("listen: '" + host + ":19092', advertised: '127.0.0.1:19092',"
+                + " allow.hidden.addresses: true, upstream.proxy.protocol.send: true");
+
+        assertThat(new Doctor(cluster, mode, Optional.empty()).examine())
+                .filteredOn(finding -> finding.subject().equals("host ACLs"))
+                .allMatch(DoctorFinding::isRequired)
+                .extracting(DoctorFinding::answer)
+                .isEqualTo(Stream.ofNullable(expected).toList());
+    }
+
     @Test
     void doctor_does_not_advise_a_gateway_to_share_its_certificate(@TempDir Path home) throws Exception {
         Files.writeString(home.resolve("key.pem"), "");
@@ -131,6 +155,7 @@ class DoctorCommandTest {
                 clusters:
                   - bootstrap.servers: SSL://b:9093
                     listen: 192.0.2.1:19092
+                    allow.hidden.addresses: true
                     tls.ssl.keystore.location: key.pem
                     upstream.ssl.keystore.location: key.pem
                 """)

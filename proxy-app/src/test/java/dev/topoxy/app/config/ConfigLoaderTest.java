@@ -106,6 +106,7 @@ class ConfigLoaderTest {
                 bootstrap.servers: [b1:9092, '[::1]:9093']
                 listen: 0.0.0.0:19092
                 advertised: proxy.example.com:29092
+                allow.hidden.addresses: true
                 max.connections: 27
                 brokers:
                   ports: 19200 - 19210
@@ -262,11 +263,11 @@ class ConfigLoaderTest {
     @Test
     void the_environment_is_substituted_in_values() throws Exception {
         ProxyConfig config = load(
-                "clusters:\n  - bootstrap.servers: ${HOST}:${PORT:-9092}\n    listen: \"${LISTEN:-a:1000}\"\n",
+                "clusters:\n  - bootstrap.servers: ${HOST}:${PORT:-9092}\n    listen: \"${LISTEN:-localhost:1000}\"\n",
                 Map.of("HOST", "kafka", "PORT", ""));
         ClusterConfig cluster = config.clusters().get(0);
         assertThat(cluster.upstream().bootstrapServers()).containsExactly(new HostPort("kafka", 9092));
-        assertThat(cluster.listen().address()).isEqualTo(new HostPort("a", 1000));
+        assertThat(cluster.listen().address()).isEqualTo(new HostPort("localhost", 1000));
     }
 
     @Test
@@ -431,6 +432,7 @@ class ConfigLoaderTest {
             clusters:
               - bootstrap.servers: b:9092
                 listen: kafka.example.com:9093
+                allow.hidden.addresses: true
                 proxy.protocol: required
                 proxy.protocol.trusted: 10.0.0.0/8
                 topology.changes.groups: {"test-*": allow}

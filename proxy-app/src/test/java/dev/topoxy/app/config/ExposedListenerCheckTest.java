@@ -23,7 +23,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests which listeners may serve other machines. */
 class ExposedListenerCheckTest {
 
-    private static final String EXPOSED = "listen: '0.0.0.0:19092', advertised: 'proxy.example.com:19092', ";
+    private static final String HIDDEN = "allow.hidden.addresses: true";
+    private static final String EXPOSED =
+            "listen: '0.0.0.0:19092', advertised: 'proxy.example.com:19092', " + HIDDEN + ", ";
 
     private static final Map<String, String> PARTS = Map.of(
             "$sasl", "sasl: {sasl.mechanism: PLAIN, sasl.username: orders, sasl.password: p}",
@@ -156,7 +158,15 @@ class ExposedListenerCheckTest {
         0 | listen: '127.0.0.2:19092'
         """)
     void only_the_loopback_interface_is_trusted(int expected, String listener) {
-        assertThat(errors("gateway", listener + ", upstream: {$sasl}")).hasSize(expected);
+        assertThat(errors("gateway", listener + ", upstream: {$sasl}, " + HIDDEN))
+                .hasSize(expected);
+        for (String mode : List.of("gateway", "sidecar")) {
+            assertThat(errors(mode, listener))
+                    .hasSize(expected)
+                    .allSatisfy(error -> assertThat(error).contains("ACL that names a host", "'" + HIDDEN + "'"));
+            assertThat(errors(mode, listener + ", " + HIDDEN)).isEmpty();
+        }
+        assertThat(errors("viewer", listener)).isEmpty();
     }
 
     @Test
@@ -183,9 +193,11 @@ class ExposedListenerCheckTest {
                 CommandLineSetting.BOOTSTRAP_SERVERS, "SASL_SSL://b:9093",
                 CommandLineSetting.LISTEN, "192.0.2.1:19092"));
 
-        assertThatThrownBy(() -> loader.fromOptions(options)).hasMessageContaining("--allow-plaintext");
+        assertThatThrownBy(() -> loader.fromOptions(options))
+                .hasMessageContainingAll("--allow-plaintext", "--allow-hidden-addresses");
 
         options.put(CommandLineSetting.ALLOW_PLAINTEXT, "true");
+        options.put(CommandLineSetting.ALLOW_HIDDEN_ADDRESSES, "true");
 
         assertThat(ConfigSummary.of(loader.fromOptions(options)).get(0))
                 .contains("does not encrypt")

@@ -119,7 +119,9 @@ class ReloaderTest {
     @ValueSource(strings = {"gateway", "viewer"})
     void a_file_that_would_lend_the_login_to_other_machines_is_not_applied(String mode) throws Exception {
         write("mode: " + mode + "\n"
-                + complete.replace("listen: 127.0.0.1:19092", "listen: 0.0.0.0:19092\n    advertised: proxy:19092"));
+                + complete.replace(
+                        "listen: 127.0.0.1:19092",
+                        "listen: 0.0.0.0:19092\n    advertised: proxy:19092\n    allow.hidden.addresses: true"));
         reloader.reload(file);
 
         assertThat(applied).isEmpty();

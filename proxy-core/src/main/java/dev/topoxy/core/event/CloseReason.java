@@ -18,11 +18,6 @@ public record CloseReason(Kind kind, String detail) {
         BROKER_MOVED(Cause.NORMAL),
         /** The broker belongs to a different cluster. This kind needs no warning, because the address book logs one. */
         OTHER_CLUSTER(Cause.NORMAL),
-        /**
-         * A DENY ACL excludes the client's host, or the ACLs are not known yet. This kind needs no warning, because
-         * {@code HostAclGuard} logs one.
-         */
-        DENIED_BY_ACL(Cause.NORMAL),
         SHUTDOWN(Cause.NORMAL),
         IDLE(Cause.NORMAL),
         STALLED(Cause.CLIENT),

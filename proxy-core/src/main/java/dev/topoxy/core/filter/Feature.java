@@ -1,6 +1,5 @@
 package dev.topoxy.core.filter;
 
-import dev.topoxy.core.acl.DenyAclSource;
 import dev.topoxy.core.address.Broker;
 import dev.topoxy.core.address.NodeIdSource;
 import java.time.Duration;
@@ -40,11 +39,6 @@ public interface Feature {
      */
     default Set<ApiKeys> observedApis() {
         return Set.of();
-    }
-
-    /** Returns the source of the ACLs that the proxy applies to the addresses of its clients, if it does. */
-    default Optional<DenyAclSource> denyAcls() {
-        return Optional.empty();
     }
 
     /** Returns what lists the brokers for a {@code ping} that cannot authenticate, if anything does. */
@@ -124,13 +118,6 @@ public interface Feature {
                 Set<ApiKeys> apis = EnumSet.noneOf(ApiKeys.class);
                 tellEach("API versions", feature -> apis.addAll(feature.observedApis()));
                 return apis;
-            }
-
-            @Override
-            public Optional<DenyAclSource> denyAcls() {
-                return features.stream()
-                        .flatMap(feature -> feature.denyAcls().stream())
-                        .findFirst();
             }
 
             @Override

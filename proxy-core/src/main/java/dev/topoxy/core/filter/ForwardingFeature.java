@@ -1,6 +1,5 @@
 package dev.topoxy.core.filter;
 
-import dev.topoxy.core.acl.DenyAclSource;
 import dev.topoxy.core.address.Broker;
 import dev.topoxy.core.address.NodeIdSource;
 import java.time.Duration;
@@ -28,11 +27,6 @@ public interface ForwardingFeature extends Feature {
     @Override
     default Set<ApiKeys> observedApis() {
         return delegate().observedApis();
-    }
-
-    @Override
-    default Optional<DenyAclSource> denyAcls() {
-        return delegate().denyAcls();
     }
 
     @Override

@@ -50,7 +50,6 @@ public final class SaslObserver {
     private final Failures failures;
     private String mechanism = "";
     private boolean firstToken;
-    private boolean hasCertainUser;
     private Optional<String> claimed = Optional.empty();
 
     /**
@@ -70,11 +69,6 @@ public final class SaslObserver {
     /** Returns the mechanism that the broker has agreed to, or an empty string. */
     public String mechanism() {
         return mechanism;
-    }
-
-    /** Returns whether the broker has accepted a user whose name it takes as the principal, as it does with a password. */
-    public boolean hasCertainUser() {
-        return hasCertainUser;
     }
 
     /** Returns whether the broker has agreed to a mechanism, and the client has not sent a token since. */
@@ -149,7 +143,6 @@ public final class SaslObserver {
                             claimed = Optional.empty();
                         } else if (endsExchange(response.authBytes())) {
                             client.authenticated(claimed);
-                            hasCertainUser = claimed.isPresent() && !mechanism.equals("OAUTHBEARER");
                             rawTokens.end();
                         }
                         return response;

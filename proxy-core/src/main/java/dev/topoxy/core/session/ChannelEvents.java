@@ -12,7 +12,6 @@ import io.netty.handler.ssl.SslCloseCompletionEvent;
 import java.io.IOException;
 import java.util.Set;
 import javax.net.ssl.SSLException;
-import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
@@ -52,9 +51,6 @@ final class ChannelEvents {
         }
         if (cause instanceof OtherClusterException) {
             return new CloseReason(CloseReason.Kind.OTHER_CLUSTER, message);
-        }
-        if (cause instanceof AuthorizationException) {
-            return new CloseReason(CloseReason.Kind.DENIED_BY_ACL, message);
         }
         if (cause instanceof UnsupportedVersionException) {
             return new CloseReason(CloseReason.Kind.UNSUPPORTED_REQUEST, message);

@@ -20,7 +20,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -28,7 +27,6 @@ import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
@@ -169,24 +167,6 @@ final class FilteredConnection implements ClientConnection {
 
     Optional<String> mechanismWithoutToken() {
         return sasl.awaitsFirstToken() ? Optional.of(sasl.mechanism()) : Optional.empty();
-    }
-
-    boolean hasAgreedOnMechanism() {
-        return !sasl.mechanism().isEmpty();
-    }
-
-    /**
-     * Returns the principals under which brokers know the client, through the proxy or directly. Empty if only the brokers
-     * can tell: they may map a token or a certificate to any name, and that includes the proxy's own.
-     */
-    Optional<Set<String>> certainPrincipals() {
-        KafkaPrincipal principal = session.clientInfo().principal();
-        if (relay.brokerUsesSasl()) {
-            return sasl.hasCertainUser() ? Optional.of(Set.of(principal.toString())) : Optional.empty();
-        }
-        return relay.brokerUsesTls()
-                ? Optional.empty()
-                : Optional.of(Set.copyOf(List.of(principal.toString(), KafkaPrincipal.ANONYMOUS.toString())));
     }
 
     boolean hasStartedSasl() {

@@ -89,7 +89,6 @@ final class Relay {
     private final ResponseQueue responses;
     private final FlowControl brokerFlow;
     private final ProxyReauthentication reauthentication;
-    private final @Nullable HostAclGuard aclGuard;
 
     /** Created when the first request arrives, because the filters need a fully constructed relay. */
     private @Nullable FilteredConnection filters;
@@ -122,7 +121,6 @@ final class Relay {
         responses = new ResponseQueue(client, settings.listener());
         brokerFlow = new FlowControl(broker.channel(), Side.BROKER, settings.listener());
         reauthentication = new ProxyReauthentication(session, this, broker);
-        aclGuard = HostAclGuard.of(session, this, broker.channel().localAddress());
     }
 
     /** Starts to read from both sides, and schedules the proxy's next login. */
@@ -142,13 +140,6 @@ final class Relay {
         private final UnknownNodeGuard nodeGuard = new UnknownNodeGuard(session, Relay.this);
 
         @Override
-        public void beforeFrame(ByteBuf bytes, int index) {
-            if (aclGuard != null) {
-                aclGuard.awaitAcls(bytes.getShort(index + Integer.BYTES));
-            }
-        }
-
-        @Override
         public FrameSink route(ByteBuf bytes, int index, int frameBytes) {
             short apiKey = bytes.getShort(index + Integer.BYTES);
             short version = bytes.getShort(index + Integer.BYTES + Short.BYTES);
@@ -164,9 +155,7 @@ final class Relay {
             if (!nodeGuard.allows(apiKey, version, connection)) {
                 return (rest, last) -> rest.release();
             }
-            Filter<?, ?> filter = aclGuard != null && aclGuard.refuses(apiKey, connection)
-                    ? new HostAclRefusal(apiKey, Relay.this, connection)
-                    : connection.filterFor(apiKey);
+            Filter<?, ?> filter = connection.filterFor(apiKey);
             if (filter == null) {
                 FrameSink forwarded = RelayedRequest.forward(
                         Relay.this, connection.observers(), apiKey, version, correlationId, frameBytes);
@@ -260,11 +249,6 @@ final class Relay {
     /** Returns the SASL mechanism that the client has chosen, if it has not sent a token for it. */
     Optional<String> mechanismWithoutToken() {
         return filters == null ? Optional.empty() : filters.mechanismWithoutToken();
-    }
-
-    /** Unlike {@link #usesSasl}, this is a fact about the broker, which no client can pretend. */
-    boolean brokerUsesSasl() {
-        return settings.connector().logsIn() || (filters != null && filters.hasAgreedOnMechanism());
     }
 
     boolean isPing() {

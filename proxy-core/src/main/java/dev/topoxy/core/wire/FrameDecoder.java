@@ -213,7 +213,8 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
             aggregateHeader(in);
             return false;
         }
-        return startFrame(in, in.readerIndex());
+        startFrame(in, in.readerIndex());
+        return true;
     }
 
     private void aggregateHeader(ByteBuf in) {
@@ -228,23 +229,18 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
         if (header.readableBytes() >= (hasDecodedFrame ? Integer.BYTES : Integer.BYTES + 1)) {
             readSize(header, 0);
         }
-        if (!header.isWritable() && startFrame(header, 0)) {
+        if (!header.isWritable()) {
+            startFrame(header, 0);
             partialHeader = null;
             deliver(header, headerBytes);
         }
     }
 
-    /** Returns false if the router has paused the decoder instead. */
-    private boolean startFrame(ByteBuf bytes, int index) {
+    private void startFrame(ByteBuf bytes, int index) {
         int frameBytes = readSize(bytes, index);
-        router.beforeFrame(bytes, index);
-        if (paused) {
-            return false;
-        }
         framesStarted++;
         sink = router.route(bytes, index, frameBytes);
         frameRemaining = Integer.BYTES + frameBytes;
-        return true;
     }
 
     private int readSize(ByteBuf bytes, int index) {

@@ -17,14 +17,6 @@ public interface FrameRouter {
     FrameSink route(ByteBuf bytes, int index, int frameBytes);
 
     /**
-     * Called before {@link #route}. If this method pauses the decoder, the frame waits, and this method is called again
-     * when the decoder resumes.
-     *
-     * @param bytes as in {@link #route}
-     */
-    default void beforeFrame(ByteBuf bytes, int index) {}
-
-    /**
      * Checks the first bytes of a connection, before the first size field is validated. An implementation that
      * recognizes another protocol throws a {@link MalformedFrameException} that names the protocol.
      *

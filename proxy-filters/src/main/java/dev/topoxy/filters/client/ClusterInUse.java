@@ -129,10 +129,6 @@ public final class ClusterInUse {
         return relay.get().filter(book -> book.bootstrapServers().equals(servers));
     }
 
-    boolean isKnownToRelay() {
-        return addresses().flatMap(AddressBook::knownClusterId).isPresent();
-    }
-
     /** See {@link ClientRecovery#generation}. */
     int generation() {
         return replacements.get()
@@ -184,7 +180,7 @@ public final class ClusterInUse {
     /** Starts a {@link #search} in the background, unless one runs or has just ended, or no client depends on it. */
     void startSearch(Function<HostPort, Optional<Answer>> ask) {
         if (brokerAddresses.hasClients()
-                && isKnownToRelay()
+                && addresses().flatMap(AddressBook::knownClusterId).isPresent()
                 && System.nanoTime() - nextSearchNanos >= 0
                 && isSearching.compareAndSet(false, true)) {
             var thread = new Thread(() -> searchAndPause(ask), "broker-search");

@@ -99,11 +99,8 @@ public record KafkaAccess(
      * cluster that requires no authentication.
      */
     public boolean hasCredentials() {
-        return login.isPresent() || hasCertificate(tls);
-    }
-
-    static boolean hasCertificate(Optional<BrokerTlsSettings> tls) {
-        return tls.filter(settings -> !settings.tls().keys().isEmpty()).isPresent();
+        return login.isPresent()
+                || tls.filter(settings -> !settings.tls().keys().isEmpty()).isPresent();
     }
 
     public SecurityProtocol protocol() {

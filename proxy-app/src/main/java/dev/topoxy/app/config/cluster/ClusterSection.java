@@ -78,6 +78,12 @@ public final class ClusterSection {
             "false",
             "Whether other machines may connect without TLS although the brokers use it. Set it only if something else"
                     + " protects their passwords and records, such as a service mesh.");
+    public static final ConfigKey<Boolean> ALLOW_HIDDEN_ADDRESSES = ConfigKey.of(
+            "allow.hidden.addresses",
+            ValueTypes.BOOLEAN,
+            "false",
+            "Whether other machines may connect, although the brokers then see Topoxy's"
+                    + " [address](security.md#client-ip-addresses) instead of theirs. Set it only if no ACL names a host.");
     private static final ConfigKey<Integer> MAX_CONNECTIONS = ConfigKey.of(
             "max.connections",
             ValueTypes.integer("a number of connections", 0, Integer.MAX_VALUE),
@@ -193,6 +199,7 @@ public final class ClusterSection {
                     LISTEN,
                     ADVERTISED,
                     ALLOW_PLAINTEXT,
+                    ALLOW_HIDDEN_ADDRESSES,
                     MAX_CONNECTIONS,
                     REPAIRS,
                     MONITOR,

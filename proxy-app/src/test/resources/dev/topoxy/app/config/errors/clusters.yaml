@@ -111,6 +111,7 @@
     clusters:
       - listen: 0.0.0.0:19092
         bootstrap.servers: b:9092
+        allow.hidden.addresses: true
   errors:
     - >-
       2:13: clusters[0].listen: '0.0.0.0:19092' is a wildcard address, which clients cannot connect to: set
@@ -121,6 +122,7 @@
     clusters:
       - listen: '[::]:19092'
         bootstrap.servers: b:9092
+        allow.hidden.addresses: true
   errors:
     - >-
       2:13: clusters[0].listen: '[::]:19092' is a wildcard address, which clients cannot connect to: set advertised
@@ -158,7 +160,7 @@
 - name: port range contains the listener
   config: |
     clusters:
-      - listen: a:19093
+      - listen: localhost:19093
         brokers: {ports: 19090-19099}
         bootstrap.servers: b:9092
   errors:
@@ -211,8 +213,8 @@
 - name: several clusters without names
   config: |
     clusters:
-      - {bootstrap.servers: 'x:1', listen: 'a:1000'}
-      - {name: b, bootstrap.servers: 'y:1', listen: 'a:2000'}
+      - {bootstrap.servers: 'x:1', listen: 'localhost:1000'}
+      - {name: b, bootstrap.servers: 'y:1', listen: 'localhost:2000'}
   errors:
     - >-
       2:5: clusters[0]: name is missing: it is required if there are several clusters
@@ -220,8 +222,8 @@
 - name: the same name twice
   config: |
     clusters:
-      - {name: b, bootstrap.servers: 'x:1', listen: 'a:1000'}
-      - {name: b, bootstrap.servers: 'y:1', listen: 'a:2000'}
+      - {name: b, bootstrap.servers: 'x:1', listen: 'localhost:1000'}
+      - {name: b, bootstrap.servers: 'y:1', listen: 'localhost:2000'}
   errors:
     - >-
       3:12: clusters[1].name: 'b' is already the name of clusters[0]: choose another name
@@ -232,6 +234,7 @@
       - listen: 0.0.0.0:9092
         advertised: a:9092
         bootstrap.servers: localhost:9092
+        allow.hidden.addresses: true
   errors:
     - >-
       4:24: clusters[0].bootstrap.servers: 'localhost:9092' is the address of the proxy: set the addresses of the
@@ -242,6 +245,7 @@
     clusters:
       - listen: a:19092
         bootstrap.servers: [b:9092, A:19092]
+        allow.hidden.addresses: true
   errors:
     - >-
       3:24: clusters[0].bootstrap.servers: 'A:19092' is the address of the proxy: set the addresses of the brokers,

@@ -44,8 +44,8 @@
 - name: duplicate key
   config: |
     clusters:
-      - listen: a:1
-        listen: a:1
+      - listen: localhost:1
+        listen: localhost:1
         bootstrap.servers: b:9092
   errors:
     - >-
@@ -74,7 +74,7 @@
   errors:
     - >-
       2:5: clusters[0]: is a single value: specify a map of name, bootstrap.servers, listen, advertised, allow.plaintext,
-      max.connections, streams.repairs, monitor.applications, broker.queries, discover, export.discovered,
+      allow.hidden.addresses, max.connections, streams.repairs, monitor.applications, broker.queries, discover, export.discovered,
       topology.changes, topology.changes.groups, topology.changes.timeout.ms,
       topology.changes.min.broker.version, proxy.protocol, proxy.protocol.trusted, brokers, tls, upstream,
       topology.description, telemetry
