@@ -55,6 +55,7 @@ final class CautionedFindings {
                         broken(CHANGELOG, Cause.TRUNCATED, Effect.MISSING),
                         broken("in", Cause.COMMIT_LOST, Effect.REPEATED),
                         broken("in", Cause.COMMIT_LOST, Effect.SKIPPED),
+                        broken("in", Cause.COMMIT_LOST, Effect.SKIPPED).topicUse(TopicUse.NONE),
                         streamTimeAhead(),
                         fetchesWithoutCommits(),
                         failing(Operation.WRITE, "KAFKA_STORAGE_ERROR", ""),

@@ -102,6 +102,28 @@ class CautionsTest extends AbstractApiTest {
     }
 
     @Test
+    void only_an_application_without_stores_is_told_to_go_back_to_skipped_records() {
+        assertThat(cautionsOf(Problem.Kind.RECORDS_LOST))
+                .satisfiesExactly(
+                        withStores -> assertThat(withStores).doesNotContain("#move-offsets"),
+                        stateless -> assertThat(stateless).contains("#move-offsets"));
+    }
+
+    @Test
+    void a_partition_mismatch_does_not_lead_to_a_rebuild() {
+        assertThat(cautionsOf(Problem.Kind.PARTITION_MISMATCH))
+                .isNotEmpty()
+                .noneMatch(caution -> caution.contains("#rebuild-the-state"));
+    }
+
+    private static List<String> cautionsOf(Problem.Kind kind) {
+        return CautionedFindings.problems().stream()
+                .filter(problem -> problem.kind() == kind)
+                .map(Problem::caution)
+                .toList();
+    }
+
+    @Test
     void the_page_shows_each_caution_without_a_click(@TempDir Path directory) throws Exception {
         Optional<Browser> started = Browser.start(directory);
         Assumptions.assumeTrue(started.isPresent(), "no Chromium on this machine");

@@ -50,8 +50,8 @@ public enum ChangeRule {
             "%s has the wrong number of partitions",
             "%d internal topics have the wrong number of partitions",
             "The new version needs %2$s partitions, and the topic has %3$s. Kafka Streams would stop with an error.",
-            "Keep the number of partitions, or give the store or repartition operator a new name, so that it starts"
-                    + " empty."),
+            "Keep the number of partitions (see docs/problems.md#an-input-has-grown), or give the store or repartition"
+                    + " operator a new name, so that it starts empty."),
 
     /** The group has classic members that are not stream threads, so they do not belong to the application. */
     OTHER_CONSUMERS(
@@ -86,7 +86,7 @@ public enum ChangeRule {
             "%d stores may have other keys",
             "Its records pass other key changes, repartition topics or stores than before, so it may mix old and"
                     + " new entries. Topoxy cannot see the keys.",
-            "Keep these steps."),
+            "Keep these steps, unless you only add `repartition()` as in docs/problems.md#an-input-has-grown."),
 
     /**
      * A store is filled from different topics. The rule also applies if the store gains an input topic that the

@@ -4,12 +4,16 @@ package dev.topoxy.monitor.judge.diagnosis;
 public enum Caution {
     LOCAL_STATE("Keep the local state of the instances, which may be the only copy."),
     REBUILD("Rebuilding the state repeats all output, and loses what the input no longer has."
-            + " If you need to, follow docs/problems.md#rebuild-the-state."),
+            + " It gives wrong results for some topologies, so read docs/problems.md#rebuild-the-state first."),
+    GROWN_INPUT("Follow docs/problems.md#an-input-has-grown, which also says which results stay wrong."
+            + " Growing the internal topics, or a rebuild alone, can split a key's state between tasks."),
     REBUILD_FOR_STREAM_TIME(
-            "If you cannot wait for the clock, see docs/problems.md#rebuild-the-state, which repeats all output."),
+            "If you cannot wait for the clock, see docs/problems.md#rebuild-the-state, which repeats all output, and"
+                    + " does not suit all topologies."),
     MOVE_OFFSETS("Going back to the skipped records repeats all later records: see docs/problems.md#move-offsets."),
+    KEEP_OFFSETS("Do not move the offsets back to them, because the stores would get all later records twice."),
     RESTART_REPEATS("It still fetches new records, which a restart would repeat."),
-    ADD_PARTITIONS("Only add partitions to a topic that is empty, because that moves its keys."),
+    ADD_PARTITIONS("Only add partitions to a topic that has never had records, because that moves its keys."),
     NEW_DISK("A new disk loses the records that no other replica has."),
     SHIFTED_STORE("A store whose generated name has shifted starts empty."),
     OLD_STATE("What the new version has processed is missing in the old state."),

@@ -133,8 +133,14 @@ final class LossDiagnosis {
                 kept.isPresent() ? "skipped" : "lost",
                 kept.isPresent()
                         ? reason().evidence("The records from offset " + kept.getAsLong() + " on still exist.")
-                                .caution(Caution.MOVE_OFFSETS)
+                                .then(recoveryOfSkipped())
                         : reason().nextStep("Produce them again if you need them."));
+    }
+
+    private FindingText recoveryOfSkipped() {
+        return TaskTime.hasStores(application)
+                ? FindingText.EMPTY.caution(Caution.KEEP_OFFSETS).caution(Caution.REBUILD)
+                : FindingText.EMPTY.caution(Caution.MOVE_OFFSETS);
     }
 
     private FindingText reason() {

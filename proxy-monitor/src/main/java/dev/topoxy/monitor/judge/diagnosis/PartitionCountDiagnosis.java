@@ -18,8 +18,8 @@ import java.util.Optional;
  */
 final class PartitionCountDiagnosis {
     static final FindingText JOIN_ADVICE = FindingText.EMPTY
-            .nextStep(
-                    "Topics that are joined need the same number of partitions. Call `repartition()` before the join.")
+            .nextStep("Topics that are joined need the same number of partitions. Call `repartition()` before the join."
+                    + " If an input has grown, call it on that input: see docs/problems.md#an-input-has-grown.")
             .caution(Caution.ADD_PARTITIONS);
 
     private PartitionCountDiagnosis() {}
@@ -166,7 +166,9 @@ final class PartitionCountDiagnosis {
                                 + " has got more partitions, so keys have moved to other tasks."));
         String title = (topic.endsWith("-changelog") ? "Changelog " : "Topic ") + topic + " has "
                 + HumanReadable.plural(partitions, "partition") + " and needs " + needed;
-        FindingText text = cause.caution(Caution.REBUILD);
+        FindingText text = cause.nextStep("If an input has grown, keep the state: call `repartition()` with "
+                        + HumanReadable.plural(partitions, "partition") + " where the records have the state's keys.")
+                .caution(Caution.GROWN_INPUT);
         return Problem.of(Problem.Kind.PARTITION_MISMATCH, topic, title, text, since)
                 .inTopic(topic)
                 .withCommand(ShellCommand.DESCRIBE_TOPIC, topic);
