@@ -75,7 +75,7 @@ final class ApiVersionsFilter implements Filter<ApiVersionsRequestData, ApiVersi
             // broker would tell the client to start again from its bootstrap servers (KIP-1242).
             request.setClusterId(null).setNodeId(-1);
         }
-        relay.askedForApiVersions();
+        relay.diagnostics().askedForApiVersions();
         return call.<ApiVersionsResponseData>sendToBroker(request, call.version())
                 .thenApply(this::adjust)
                 .thenCompose(response -> addPortReport(response, call));

@@ -90,7 +90,7 @@ final class FilteredConnection implements ClientConnection {
 
     private void loginFailed(Optional<String> claimedUser, Errors error, String message) {
         observers.loginFailed(claimedUser, error, message);
-        session.reporter().loginRejected(relay, sasl.mechanism(), error, message);
+        session.reporter().loginRejected(relay.diagnostics(), sasl.mechanism(), error, message);
     }
 
     List<FilterChain> chains() {

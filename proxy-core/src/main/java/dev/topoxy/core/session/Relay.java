@@ -9,7 +9,6 @@ import dev.topoxy.core.event.CloseReason;
 import dev.topoxy.core.event.PauseReason;
 import dev.topoxy.core.event.Side;
 import dev.topoxy.core.filter.Filter;
-import dev.topoxy.core.filter.Milestone;
 import dev.topoxy.core.handshake.ProtocolDetector;
 import dev.topoxy.core.wire.ChunkJoiner;
 import dev.topoxy.core.wire.FrameRouter;
@@ -22,7 +21,6 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.io.IOException;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
@@ -89,6 +87,7 @@ final class Relay {
     private final ResponseQueue responses;
     private final FlowControl brokerFlow;
     private final ProxyReauthentication reauthentication;
+    private final ConnectionDiagnostics diagnostics;
 
     /** Created when the first request arrives, because the filters need a fully constructed relay. */
     private @Nullable FilteredConnection filters;
@@ -100,10 +99,6 @@ final class Relay {
     private int filteredSinceRead;
     private long bytesFromClient;
     private long bytesFromBroker;
-    private boolean askedForApiVersions;
-
-    /** The last milestone that has been reported. */
-    private @Nullable Milestone reached;
 
     private boolean clientEnded;
     private boolean brokerOutputEnded;
@@ -121,6 +116,7 @@ final class Relay {
         responses = new ResponseQueue(client, settings.listener());
         brokerFlow = new FlowControl(broker.channel(), Side.BROKER, settings.listener());
         reauthentication = new ProxyReauthentication(session, this, broker);
+        diagnostics = new ConnectionDiagnostics(session, broker);
     }
 
     /** Starts to read from both sides, and schedules the proxy's next login. */
@@ -150,6 +146,7 @@ final class Relay {
             if (connection == null) {
                 connection = new FilteredConnection(session, Relay.this);
                 filters = connection;
+                diagnostics.firstRequestArrived(connection);
             }
             connection.requestArrived(apiKey, bytes, index);
             if (!nodeGuard.allows(apiKey, version, connection)) {
@@ -216,47 +213,13 @@ final class Relay {
         return addresses;
     }
 
-    /** Makes later connections try the other IP addresses of the broker's host name first. */
-    void avoidBrokerAddress() {
-        settings.connector().avoidAddressOf(broker);
-    }
-
-    /** Returns whether the client or the proxy is waiting for a response from the broker. */
-    boolean awaitsBroker() {
-        return !broker.isIdle();
-    }
-
     /** Returns whether the broker has responded to a request that needs a login. */
     boolean hasAcceptedClient() {
         return broker.hasAcceptedClient();
     }
 
-    /** Returns the milestone that the connection has to reach next, unless the broker has accepted the client. */
-    Milestone nextMilestone() {
-        return broker.hasResponded() ? Milestone.CLIENT_ACCEPTED : Milestone.BROKER_RESPONDED;
-    }
-
-    /** Returns the API key of the request that the broker has to answer next. Empty once it has accepted the client. */
-    Optional<Short> unansweredBeforeAcceptance() {
-        return broker.hasAcceptedClient() ? Optional.empty() : broker.oldestUnanswered();
-    }
-
-    /** Returns whether the proxy has logged in, or the client has begun to. */
-    boolean usesSasl() {
-        return settings.connector().logsIn() || (filters != null && filters.hasStartedSasl());
-    }
-
-    /** Returns the SASL mechanism that the client has chosen, if it has not sent a token for it. */
-    Optional<String> mechanismWithoutToken() {
-        return filters == null ? Optional.empty() : filters.mechanismWithoutToken();
-    }
-
-    boolean isPing() {
-        return filters != null && filters.isPing();
-    }
-
-    boolean brokerUsesTls() {
-        return broker.usesTls();
+    ConnectionDiagnostics diagnostics() {
+        return diagnostics;
     }
 
     ByteBufAllocator allocator() {
@@ -441,18 +404,6 @@ final class Relay {
         return requests.decoder.hasDecodedFrame();
     }
 
-    /**
-     * Returns whether the broker has not responded yet, although it was sent an ApiVersions request, which every broker
-     * answers.
-     */
-    boolean awaitsApiVersions() {
-        return !broker.hasResponded() && askedForApiVersions;
-    }
-
-    void askedForApiVersions() {
-        askedForApiVersions = true;
-    }
-
     Progress progress() {
         return new Progress(
                 bytesFromBroker, responses.heldBytes() + UnsentData.bytes(client) + UnsentData.bytes(broker.channel()));
@@ -600,26 +551,12 @@ final class Relay {
 
         @Override
         public void channelReadComplete(ChannelHandlerContext ctx) {
-            if (reached != Milestone.CLIENT_ACCEPTED) {
-                checkMilestone();
-            }
+            diagnostics.checkMilestone();
             if (broker.hasResponded()) {
                 session.brokerIsActive();
             }
             responsesSent();
             readComplete();
-        }
-
-        private void checkMilestone() {
-            Milestone now = broker.hasAcceptedClient() ? Milestone.CLIENT_ACCEPTED : Milestone.BROKER_RESPONDED;
-            if (!broker.hasResponded() || now == reached) {
-                return;
-            }
-            reached = now;
-            if (now == Milestone.CLIENT_ACCEPTED) {
-                session.memory().clientAccepted();
-            }
-            session.reporter().reached(Relay.this, now);
         }
 
         @Override

@@ -189,7 +189,7 @@ public final class Session {
         log.debug("Connection {}: connected to broker {}", id, broker.address());
         Relay relay = new Relay(this, client, broker);
         enter(new Phase.Relaying(relay));
-        expectFirstResponse(relay, false);
+        expectFirstResponse(relay.diagnostics(), false);
         relay.start();
         EarlyInputBuffer earlyInput = client.pipeline().get(EarlyInputBuffer.class);
         if (earlyInput != null) {
@@ -204,17 +204,17 @@ public final class Session {
      *
      * @param wasWaiting whether the client was waiting at the last check; if not, its request may be brand new
      */
-    private void expectFirstResponse(Relay relay, boolean wasWaiting) {
+    private void expectFirstResponse(ConnectionDiagnostics connection, boolean wasWaiting) {
         checkLater(() -> {
-            Optional<Short> overdue = relay.unansweredBeforeAcceptance().filter(SessionReporter::isAnsweredAtOnce);
-            if (relay.awaitsApiVersions()) {
-                reporter.noResponse(relay, "there was no response");
+            Optional<Short> overdue = connection.unansweredBeforeAcceptance().filter(SessionReporter::isAnsweredAtOnce);
+            if (connection.awaitsApiVersions()) {
+                reporter.noResponse(connection, "there was no response");
             } else if (overdue.isEmpty()) {
                 return;
             } else if (wasWaiting) {
-                reporter.unanswered(relay, overdue.get());
+                reporter.unanswered(connection, overdue.get());
             }
-            expectFirstResponse(relay, true);
+            expectFirstResponse(connection, true);
         });
     }
 

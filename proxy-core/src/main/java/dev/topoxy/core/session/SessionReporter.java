@@ -69,17 +69,17 @@ final class SessionReporter {
         return ANSWERED_AT_ONCE.contains(apiKey);
     }
 
-    void reached(Relay relay, Milestone milestone) {
+    void reached(ConnectionDiagnostics connection, Milestone milestone) {
         if (hasEnded && failure != null) {
             // This very response has ended the session, for example because it came from another cluster.
             return;
         }
-        if (relay.isPing() && milestone == Milestone.CLIENT_ACCEPTED) {
+        if (connection.isPing() && milestone == Milestone.CLIENT_ACCEPTED) {
             // A ping does not show that an application gets through.
             return;
         }
         gotThrough = milestone == Milestone.CLIENT_ACCEPTED;
-        Broker broker = brokerAt(relay.brokerAddress());
+        Broker broker = brokerAt(connection.brokerAddress());
         if (failure != null && failure.isEndedBy(broker, milestone)) {
             failure = null;
         }
@@ -123,30 +123,30 @@ final class SessionReporter {
     }
 
     /** Reports a broker that has accepted the connection, but has not responded to ApiVersions. */
-    void noResponse(Relay relay, String reason) {
+    void noResponse(ConnectionDiagnostics connection, String reason) {
         Attempt attempt = new Attempt(
-                relay.brokerAddress(),
+                connection.brokerAddress(),
                 BrokerProblem.Kind.UNREACHABLE,
                 reason,
                 "check that a broker runs behind this address, and "
-                        + (relay.brokerUsesTls()
+                        + (connection.brokerUsesTls()
                                 ? "whether it requires a client certificate"
                                 : "whether its port requires TLS, which Topoxy's security.protocol does not include"));
-        relay.avoidBrokerAddress();
+        connection.avoidBrokerAddress();
         if (settings.addresses().failures().report(attempt.broker(), attempt.problem())) {
             warnUnusable(attempt);
         }
-        unusable(relay, attempt);
+        unusable(connection, attempt);
     }
 
-    void unanswered(Relay relay, short apiKey) {
-        tellAndWarn(FailureReasons.unanswered(brokerAt(relay.brokerAddress()), apiKey), warnings);
+    void unanswered(ConnectionDiagnostics connection, short apiKey) {
+        tellAndWarn(FailureReasons.unanswered(brokerAt(connection.brokerAddress()), apiKey), warnings);
     }
 
-    void loginRejected(Relay relay, String mechanism, Errors error, String message) {
+    void loginRejected(ConnectionDiagnostics connection, String mechanism, Errors error, String message) {
         tellAndWarn(
                 FailureReasons.loginRejected(
-                        brokerAt(relay.brokerAddress()), mechanism, error, message, clientInfo.protocol()),
+                        brokerAt(connection.brokerAddress()), mechanism, error, message, clientInfo.protocol()),
                 clientErrors);
     }
 
@@ -155,12 +155,12 @@ final class SessionReporter {
         tellAndWarn(FailureReasons.unexpectedLogin(clientInfo.protocol()), clientErrors);
     }
 
-    private void unusable(Relay relay, Attempt attempt) {
+    private void unusable(ConnectionDiagnostics connection, Attempt attempt) {
         Broker broker = brokerAt(attempt.broker());
-        if (relay.nextMilestone() == Milestone.BROKER_RESPONDED) {
+        if (connection.nextMilestone() == Milestone.BROKER_RESPONDED) {
             connectFailed(broker, attempt);
         }
-        tell(FailureReasons.unusable(broker, relay.nextMilestone(), List.of(attempt)));
+        tell(FailureReasons.unusable(broker, connection.nextMilestone(), List.of(attempt)));
     }
 
     private void warnUnusable(Attempt attempt) {
@@ -171,15 +171,15 @@ final class SessionReporter {
                 attempt.failedAction());
     }
 
-    private static Attempt attemptOf(Relay relay, CloseReason reason) {
+    private static Attempt attemptOf(ConnectionDiagnostics connection, CloseReason reason) {
         // The error of a parser does not say what was being read. Other protocols have their own texts.
         boolean isFromParser = reason.kind() == CloseReason.Kind.MALFORMED_RESPONSE
-                && relay.nextMilestone() == Milestone.CLIENT_ACCEPTED;
+                && connection.nextMilestone() == Milestone.CLIENT_ACCEPTED;
         String detail = (isFromParser ? "its response is malformed: " : "") + reason.detail();
         BrokerProblem.Kind kind = reason.kind() == CloseReason.Kind.BROKER_LOGIN_FAILED
                 ? BrokerProblem.Kind.LOGIN_FAILED
                 : BrokerProblem.Kind.UNREACHABLE;
-        return new Attempt(relay.brokerAddress(), kind, detail, "");
+        return new Attempt(connection.brokerAddress(), kind, detail, "");
     }
 
     private void tell(ConnectionFailure next) {
@@ -227,8 +227,8 @@ final class SessionReporter {
             settings.features().acceptedConnectionEnded();
         }
         if (relay != null) {
-            reportBrokerFault(relay, reason);
-            reportEarlyEnd(relay, reason);
+            reportBrokerFault(relay.diagnostics(), reason);
+            reportEarlyEnd(relay.diagnostics(), relay.hasReadRequest(), reason);
         } else if (failure != null && reason.kind() == CloseReason.Kind.CLIENT_CLOSED) {
             warn(failure, warnings);
         }
@@ -240,11 +240,11 @@ final class SessionReporter {
     }
 
     /** Tells the features why a session has ended before its client has got a useful response. */
-    private void reportEarlyEnd(Relay relay, CloseReason reason) {
+    private void reportEarlyEnd(ConnectionDiagnostics connection, boolean hasReadRequest, CloseReason reason) {
         boolean isEarly = switch (reason.kind()) {
             case OTHER_CLUSTER -> true;
             case MALFORMED_RESPONSE -> !gotThrough;
-            default -> !relay.hasAcceptedClient();
+            default -> !connection.hasAcceptedClient();
         };
         if (!isEarly) {
             return;
@@ -253,17 +253,19 @@ final class SessionReporter {
             case BROKER_CLOSED, BROKER_IO_ERROR -> {
                 // A broker also closes the connection after it has rejected a login, which is the better reason.
                 // A ping asks for metadata without a login, and expects that the broker may refuse.
-                if (failure == null && !(relay.isPing() && relay.nextMilestone() == Milestone.CLIENT_ACCEPTED)) {
-                    relay.unansweredBeforeAcceptance().ifPresent(apiKey -> closedByBroker(relay, apiKey));
+                if (failure == null
+                        && !(connection.isPing() && connection.nextMilestone() == Milestone.CLIENT_ACCEPTED)) {
+                    connection.unansweredBeforeAcceptance().ifPresent(apiKey -> closedByBroker(connection, apiKey));
                 }
             }
             case CLIENT_CLOSED, CLIENT_IO_ERROR ->
-                relay.mechanismWithoutToken()
+                connection
+                        .mechanismWithoutToken()
                         .filter(SaslMechanisms::isBoundToHost)
                         .ifPresent(mechanism -> tellAndWarn(FailureReasons.leftWithoutToken(mechanism), clientErrors));
             case BROKER_LOGIN_FAILED, BROKER_VANISHED, MALFORMED_RESPONSE, OTHER_CLUSTER -> {
-                Attempt attempt = attemptOf(relay, reason);
-                unusable(relay, attempt);
+                Attempt attempt = attemptOf(connection, reason);
+                unusable(connection, attempt);
                 if (reason.kind().isUnexpected() && !knownProblem) {
                     // Unlike the summary of the connection, this names the broker.
                     warnUnusable(attempt);
@@ -272,20 +274,19 @@ final class SessionReporter {
             }
             default -> {
                 // A peer that has sent no Kafka request is a port check or a stray, such as a scraper of metrics.
-                if (relay.hasReadRequest()
-                        && (reason.kind().isUnexpected() || reason.kind() == CloseReason.Kind.SHED)) {
+                if (hasReadRequest && (reason.kind().isUnexpected() || reason.kind() == CloseReason.Kind.SHED)) {
                     tell(ConnectionFailure.atProxy(reason.detail()));
                 }
             }
         }
     }
 
-    private void closedByBroker(Relay relay, short apiKey) {
-        Broker broker = brokerAt(relay.brokerAddress());
+    private void closedByBroker(ConnectionDiagnostics connection, short apiKey) {
+        Broker broker = brokerAt(connection.brokerAddress());
         // Any restart of a broker cuts some requests that it has held back, such as Fetch. A client that sends one to a
         // specific broker has got metadata before, so it lacks no login.
         boolean looksLikeRestart = !isAnsweredAtOnce(apiKey) && broker.id() != Broker.BOOTSTRAP;
-        ConnectionFailure closed = looksLikeRestart || relay.usesSasl()
+        ConnectionFailure closed = looksLikeRestart || connection.usesSasl()
                 ? FailureReasons.closed(broker, apiKey)
                 : FailureReasons.closedWithoutLogin(broker, apiKey, clientInfo.protocol());
         tell(closed);
@@ -298,33 +299,33 @@ final class SessionReporter {
      * Records a failure of the broker's address if the broker may have caused the end of the session. The client's
      * retry then goes to another address first.
      */
-    private void reportBrokerFault(Relay relay, CloseReason reason) {
+    private void reportBrokerFault(ConnectionDiagnostics connection, CloseReason reason) {
         switch (reason.kind()) {
             case BROKER_CLOSED, BROKER_IO_ERROR -> {
                 // A load balancer or a port mapping accepts connections even if there is no broker behind it.
-                if (relay.awaitsApiVersions()) {
-                    noResponse(relay, "the connection was closed without a response");
-                } else if (relay.awaitsBroker()) {
-                    relay.avoidBrokerAddress();
+                if (connection.awaitsApiVersions()) {
+                    noResponse(connection, "the connection was closed without a response");
+                } else if (connection.awaitsBroker()) {
+                    connection.avoidBrokerAddress();
                 }
             }
             case CLIENT_CLOSED, CLIENT_IO_ERROR -> {
-                if (relay.awaitsApiVersions()
+                if (connection.awaitsApiVersions()
                         && System.nanoTime() - openedNanos >= BrokerConnector.TOO_SLOW.toNanos()) {
-                    relay.avoidBrokerAddress();
+                    connection.avoidBrokerAddress();
                 }
             }
             case BROKER_LOGIN_FAILED, MALFORMED_RESPONSE -> {
-                if (relay.hasAcceptedClient() && reason.kind() == CloseReason.Kind.MALFORMED_RESPONSE) {
+                if (connection.hasAcceptedClient() && reason.kind() == CloseReason.Kind.MALFORMED_RESPONSE) {
                     // The address works, because the broker has accepted the client. A client's request can cause a
                     // response that the proxy rejects.
                     return;
                 }
-                Attempt attempt = attemptOf(relay, reason);
-                relay.avoidBrokerAddress();
+                Attempt attempt = attemptOf(connection, reason);
+                connection.avoidBrokerAddress();
                 knownProblem = !settings.addresses().failures().report(attempt.broker(), attempt.problem());
             }
-            case BROKER_VANISHED, OTHER_CLUSTER -> relay.avoidBrokerAddress();
+            case BROKER_VANISHED, OTHER_CLUSTER -> connection.avoidBrokerAddress();
             default -> {}
         }
     }
