@@ -203,12 +203,8 @@ class GrownInputIT {
 
     private void awaitEmptyGroup(String group) {
         try (Admin admin = cluster.admin()) {
-            await().until(() -> admin.describeClassicGroups(List.of(group))
-                    .describedGroups()
-                    .get(group)
-                    .get()
-                    .members()
-                    .isEmpty());
+            await().until(() -> admin.describeClassicGroups(List.of(group)).all().get().values().stream()
+                    .allMatch(described -> described.members().isEmpty()));
         }
     }
 
