@@ -24,7 +24,7 @@ import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /** Brokers whose topics a test sets, and that note each batch of questions. */
-public final class StubbedTopics implements FakeQueries, TopicQueries {
+public class StubbedTopics implements FakeQueries, TopicQueries {
 
     /** One batch, with the number of its questions. */
     public record Batch(String subject, int size) {}
@@ -51,6 +51,7 @@ public final class StubbedTopics implements FakeQueries, TopicQueries {
     public Optional<String> whyUnavailable = Optional.empty();
     public int brokers = 3;
     public int replicas = 3;
+    public int partitions = 1;
 
     /** Whether Topoxy may not describe the cluster, so that the list of groups may be incomplete. */
     public boolean hidesGroups;
@@ -155,7 +156,7 @@ public final class StubbedTopics implements FakeQueries, TopicQueries {
 
     @Override
     public Answers<String, Integer> partitionCounts(Set<String> topics) {
-        return answer("partitions", topics, any -> 1);
+        return answer("partitions", topics, any -> partitions);
     }
 
     @Override

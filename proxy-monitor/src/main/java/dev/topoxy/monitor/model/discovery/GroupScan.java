@@ -43,7 +43,6 @@ import org.apache.kafka.common.protocol.Errors;
 final class GroupScan {
 
     static final int MAX_GROUPS_PER_ROUND = 500;
-    static final int GROUPS_PER_REQUEST = 50;
 
     private static final Duration LIST_GROUPS = Duration.ofSeconds(30);
     private static final Duration LIST_TOPICS = Duration.ofMinutes(5);
@@ -283,7 +282,7 @@ final class GroupScan {
             List<ListedGroup> batch = open.get(group.listing().protocol());
             if (group.result() == Result.FAILED) {
                 singles.add(List.of(group));
-            } else if (batch != null && batch.size() < GROUPS_PER_REQUEST) {
+            } else if (batch != null && batch.size() < BrokerQueries.GROUPS_PER_REQUEST) {
                 batch.add(group);
             } else {
                 batch = new ArrayList<>(List.of(group));

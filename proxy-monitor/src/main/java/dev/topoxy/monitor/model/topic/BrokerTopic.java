@@ -1,5 +1,7 @@
 package dev.topoxy.monitor.model.topic;
 
+import static dev.topoxy.monitor.observe.query.BrokerQueries.GROUPS_PER_REQUEST;
+
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.observe.query.BrokerQueries;
 import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
@@ -80,27 +82,41 @@ public record BrokerTopic(
                 gaps);
     }
 
-    /** Adds the groups with an offset in the partitions to {@code found}. Returns why some may be missing. */
+    /**
+     * Adds the groups with an offset in the partitions to {@code found}. Returns why some may be missing.
+     *
+     * <p>A response has an entry for each group and named partition, even without an offset. So for a large topic, the
+     * groups are first asked for one partition, which finds most readers. The others are then asked for all the offsets
+     * that they have.
+     */
     private static <T> Optional<String> findOffsets(
             List<String> groups,
             Set<TopicPartition> partitions,
             Function<Map<String, Set<TopicPartition>>, Answers<String, Map<TopicPartition, Optional<T>>>> query,
             Set<String> found) {
+        List<Set<TopicPartition>> passes = partitions.size() <= PARTITIONS_PER_REQUEST / GROUPS_PER_REQUEST
+                ? List.of(partitions)
+                : List.of(Set.of(partitions.iterator().next()), Set.of());
         Optional<String> gap = Optional.empty();
-        int size = Math.max(1, PARTITIONS_PER_REQUEST / partitions.size());
-        for (int from = 0; from < groups.size(); from += size) {
-            List<String> batch = groups.subList(from, Math.min(groups.size(), from + size));
-            var answers = query.apply(batch.stream().collect(Collectors.toMap(id -> id, id -> partitions)));
-            answers.values().forEach((id, offsets) -> {
-                if (offsets.values().stream().anyMatch(Optional::isPresent)) {
-                    found.add(id);
+        for (Set<TopicPartition> named : passes) {
+            List<String> open =
+                    groups.stream().filter(id -> !found.contains(id)).toList();
+            int size = named.isEmpty() ? GROUPS_PER_REQUEST : PARTITIONS_PER_REQUEST / named.size();
+            for (int from = 0; from < open.size(); from += size) {
+                List<String> batch = open.subList(from, Math.min(open.size(), from + size));
+                var answers = query.apply(batch.stream().collect(Collectors.toMap(id -> id, id -> named)));
+                answers.values().forEach((id, offsets) -> {
+                    if (offsets.entrySet().stream()
+                            .anyMatch(each -> each.getValue().isPresent() && partitions.contains(each.getKey()))) {
+                        found.add(id);
+                    }
+                });
+                if (answers.values().size() < batch.size()) {
+                    gap = Optional.of(failure(answers, "the offsets of all groups", "all groups"));
                 }
-            });
-            if (answers.values().size() < batch.size()) {
-                gap = Optional.of(failure(answers, "the offsets of all groups", "all groups"));
-            }
-            if (!answers.timedOut().isEmpty()) {
-                break;
+                if (!answers.timedOut().isEmpty()) {
+                    return gap;
+                }
             }
         }
         return gap;

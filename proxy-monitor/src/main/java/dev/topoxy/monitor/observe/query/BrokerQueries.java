@@ -18,6 +18,9 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
  */
 public interface BrokerQueries {
 
+    /** Limits a query whose response has everything about each group, such as its members or all its offsets. */
+    int GROUPS_PER_REQUEST = 50;
+
     /** The offsets of a partition that can be asked for. */
     enum Bound {
         START,

@@ -13,6 +13,7 @@ import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
 import dev.topoxy.monitor.observe.offset.PolledOffsets;
+import dev.topoxy.monitor.observe.query.BrokerQueries;
 import dev.topoxy.monitor.observe.query.Brokers;
 import dev.topoxy.monitor.round.Verdict;
 import dev.topoxy.monitor.share.fleet.Fleet;
@@ -333,13 +334,13 @@ class DiscoveryTest {
         IntStream.range(0, 2_000).forEach(i -> run("reader-" + i, "consumer").setProtocolData("range"));
         IntStream.range(0, 2_000).forEach(i -> run("empty-" + i));
         pass(5);
-        assertThat(cluster.described).hasSize(GroupScan.MAX_GROUPS_PER_ROUND / GroupScan.GROUPS_PER_REQUEST);
+        assertThat(cluster.described).hasSize(GroupScan.MAX_GROUPS_PER_ROUND / BrokerQueries.GROUPS_PER_REQUEST);
 
         pass(60);
 
         assertThat(names()).containsExactly("shop");
         assertThat(cluster.described)
-                .allSatisfy(batch -> assertThat(batch).hasSizeLessThanOrEqualTo(GroupScan.GROUPS_PER_REQUEST));
+                .allSatisfy(batch -> assertThat(batch).hasSizeLessThanOrEqualTo(BrokerQueries.GROUPS_PER_REQUEST));
         assertThat(cluster.described.stream().flatMap(List::stream).filter(id -> !id.equals("shop")))
                 .hasSize(2_000)
                 .doesNotHaveDuplicates();
