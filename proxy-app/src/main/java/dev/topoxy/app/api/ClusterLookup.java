@@ -72,7 +72,8 @@ final class ClusterLookup {
         return all(request).stream()
                 .filter(cluster -> cluster.groups().cluster().equals(request.argument("cluster")))
                 .findFirst()
-                .orElseThrow(() -> HttpException.notFound("There is no such cluster."));
+                .orElseThrow(() -> HttpException.notFound("There is no such cluster."))
+                .cancellable(request::stopIfCancelled);
     }
 
     GroupCatalog groups(AdminRequest request) {

@@ -48,6 +48,7 @@ record ReportPages(ClusterLookup clusters, Supplier<List<String>> shortages, lon
         int next = request.number("offset", 0, 0, Integer.MAX_VALUE);
         long bytes = 0;
         while (next < names.size()) {
+            request.stopIfCancelled();
             String name = names.get(next++);
             try {
                 List<T> found = report.apply(name);

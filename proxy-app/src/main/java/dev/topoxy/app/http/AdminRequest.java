@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * A parsed HTTP request to the admin port, as an endpoint receives it.
@@ -20,6 +21,7 @@ import java.util.Optional;
  * @param crossOrigin whether a browser sent the request for a page of another origin
  * @param body content, up to the limit of the route
  * @param arguments the values of the route's path variables, such as {@code {group}}, by name
+ * @param isUnwanted whether the caller has closed the connection; present while the endpoint runs
  */
 public record AdminRequest(
         String method,
@@ -30,7 +32,8 @@ public record AdminRequest(
         Optional<String> ifNoneMatch,
         boolean crossOrigin,
         String body,
-        Map<String, String> arguments) {
+        Map<String, String> arguments,
+        Optional<BooleanSupplier> isUnwanted) {
 
     /** Parses the head of a request. Returns empty if the path or query is not encoded correctly. */
     static Optional<AdminRequest> of(HttpRequest http, Caller caller) {
@@ -46,18 +49,41 @@ public record AdminRequest(
                     Optional.ofNullable(http.headers().get(HttpHeaderNames.IF_NONE_MATCH)),
                     isCrossOrigin(http.headers()),
                     "",
-                    Map.of()));
+                    Map.of(),
+                    Optional.empty()));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
     }
 
     AdminRequest withBody(String content) {
-        return new AdminRequest(method, path, query, host, caller, ifNoneMatch, crossOrigin, content, arguments);
+        return new AdminRequest(
+                method, path, query, host, caller, ifNoneMatch, crossOrigin, content, arguments, isUnwanted);
     }
 
     AdminRequest with(Map<String, String> matched) {
-        return new AdminRequest(method, path, query, host, caller, ifNoneMatch, crossOrigin, body, matched);
+        return new AdminRequest(method, path, query, host, caller, ifNoneMatch, crossOrigin, body, matched, isUnwanted);
+    }
+
+    AdminRequest until(BooleanSupplier hasCallerGone) {
+        return new AdminRequest(
+                method,
+                path,
+                query,
+                host,
+                caller,
+                ifNoneMatch,
+                crossOrigin,
+                body,
+                arguments,
+                Optional.of(hasCallerGone));
+    }
+
+    /** Throws if nobody waits for the response. Never throws for a change, which must not be left half done. */
+    public void stopIfCancelled() {
+        if (!isChange() && isUnwanted.filter(BooleanSupplier::getAsBoolean).isPresent()) {
+            throw new HttpException(503, "The caller has closed the connection.");
+        }
     }
 
     /**
@@ -66,7 +92,8 @@ public record AdminRequest(
      */
     AdminRequest repeatable() {
         Caller nameless = new Caller("", caller.login(), caller.grants());
-        return new AdminRequest(method, path, query, host, nameless, Optional.empty(), crossOrigin, body, arguments);
+        return new AdminRequest(
+                method, path, query, host, nameless, Optional.empty(), crossOrigin, body, arguments, Optional.empty());
     }
 
     boolean isChange() {

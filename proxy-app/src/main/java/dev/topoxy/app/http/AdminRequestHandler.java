@@ -64,13 +64,13 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<Received> {
     }
 
     /**
-     * Handles the next request, if there is one. Nothing is read while a request is handled, so a client that does not
-     * read its responses cannot request more of them.
+     * Handles the next request, if there is one. The connection is read meanwhile, because only reading reveals that the
+     * caller has closed it.
      */
     private void next(ChannelHandlerContext ctx) {
         Received received = waiting.pollFirst();
         busy = received != null;
-        ctx.channel().config().setAutoRead(!busy);
+        ctx.channel().config().setAutoRead(true);
         if (received instanceof Complete complete) {
             handle(ctx, complete);
         } else if (received instanceof Refused refused) {
@@ -88,7 +88,6 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<Received> {
                     ctx.executor().schedule(() -> handle(ctx, received), ROUTE_CHECK_MILLIS, TimeUnit.MILLISECONDS));
             return;
         }
-        boolean keepAlive = received.keepAlive() && !timeouts.hasLargeRequest();
         handling = Optional.of(router.handle(request, connection.party(), ctx.executor(), response -> {
             handling = Optional.empty();
             if (request.isChange()) {
@@ -97,7 +96,7 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<Received> {
             if (response.status() == 200 && response.type().equals(EventStreams.TYPE) && !received.head()) {
                 startEvents(ctx, received, response);
             } else {
-                write(ctx, response, received.head(), keepAlive);
+                write(ctx, response, received.head(), received.keepAlive() && !timeouts.hasLargeRequest());
             }
         }));
     }
@@ -109,7 +108,6 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<Received> {
     private void refuse(ChannelHandlerContext ctx, Refused refused) {
         send(WrittenResponse.of(refused.response()), refused.head(), false).addListener(written -> {
             timeouts.allResponsesSent();
-            ctx.channel().config().setAutoRead(true);
             ((DuplexChannel) ctx.channel()).shutdownOutput();
         });
     }
@@ -125,8 +123,6 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<Received> {
             return;
         }
         streaming = true;
-        // Without reading, the end of the connection would go unnoticed.
-        ctx.channel().config().setAutoRead(true);
         DefaultHttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
         setHeaders(head.headers(), response);
         // By default, nginx collects small events until its buffer is full.
@@ -140,6 +136,8 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<Received> {
         // Close the connection after status 401, because a client without valid credentials has nothing else to
         // request.
         boolean keepAlive = wantsMore && response.status() != 401;
+        // A client that does not read its responses must not be able to send more requests.
+        ctx.channel().config().setAutoRead(false);
         send(response, head, keepAlive).addListener(written -> {
             if (keepAlive && written.isSuccess()) {
                 next(ctx);

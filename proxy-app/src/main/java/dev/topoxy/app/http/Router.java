@@ -115,7 +115,8 @@ final class Router {
      * Handles a request, and passes the response to a callback on the event loop. The callback is not called if the
      * event loop has shut down.
      *
-     * @return a future that can be cancelled while the request waits for a thread; the callback is then not called
+     * @return a future to cancel if the caller has gone. A request that waits for a thread is then dropped, without a
+     *     callback. A running request stops early, unless it is a change.
      */
     Future<?> handle(AdminRequest request, Party party, Executor eventLoop, Consumer<WrittenResponse> callback) {
         CompletableFuture<WrittenResponse> response = respond(request, party);
@@ -155,7 +156,7 @@ final class Router {
             return completed(rejection.get());
         }
         try {
-            return workers.submit(route.work(), party, () -> run(route, request));
+            return workers.submit(route.work(), party, isUnwanted -> run(route, request.until(isUnwanted)));
         } catch (RejectedExecutionException e) {
             return completed(AdminResponse.retryLater(1, "Too many concurrent requests. Try again."));
         }
@@ -168,7 +169,7 @@ final class Router {
     private WrittenResponse run(Route route, AdminRequest request) {
         try {
             AdminResponse response = route.endpoint().handle(request).seenBy(request.caller());
-            return WrittenResponse.of(response, request.ifNoneMatch(), maxResponseBytes);
+            return WrittenResponse.of(response, request.ifNoneMatch(), maxResponseBytes, request::stopIfCancelled);
         } catch (HttpException e) {
             return WrittenResponse.of(e.response());
         } catch (RuntimeException | Error e) {

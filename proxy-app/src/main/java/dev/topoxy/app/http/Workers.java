@@ -14,7 +14,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /**
  * The thread pools that handle requests to the admin port. Each type of work has its own pool, so that the slow layout
@@ -53,13 +54,15 @@ final class Workers implements AutoCloseable {
     }
 
     /**
-     * Runs a task when it is the party's turn. The result can be cancelled only while the task waits.
+     * Runs a task when it is the party's turn. Cancelling the result drops a task that still waits. A running task learns
+     * of it from its argument, and decides where to stop. It is not interrupted, because an interrupt would also break
+     * the files and logins that it shares with others.
      *
      * @throws RejectedExecutionException if too many tasks of the party wait
      */
-    <T> CompletableFuture<T> submit(Work work, Party party, Supplier<T> task) {
+    <T> CompletableFuture<T> submit(Work work, Party party, Function<BooleanSupplier, T> task) {
         if (work == Work.IMMEDIATE) {
-            return CompletableFuture.supplyAsync(task, Runnable::run);
+            return CompletableFuture.completedFuture(task.apply(() -> false));
         }
         Pool pool = Objects.requireNonNull(pools.get(work));
         Job<T> job = new Job<>(pool, party, task);
@@ -75,20 +78,22 @@ final class Workers implements AutoCloseable {
     private static final class Job<T> extends CompletableFuture<T> {
         private final Pool pool;
         private final Party party;
-        private final Supplier<T> task;
+        private final Function<BooleanSupplier, T> task;
+        private volatile boolean isUnwanted;
 
-        private Job(Pool pool, Party party, Supplier<T> task) {
+        private Job(Pool pool, Party party, Function<BooleanSupplier, T> task) {
             this.pool = pool;
             this.party = party;
             this.task = task;
         }
 
         private void run() {
-            completeAsync(task, Runnable::run);
+            completeAsync(() -> task.apply(() -> isUnwanted), Runnable::run);
         }
 
         @Override
         public boolean cancel(boolean mayInterrupt) {
+            isUnwanted = true;
             return pool.remove(this) && super.cancel(mayInterrupt);
         }
     }

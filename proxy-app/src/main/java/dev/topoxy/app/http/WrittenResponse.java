@@ -32,12 +32,14 @@ record WrittenResponse(int status, String type, ByteBuffer body, Optional<String
      * Writes the body of a response, or returns status 304 if the client has already cached that body.
      *
      * @param ifNoneMatch If-None-Match header of the request
+     * @param stopIfCancelled runs before each part of the body, and throws if nobody waits for it
      * @throws HttpException if the body has more than {@code maxBytes}
      */
-    static WrittenResponse of(AdminResponse response, Optional<String> ifNoneMatch, long maxBytes) {
+    static WrittenResponse of(
+            AdminResponse response, Optional<String> ifNoneMatch, long maxBytes, Runnable stopIfCancelled) {
         Optional<String> tag = response.version().map(known -> '"' + PROCESS + '-' + known + '"');
         if (!isKnown(tag, ifNoneMatch)) {
-            byte[] body = write(response.body(), maxBytes);
+            byte[] body = write(response.body(), maxBytes, stopIfCancelled);
             tag = response.tagged() ? tag.or(() -> Optional.of(tag(body))) : Optional.empty();
             if (!isKnown(tag, ifNoneMatch)) {
                 return new WrittenResponse(
@@ -49,13 +51,14 @@ record WrittenResponse(int status, String type, ByteBuffer body, Optional<String
 
     /** Writes a response that is known to be small. */
     static WrittenResponse of(AdminResponse response) {
-        return of(response, Optional.empty(), Long.MAX_VALUE);
+        return of(response, Optional.empty(), Long.MAX_VALUE, () -> {});
     }
 
-    private static byte[] write(AdminResponse.Body body, long maxBytes) {
+    private static byte[] write(AdminResponse.Body body, long maxBytes, Runnable stopIfCancelled) {
         ByteArrayOutputStream out = new ByteArrayOutputStream() {
             @Override
             public synchronized void write(byte[] bytes, int offset, int length) {
+                stopIfCancelled.run();
                 if ((long) count + length > maxBytes) {
                     throw new HttpException(
                             503,

@@ -60,13 +60,16 @@ public final class Applications {
     private final Optional<BrokerQueries> brokers;
     private final DescriptionSizes sizes;
     private final InstantSource clock;
+    private final Runnable stopIfCancelled;
 
     private Applications(
             GroupCatalog groups,
             LiveMetrics metrics,
             Optional<Diagnostician> diagnosis,
             Optional<BrokerQueries> brokers,
-            InstantSource clock) {
+            InstantSource clock,
+            Runnable stopIfCancelled) {
+        this.stopIfCancelled = stopIfCancelled;
         this.brokers = brokers;
         this.groups = groups;
         this.metrics = metrics;
@@ -83,17 +86,27 @@ public final class Applications {
      */
     public static Applications of(Diagnostician diagnosis, Optional<BrokerQueries> brokers, InstantSource clock) {
         ApplicationSources sources = diagnosis.sources();
-        return new Applications(sources.catalog(), sources.metrics(), Optional.of(diagnosis), brokers, clock);
+        return new Applications(sources.catalog(), sources.metrics(), Optional.of(diagnosis), brokers, clock, () -> {});
     }
 
     /** Returns a view for a cluster whose monitor is off. */
     public static Applications unmonitored(GroupCatalog groups, InstantSource clock) {
-        return new Applications(groups, LiveMetrics.NONE, Optional.empty(), Optional.empty(), clock);
+        return new Applications(groups, LiveMetrics.NONE, Optional.empty(), Optional.empty(), clock, () -> {});
     }
 
     /** Returns a narrower view that only shows the applications whose names match. */
     public Applications restrictedTo(Predicate<String> names) {
-        return new Applications(groups.restrictedTo(names), metrics, diagnosis, brokers, clock);
+        return new Applications(groups.restrictedTo(names), metrics, diagnosis, brokers, clock, stopIfCancelled);
+    }
+
+    /** Returns the same view for one request, with a check that throws once nobody waits for the response. */
+    public Applications cancellable(Runnable check) {
+        return new Applications(groups, metrics, diagnosis, brokers, clock, check);
+    }
+
+    /** Throws if the request of this view has been cancelled. Call it before each step that may block. */
+    public void stopIfCancelled() {
+        stopIfCancelled.run();
     }
 
     /** Returns false if monitoring is off, so that only topologies and deployments are known. */

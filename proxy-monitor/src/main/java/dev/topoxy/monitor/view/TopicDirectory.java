@@ -144,6 +144,7 @@ public final class TopicDirectory {
     }
 
     private Optional<TopologySummary> description(String name) {
+        applications.stopIfCancelled();
         try {
             return groups.topology(name);
         } catch (DescriptionUnavailableException e) {

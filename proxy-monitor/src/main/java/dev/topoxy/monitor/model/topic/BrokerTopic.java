@@ -41,8 +41,8 @@ public record BrokerTopic(
         return new BrokerTopic(OptionalInt.empty(), false, Set.of(), Set.of(), List.of(reason));
     }
 
-    /** Queries the brokers. Blocks. */
-    public static BrokerTopic ask(BrokerQueries brokers, String topic) {
+    /** Queries the brokers. Blocks. Runs {@code stopIfCancelled} between the queries, which may throw to end them. */
+    public static BrokerTopic ask(BrokerQueries brokers, String topic, Runnable stopIfCancelled) {
         Answers<String, Integer> counts = brokers.topics().partitionCounts(Set.of(topic));
         Integer count = counts.values().get(topic);
         if (count == null) {
@@ -55,10 +55,12 @@ public record BrokerTopic(
                 .mapToObj(number -> new TopicPartition(topic, number))
                 .collect(Collectors.toSet());
         List<String> gaps = new ArrayList<>();
+        stopIfCancelled.run();
         Answers<TopicPartition, Long> ends = brokers.offsets(partitions, BrokerQueries.Bound.END);
         if (ends.values().size() < count) {
             gaps.add(failure(ends, "the end of " + HumanReadable.plural(count, "partition"), "the topic"));
         }
+        stopIfCancelled.run();
         // The list of groups needs every broker, so it would only wait for the same one again.
         boolean hasSilentBroker = !Collections.disjoint(ends.timedOut(), ends.late());
         Answers<String, Map<String, GroupType>> listed =
@@ -70,9 +72,18 @@ public record BrokerTopic(
         Map<Boolean, List<String>> byIsShare =
                 groups.keySet().stream().collect(Collectors.partitioningBy(id -> groups.get(id) == GroupType.SHARE));
         Set<String> withOffsets = new TreeSet<>();
-        findOffsets(byIsShare.getOrDefault(false, List.of()), partitions, brokers::commits, withOffsets)
+        findOffsets(
+                        byIsShare.getOrDefault(false, List.of()),
+                        partitions,
+                        brokers::commits,
+                        withOffsets,
+                        stopIfCancelled)
                 .or(() -> findOffsets(
-                        byIsShare.getOrDefault(true, List.of()), partitions, brokers::shareOffsets, withOffsets))
+                        byIsShare.getOrDefault(true, List.of()),
+                        partitions,
+                        brokers::shareOffsets,
+                        withOffsets,
+                        stopIfCancelled))
                 .ifPresent(gaps::add);
         return new BrokerTopic(
                 OptionalInt.of(count),
@@ -93,7 +104,8 @@ public record BrokerTopic(
             List<String> groups,
             Set<TopicPartition> partitions,
             Function<Map<String, Set<TopicPartition>>, Answers<String, Map<TopicPartition, Optional<T>>>> query,
-            Set<String> found) {
+            Set<String> found,
+            Runnable stopIfCancelled) {
         List<Set<TopicPartition>> passes = partitions.size() <= PARTITIONS_PER_REQUEST / GROUPS_PER_REQUEST
                 ? List.of(partitions)
                 : List.of(Set.of(partitions.iterator().next()), Set.of());
@@ -103,6 +115,7 @@ public record BrokerTopic(
                     groups.stream().filter(id -> !found.contains(id)).toList();
             int size = named.isEmpty() ? GROUPS_PER_REQUEST : PARTITIONS_PER_REQUEST / named.size();
             for (int from = 0; from < open.size(); from += size) {
+                stopIfCancelled.run();
                 List<String> batch = open.subList(from, Math.min(open.size(), from + size));
                 var answers = query.apply(batch.stream().collect(Collectors.toMap(id -> id, id -> named)));
                 answers.values().forEach((id, offsets) -> {

@@ -80,7 +80,7 @@ public final class TopicReport {
         }
         return applications
                 .brokers()
-                .map(brokers -> BrokerTopic.ask(brokers, topic))
+                .map(brokers -> BrokerTopic.ask(brokers, topic, applications::stopIfCancelled))
                 .orElseGet(() -> BrokerTopic.unknown(
                         "Monitoring is off, so Topoxy only knows topologies. Set monitor.applications to true."));
     }

@@ -1,6 +1,7 @@
 package dev.topoxy.monitor.model.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.topoxy.monitor.testkit.StubbedTopics;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -35,7 +37,7 @@ class BrokerTopicTest {
     void a_silent_leader_costs_one_timeout_and_the_answer_says_what_is_missing() {
         brokers.failsLate = true;
 
-        BrokerTopic topic = BrokerTopic.ask(brokers, "orders");
+        BrokerTopic topic = BrokerTopic.ask(brokers, "orders", () -> {});
 
         assertThat(brokers.asked).extracting(StubbedTopics.Batch::subject).containsExactly("partitions", "ends");
         assertThat(topic.gaps()).anyMatch(gap -> gap.contains("the end")).anyMatch(gap -> gap.contains("all groups"));
@@ -43,7 +45,7 @@ class BrokerTopicTest {
 
     @Test
     void the_groups_are_listed_although_a_partition_has_no_leader() {
-        assertThat(BrokerTopic.ask(brokers, "orders").groups()).containsExactly("shop");
+        assertThat(BrokerTopic.ask(brokers, "orders", () -> {}).groups()).containsExactly("shop");
     }
 
     @ParameterizedTest
@@ -62,9 +64,24 @@ class BrokerTopicTest {
         cluster.commit("idle", "orders", 0, 0);
         readers.addAll(Set.of("first", "last"));
 
-        assertThat(BrokerTopic.ask(cluster, "orders").withOffsets()).isEqualTo(readers);
+        assertThat(BrokerTopic.ask(cluster, "orders", () -> {}).withOffsets()).isEqualTo(readers);
         // At 50 ms each, and with as many lookups of coordinators, 40 requests take 4 seconds.
         assertThat(cluster.responseSizes).hasSizeLessThan(40).allMatch(offsets -> offsets <= 10_000);
+    }
+
+    @Test
+    void no_query_follows_a_cancellation() {
+        var cluster = new Coordinators(5_000);
+        IntStream.range(0, 600).forEach(i -> cluster.commit("other-" + i, "payments", 0, 1));
+        Runnable cancelledAfterTwo = () -> {
+            if (cluster.responseSizes.size() == 2) {
+                throw new CancellationException();
+            }
+        };
+
+        assertThatThrownBy(() -> BrokerTopic.ask(cluster, "orders", cancelledAfterTwo))
+                .isInstanceOf(CancellationException.class);
+        assertThat(cluster.responseSizes).hasSize(2);
     }
 
     /** Responds as group coordinators do: with an entry for each named partition, or else with all offsets of a group. */
