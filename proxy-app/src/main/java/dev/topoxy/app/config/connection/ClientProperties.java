@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -32,12 +33,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.SaslConfigs;
+import org.apache.kafka.common.config.provider.EnvVarConfigProvider;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
@@ -77,10 +80,16 @@ final class ClientProperties {
     /** The start of a character in UTF-8 that has been read as ISO 8859-1. */
     private static final Pattern MISREAD_UTF_8 = Pattern.compile("[\\xC2-\\xF4][\\x80-\\xBF]");
 
+    /** A placeholder as shells, Spring and Kafka's config providers write it. */
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[A-Za-z_][\\w.-]*(:[^}]*)?}");
+
     private final SectionReader upstream;
     private final ConfigKey<Path> fileKey;
     private final Map<String, Scalar> values = new LinkedHashMap<>();
     private final Map<String, Scalar> wholeFile = new LinkedHashMap<>();
+
+    /** The keys whose value in the file has a placeholder that no config provider has replaced. */
+    private final Set<String> unresolved = new HashSet<>();
 
     /** The settings that are written in the section, and replace those of the file. */
     private final Map<String, String> ofSection = new HashMap<>();
@@ -99,7 +108,7 @@ final class ClientProperties {
                         instanceof ConfigNode.Mapping mapping) {
             addSection(mapping);
         }
-        refuseOtherSecuritySettings(isRelevant);
+        checkSecuritySettings(isRelevant);
         for (String key : TUNING) {
             if (has(key)) {
                 warn(
@@ -114,7 +123,7 @@ final class ClientProperties {
         this.upstream = upstream;
         this.fileKey = fileKey;
         upstream.file(fileKey).ifPresent(file -> addFile(file, plugins));
-        refuseOtherSecuritySettings(key -> true);
+        checkSecuritySettings(key -> true);
     }
 
     /** Reads only the given keys of a section. The keys must have the names that Kafka's clients use. */
@@ -149,6 +158,7 @@ final class ClientProperties {
         withKafkasNames(written).forEach((key, value) -> {
             values.put(key, value);
             ofSection.put(key, value.text());
+            unresolved.remove(key);
         });
     }
 
@@ -209,8 +219,11 @@ final class ClientProperties {
         return new Scalar(location.origin(), location.text().replaceFirst("^file:(//)?", ""));
     }
 
-    /** Refuses the settings for security that are not read, unless the setting that is read instead has a value too. */
-    private void refuseOtherSecuritySettings(Predicate<String> isRelevant) {
+    /**
+     * Refuses the settings for security that have a placeholder. Also refuses those that are not read, unless the setting
+     * that is read instead has a value too.
+     */
+    private void checkSecuritySettings(Predicate<String> isRelevant) {
         Map<String, Scalar> all = new LinkedHashMap<>(wholeFile);
         all.putAll(values);
         all.forEach((key, value) -> {
@@ -220,8 +233,21 @@ final class ClientProperties {
                 PropertyName.securitySettingFor(key, value.text())
                         .filter(isRelevant)
                         .ifPresent(read -> reportUnread(key, value, read));
+            } else if (isSecuritySetting(key) && isRelevant.test(key)) {
+                refusePlaceholder(key);
             }
         });
+    }
+
+    private void refusePlaceholder(String key) {
+        if (unresolved.contains(key)) {
+            error(
+                    key,
+                    "has a placeholder ${...} that nothing replaces: write the value itself, or use ${env:NAME} with"
+                            + " config.providers=env and config.providers.env.class="
+                            + EnvVarConfigProvider.class.getName()
+                            + ", and set that variable. Pass a value that really contains ${...} in the same way");
+        }
     }
 
     private void reportUnread(String key, Scalar value, String readInstead) {
@@ -253,13 +279,21 @@ final class ClientProperties {
     }
 
     /** Replaces variables such as <code>${env:PASSWORD}</code>, if the file declares their providers. */
-    private static void resolveVariables(Map<String, Scalar> all, ClientPlugins plugins) throws IOException {
-        if (!all.containsKey(AbstractConfig.CONFIG_PROVIDERS_CONFIG)) {
-            return;
-        }
+    private void resolveVariables(Map<String, Scalar> all, ClientPlugins plugins) throws IOException {
         Map<String, String> texts = new HashMap<>();
         all.forEach((key, value) -> texts.put(key, value.text()));
-        Map<String, Object> resolved = ConfigVariables.resolve(texts, plugins);
+        Map<String, ?> resolved = all.containsKey(AbstractConfig.CONFIG_PROVIDERS_CONFIG)
+                ? ConfigVariables.resolve(texts, plugins)
+                : texts;
+        texts.forEach((key, text) -> {
+            if (PLACEHOLDER
+                    .matcher(text)
+                    .results()
+                    .map(MatchResult::group)
+                    .anyMatch(String.valueOf(resolved.get(key))::contains)) {
+                unresolved.add(key);
+            }
+        });
         all.replaceAll((key, value) -> new Scalar(value.origin(), String.valueOf(resolved.get(key))));
     }
 
@@ -291,6 +325,7 @@ final class ClientProperties {
     }
 
     Optional<BootstrapServers> servers() {
+        refusePlaceholder(SERVERS);
         return get(SERVERS, BootstrapServers.TYPE);
     }
 

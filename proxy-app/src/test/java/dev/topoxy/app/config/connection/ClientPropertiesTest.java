@@ -40,6 +40,7 @@ import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.security.oauthbearer.JwtBearerJwtRetriever;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler;
 import org.apache.kafka.common.security.oauthbearer.internals.unsecured.OAuthBearerUnsecuredLoginCallbackHandler;
@@ -575,6 +576,69 @@ class ClientPropertiesTest {
         } finally {
             issuer.stop(0);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"${KAFKA_SECRET}", "${env:KAFKA_SECRET}", "${kafka.secret:s3cret}", "a-${file:/a/b:key}"})
+    void a_placeholder_that_nothing_replaces_is_refused(String placeholder) {
+        String withoutLogin = CONFLUENT.replace("sasl.jaas", "#");
+        Map<String, String> files = Map.of(
+                "sasl.jaas.config", CONFLUENT.replace(SECRET, placeholder),
+                "sasl.password", withoutLogin + "sasl.username=KEY\nsasl.password=" + placeholder,
+                "ssl.key.password", CONFLUENT + "spring.kafka.ssl.key-password=" + placeholder);
+
+        files.forEach((key, file) -> assertThatThrownBy(() -> load(file, "own"))
+                .hasMessageContainingAll("client.properties:", key + ": has a placeholder", "config.providers")
+                .hasMessageNotContaining(placeholder));
+        assertThatThrownBy(() -> load("bootstrap.servers=" + placeholder + ":9092", "own"))
+                .hasMessageContaining("bootstrap.servers: has a placeholder");
+    }
+
+    @Test
+    void a_provider_must_know_its_variable_and_may_return_any_password() throws Exception {
+        Path secrets = Files.writeString(directory.resolve("secrets.properties"), "known=${s3cret}");
+        String file = CONFLUENT.replace("sasl.jaas", "#") + """
+            config.providers=file
+            config.providers.file.class=org.apache.kafka.common.config.provider.FileConfigProvider
+            sasl.username=KEY
+            """ + "sasl.password=${file:" + secrets;
+
+        assertThat(jaasEntry(cluster(file + ":known}", "shared"))).contains("\"${s3cret}\"");
+        assertThatThrownBy(() -> load(file + ":unknown}", "own")).hasMessageContaining("has a placeholder");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pa${ssword", "$s3cret{}", "${#!}x", "${}"})
+    void a_password_may_contain_the_characters_of_a_placeholder(String password) throws Exception {
+        assertThat(jaasEntry(cluster(CONFLUENT.replace(SECRET, password), "shared")))
+                .contains(password);
+    }
+
+    @Test
+    void a_placeholder_is_accepted_in_a_setting_that_is_not_used() throws Exception {
+        Path properties = Files.writeString(directory.resolve("spring.properties"), """
+            spring.kafka.bootstrap-servers=${SERVERS}
+            spring.datasource.password=${DATABASE_SECRET}
+            security.protocol=SASL_SSL
+            sasl.mechanism=PLAIN
+            sasl.username=KEY
+            sasl.password=${KAFKA_SECRET}
+            """);
+        Path yaml = Files.writeString(directory.resolve("spring.yaml"), """
+            clusters:
+              - bootstrap.servers: b:9093
+                upstream: {command.config: '%s', client.login: shared, sasl.password: '${KAFKA_SECRET}'}
+            """.formatted(properties));
+
+        ProxyConfig config = new ConfigLoader(directory, Map.of("KAFKA_SECRET", "${s3cret}")).fromFile(yaml);
+
+        assertThat(jaasEntry(config.clusters().get(0))).contains("\"${s3cret}\"");
+    }
+
+    private static String jaasEntry(ClusterConfig cluster) throws Exception {
+        Object entry = SaslSettings.of(cluster.upstream().login().orElseThrow().reread())
+                .get("sasl.jaas.config");
+        return entry instanceof Password password ? password.value() : String.valueOf(entry);
     }
 
     @Test

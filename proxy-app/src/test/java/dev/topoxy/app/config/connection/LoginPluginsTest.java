@@ -89,7 +89,8 @@ class LoginPluginsTest {
     }
 
     private ClusterConfig load(String settings) throws Exception {
-        Path file = Files.writeString(home.resolve("client.properties"), LOGIN + settings);
+        String login = settings.equals(PROVIDER) ? LOGIN : LOGIN.replace("${vault:key}", "mine");
+        Path file = Files.writeString(home.resolve("client.properties"), login + settings);
         return new ConfigLoader(home, Map.of())
                 .fromText("test", "clusters: [{upstream: {command.config: '" + file + "', client.login: shared}}]")
                 .clusters()
