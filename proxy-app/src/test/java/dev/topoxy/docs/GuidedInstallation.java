@@ -93,7 +93,8 @@ final class GuidedInstallation {
         use("orders");
         String pod = pods.await("orders", 1).get(0);
         String field = "$(kubectl get " + pod + " -o jsonpath={%s})";
-        String groups = "bin/topoxy groups --admin http://" + field.formatted(".status.podIP") + ":9190";
+        String groups =
+                "bin/topoxy groups --allow-plaintext --admin http://" + field.formatted(".status.podIP") + ":9190";
         String token = shell.run("kubectl exec " + pod + " -c topoxy -- java @topoxy token")
                 .strip();
 

@@ -47,6 +47,7 @@ final class AdminClient {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
+    private final CommandLine options;
     private final String server;
     private final AdminToken token;
     private final HttpClient http;
@@ -66,6 +67,7 @@ final class AdminClient {
 
     /** Creates a client for the server in the options, with the token from the environment. */
     AdminClient(CommandLine options, Map<String, String> environment) throws CommandException {
+        this.options = options;
         String url = options.hasOption(ADMIN) ? options.getOptionValue(ADMIN) : defaultServer(environment);
         server = url.endsWith("/") ? url : url + "/";
         token = new AdminToken(environment);
@@ -209,7 +211,11 @@ final class AdminClient {
         try {
             HttpRequest.Builder request =
                     HttpRequest.newBuilder(URI.create(server + path)).timeout(TIMEOUT);
-            token.current().ifPresent(text -> request.header("Authorization", "Bearer " + text));
+            Optional<String> current = token.current();
+            if (current.isPresent()) {
+                TlsOptions.checkEncryption(options, server, "the admin server at " + server);
+                request.header("Authorization", "Bearer " + current.get());
+            }
             body.ifPresent(text -> request.header("Content-Type", "text/plain; charset=utf-8")
                     .POST(HttpRequest.BodyPublishers.ofString(text)));
             return http.send(request.build(), HttpResponse.BodyHandlers.ofString());

@@ -61,6 +61,7 @@ final class AuditCommand extends Command {
         return new Options()
                 .addOption(RunOptions.option(CommandLineSetting.BOOTSTRAP_SERVERS))
                 .addOption(RunOptions.option(CommandLineSetting.COMMAND_CONFIG))
+                .addOption(RunOptions.option(CommandLineSetting.ALLOW_PLAINTEXT))
                 .addOption(CommandArguments.value(APPLICATIONS, "IDS", "Only these applications, separated by commas."))
                 .addOption(
                         CommandArguments.value(IGNORE, "KINDS", "Kinds of risks that you accept, separated by commas."))

@@ -54,7 +54,7 @@ final class PublishTopologyCommand extends Command {
     String run(CommandLine options, Map<String, String> environment) throws CommandException {
         String group = CommandArguments.required(options, CommandArguments.GROUP);
         boolean json = choice(options, FORMAT).equals("json");
-        TopologySource source = new TopologySource(CommandArguments.required(options, TOPOLOGY));
+        TopologySource source = new TopologySource(CommandArguments.required(options, TOPOLOGY), options);
         String text = source.read(group, environment);
         AdminClient client = new AdminClient(options, environment);
         JsonNode response = AdminClient.json(client.post(

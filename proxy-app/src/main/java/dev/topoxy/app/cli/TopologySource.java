@@ -23,12 +23,13 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
+import org.apache.commons.cli.CommandLine;
 
 /**
  * Reads the output of {@code Topology#describe()} for {@code topoxy publish-topology}, from the file, URL or standard
  * input that {@code --topology} names.
  */
-record TopologySource(String location) {
+record TopologySource(String location, CommandLine options) {
 
     static final String AUTHORIZATION_VARIABLE = "TOPOXY_URL_AUTHORIZATION";
 
@@ -109,10 +110,13 @@ record TopologySource(String location) {
                     + " IP address, or pipe the topology into --topology -");
         }
         HttpRequest.Builder request = HttpRequest.newBuilder(uri).header("Accept", "text/plain, application/json, */*");
-        Optional.ofNullable(uri.getUserInfo())
+        Optional<String> authorization = Optional.ofNullable(uri.getUserInfo())
                 .map(login -> "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8)))
-                .or(() -> Optional.ofNullable(environment.get(AUTHORIZATION_VARIABLE)))
-                .ifPresent(value -> request.header("Authorization", value.strip()));
+                .or(() -> Optional.ofNullable(environment.get(AUTHORIZATION_VARIABLE)));
+        if (authorization.isPresent()) {
+            TlsOptions.checkEncryption(options, location, toString());
+            request.header("Authorization", authorization.get().strip());
+        }
         return request.build();
     }
 

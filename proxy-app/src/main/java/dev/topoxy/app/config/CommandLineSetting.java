@@ -16,7 +16,7 @@ public enum CommandLineSetting {
     CLIENT_LOGIN("--client-login", "LOGIN", "Credentials: own (default), shared, shared-certificate."),
     LISTEN("--listen", "HOST:PORT", "Address for clients. Default: 127.0.0.1:19092"),
     ADVERTISED("--advertised", "HOST:PORT", "Address that clients connect to, if it differs."),
-    ALLOW_PLAINTEXT("--allow-plaintext", "", "Serve other machines without the brokers' TLS."),
+    ALLOW_PLAINTEXT("--allow-plaintext", "", "Let clients and OAuth skip TLS across the network."),
     ALLOW_HIDDEN_ADDRESSES("--allow-hidden-addresses", "", "Serve other machines under Topoxy's IP address."),
     BROKER_PORTS("--broker-ports", "FIRST-LAST", "Proxy ports for the brokers, from node id 0 up."),
     MONITOR("--monitor-applications", "BOOL", "Monitor lag and problems. Default: true"),

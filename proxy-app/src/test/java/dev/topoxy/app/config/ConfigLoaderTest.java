@@ -134,6 +134,7 @@ class ConfigLoaderTest {
                   otlp:
                     url: http://collector:4318/v1/metrics
                     token: t0ken
+                    allow.plaintext: true
                     timeout.ms: 72
               - name: two
                 bootstrap.servers: c:9092
@@ -448,13 +449,13 @@ class ConfigLoaderTest {
                   tls: {}
                   sasl: {%s}
                 telemetry:
-                  otlp: {url: 'http://collector:4318/v1/metrics', token: original}
+                  otlp: {url: 'https://collector:4318/v1/metrics', token: original}
             """;
         for (String login : List.of(
                 "sasl.mechanism: PLAIN, sasl.username: alice, sasl.password: original",
                 "sasl.mechanism: OAUTHBEARER, sasl.login.callback.handler.class: com.example.Login,"
                         + " sasl.jaas.config: original",
-                "sasl.mechanism: OAUTHBEARER, sasl.oauthbearer.token.endpoint.url: 'http://issuer/token',"
+                "sasl.mechanism: OAUTHBEARER, sasl.oauthbearer.token.endpoint.url: 'https://issuer/token',"
                         + " sasl.oauthbearer.client.credentials.client.id: topoxy,"
                         + " sasl.oauthbearer.client.credentials.client.secret: original")) {
             ProxyConfig first = load(yaml.formatted(login), Map.of());

@@ -1,5 +1,6 @@
 package dev.topoxy.core.sasl;
 
+import dev.topoxy.core.tls.PlainHttp;
 import dev.topoxy.core.tls.Secret;
 import java.io.IOException;
 import java.net.URI;
@@ -81,7 +82,11 @@ public sealed interface LoginSettings {
 
         @Override
         public LoginSettings reread() throws IOException {
-            return source.readLogin();
+            LoginSettings current = source.readLogin();
+            if (current.hasPlaintextTokenEndpoint() && !atStart.hasPlaintextTokenEndpoint()) {
+                throw new IOException("the new sasl.oauthbearer.token.endpoint.url has no TLS: use an https URL");
+            }
+            return current;
         }
 
         @Override
@@ -119,6 +124,16 @@ public sealed interface LoginSettings {
     /** Returns the settings as they were when the configuration was loaded. */
     default LoginSettings atStart() {
         return this;
+    }
+
+    /** Returns whether OAuth credentials would go to a token endpoint on another machine without TLS. */
+    default boolean hasPlaintextTokenEndpoint() {
+        if (atStart() instanceof Written written) {
+            Secret url = written.settings().get(SaslConfigs.SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL);
+            return url != null && url.matches(PlainHttp::leavesMachine);
+        }
+        return atStart() instanceof ClientCredentials client
+                && PlainHttp.leavesMachine(client.tokenEndpoint().toString());
     }
 
     /** Returns the settings as they are now. May block. */

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A password, given as text or as a file. {@link #toString()} never reveals it. */
@@ -41,6 +42,11 @@ public final class Secret {
         } catch (CharConversionException e) {
             throw new IOException("'" + file.get() + "' " + e.getMessage(), e);
         }
+    }
+
+    /** Tests a secret that is given as text. Returns false for one in a file. */
+    public boolean matches(Predicate<String> condition) {
+        return file.isEmpty() && condition.test(text);
     }
 
     public Optional<Path> file() {

@@ -76,8 +76,9 @@ public final class ClusterSection {
             "allow.plaintext",
             ValueTypes.BOOLEAN,
             "false",
-            "Whether other machines may connect without TLS although the brokers use it. Set it only if something else"
-                    + " protects their passwords and records, such as a service mesh.");
+            "Whether other machines may connect without TLS although the brokers use it, and whether an OAuth token"
+                    + " endpoint on another machine may use plain HTTP. Set it only if something else protects this"
+                    + " traffic, such as a service mesh.");
     public static final ConfigKey<Boolean> ALLOW_HIDDEN_ADDRESSES = ConfigKey.of(
             "allow.hidden.addresses",
             ValueTypes.BOOLEAN,
@@ -264,6 +265,13 @@ public final class ClusterSection {
                 TopologySection.read(topology, store, mode, name, access, pluginsDirectory);
         if (upstream.tls().isPresent()) {
             descriptions.ifPresent(settings -> TopologySection.checkEncryption(topology, settings, access));
+        }
+        var storeConfig = descriptions.flatMap(TopologyDescriptionSettings::kafkaStore);
+        if (brokers.hasPlaintextTokenEndpoint(storeConfig.orElse(Map.of())) && !cluster.getOrDefault(ALLOW_PLAINTEXT)) {
+            cluster.error(
+                    "sasl.oauthbearer.token.endpoint.url would get the OAuth credentials unencrypted: use an https"
+                            + " URL. If something else protects this traffic, set 'allow.plaintext: true' in this cluster, or"
+                            + " pass --allow-plaintext");
         }
         TopologyChangeSettings changes = readChanges(cluster, mode, descriptions.isPresent());
         if (changes.hasAllowSafe() && mode != Mode.VIEWER) {

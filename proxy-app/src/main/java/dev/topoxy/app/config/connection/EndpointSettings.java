@@ -7,6 +7,7 @@ import dev.topoxy.app.config.schema.ValueType.MapOf;
 import dev.topoxy.app.config.schema.ValueType.Single;
 import dev.topoxy.app.config.schema.ValueTypes;
 import dev.topoxy.core.address.HostPort;
+import dev.topoxy.core.tls.PlainHttp;
 import dev.topoxy.filters.support.HttpEndpoint;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -29,8 +30,8 @@ public final class EndpointSettings {
 
     private static final String AUTHORIZATION = "Authorization";
 
-    private static final ConfigKey<String> TOKEN = ConfigKey.optional(
-            "token", ValueTypes.TOKEN, "none", "Bearer token. Best set as `${VARIABLE}`. Use it with https only.");
+    private static final ConfigKey<String> TOKEN =
+            ConfigKey.optional("token", ValueTypes.TOKEN, "none", "Bearer token. Best set as `${VARIABLE}`.");
     private static final ConfigKey<String> USERNAME = ConfigKey.optional(
             "username", ValueTypes.NON_EMPTY_TEXT, "none", "User name for Basic authentication, instead of `token`.");
     private static final ConfigKey<String> PASSWORD = ConfigKey.optional(
@@ -40,6 +41,11 @@ public final class EndpointSettings {
             new MapOf<>("values", ValueTypes.TEXT),
             "none",
             "Further headers of each request, such as `api-key`. Their values are never logged.");
+    private static final ConfigKey<Boolean> ALLOW_PLAINTEXT = ConfigKey.of(
+            "allow.plaintext",
+            ValueTypes.BOOLEAN,
+            "false",
+            "Whether `token`, `password` and `headers` may go to another machine over plain HTTP.");
     private static final ConfigKey<HostPort> PROXY = ConfigKey.optional(
             "proxy",
             new Single<>("host:port", text -> ValueTypes.HOST_PORT.parser().apply(text.replaceAll("^http://|/$", ""))),
@@ -76,7 +82,8 @@ public final class EndpointSettings {
             String path, String help, ConfigKey<URI> url, List<ConfigKey<?>> more, List<Section> inner) {
         this.url = url;
         tls = TlsSection.httpClient(path + ".tls");
-        List<ConfigKey<?>> keys = new ArrayList<>(List.of(url, TOKEN, USERNAME, PASSWORD, HEADERS, PROXY, TIMEOUT));
+        List<ConfigKey<?>> keys =
+                new ArrayList<>(List.of(url, TOKEN, USERNAME, PASSWORD, HEADERS, ALLOW_PLAINTEXT, PROXY, TIMEOUT));
         keys.addAll(more);
         section = new Section(
                 path, help, keys, Stream.concat(Stream.of(tls), inner.stream()).toList());
@@ -102,10 +109,19 @@ public final class EndpointSettings {
         Optional<HostPort> proxy = reader.get(PROXY);
         Duration timeout = reader.getOrDefault(TIMEOUT);
 
-        if (tlsSettings.isPresent()
-                && address.filter(each -> each.getScheme().equalsIgnoreCase("http"))
-                        .isPresent()) {
+        Optional<URI> plain = address.filter(each -> each.getScheme().equalsIgnoreCase("http"));
+        boolean leavesMachine = plain.isPresent()
+                && (PlainHttp.leavesMachine(plain.get().toString())
+                        || proxy.filter(via -> PlainHttp.leavesMachine("http://" + via))
+                                .isPresent());
+        boolean allowsPlaintext = reader.getOrDefault(ALLOW_PLAINTEXT);
+        if (tlsSettings.isPresent() && plain.isPresent()) {
             reader.error(url, "does not use TLS, but the section tls is set: use an https URL, or remove that section");
+        } else if (leavesMachine && !headers.isEmpty() && !allowsPlaintext) {
+            reader.error(
+                    url,
+                    "would get the token, password or headers unencrypted: use an https URL. If they are no secret,"
+                            + " or something else protects this traffic, set 'allow.plaintext: true' in this section");
         }
         return address.map(each -> new HttpEndpoint(each, name.apply(each), headers, tlsSettings, proxy, timeout));
     }

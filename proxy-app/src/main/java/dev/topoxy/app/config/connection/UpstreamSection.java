@@ -7,15 +7,18 @@ import dev.topoxy.app.config.schema.ValueType.MapOf;
 import dev.topoxy.app.config.schema.ValueTypes;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.sasl.ClientPlugins;
+import dev.topoxy.core.sasl.Credentials;
 import dev.topoxy.core.sasl.LoginSettings;
 import dev.topoxy.core.server.UpstreamSettings;
 import dev.topoxy.core.tls.BrokerTlsSettings;
+import dev.topoxy.core.tls.PlainHttp;
 import dev.topoxy.filters.client.KafkaAccess;
 import dev.topoxy.filters.description.plugin.KafkaClientPlugins;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
@@ -86,7 +89,19 @@ public final class UpstreamSection {
             Optional.of(new Section.InlineMap(CLIENT_PROPERTIES, ClientProperties::isSecuritySetting)));
 
     /** How relayed connections and Topoxy's own clients reach the brokers. */
-    public record Upstream(UpstreamSettings relay, KafkaAccess access) {}
+    public record Upstream(UpstreamSettings relay, KafkaAccess access) {
+
+        /** Returns whether these credentials, or those in the settings of a {@code kafka} store, go out over plain HTTP. */
+        public boolean hasPlaintextTokenEndpoint(Map<String, String> store) {
+            return Stream.of(relay.login(), access.login().map(Credentials.Key::settings))
+                            .flatMap(Optional::stream)
+                            .anyMatch(LoginSettings::hasPlaintextTokenEndpoint)
+                    || store.keySet().stream()
+                            .filter(key -> key.endsWith("sasl.oauthbearer.token.endpoint.url"))
+                            .map(store::get)
+                            .anyMatch(PlainHttp::leavesMachine);
+        }
+    }
 
     private final SectionReader upstream;
     private final ClientProperties properties;

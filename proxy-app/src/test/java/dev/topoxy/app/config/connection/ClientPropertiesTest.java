@@ -642,6 +642,57 @@ class ClientPropertiesTest {
     }
 
     @Test
+    void a_client_secret_only_goes_to_another_machine_in_clear_if_an_option_allows_it() throws Exception {
+        String file = """
+            bootstrap.servers=b:9093
+            security.protocol=SASL_SSL
+            sasl.mechanism=OAUTHBEARER
+            sasl.oauthbearer.token.endpoint.url=http://203.0.113.7/token
+            sasl.oauthbearer.client.credentials.client.id=topoxy
+            sasl.oauthbearer.client.credentials.client.secret=s3cret
+            """;
+        assertThatThrownBy(() -> load(file, "own")).hasMessageContainingAll("token.endpoint.url", "allow.plaintext");
+
+        var allowing = Map.of(
+                CommandLineSetting.COMMAND_CONFIG,
+                directory.resolve("client.properties").toString(),
+                CommandLineSetting.ALLOW_PLAINTEXT,
+                "true");
+        assertThatCode(() -> {
+                    new ConfigLoader(directory, Map.of(), true).fromOptions(allowing);
+                    load(file.replace("http:", "https:"), "own");
+                })
+                .doesNotThrowAnyException();
+
+        var login = cluster(file.replace("http:", "https:"), "shared")
+                .upstream()
+                .login()
+                .orElseThrow();
+        Files.writeString(directory.resolve("client.properties"), file);
+        assertThatThrownBy(login::reread).hasMessageContainingAll("token.endpoint.url", "https");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "upstream: {sasl: {sasl.mechanism: OAUTHBEARER, %s, sasl.oauthbearer.client.credentials.client.id: a,"
+                        + " sasl.oauthbearer.client.credentials.client.secret: s3cret}}",
+                "topology.description: {group.streams.topology.description.class: kafka,"
+                        + " plugin.config: {client.%s}}"
+            })
+    void the_same_holds_for_the_other_token_endpoints(String settings) throws Exception {
+        String yaml = "clusters:\n  - bootstrap.servers: 127.0.0.1:9093\n    "
+                + settings.formatted("sasl.oauthbearer.token.endpoint.url: 'http://203.0.113.7'");
+        Path file = Files.writeString(directory.resolve("oauth.yaml"), yaml);
+        var loader = new ConfigLoader(directory, Map.of());
+        assertThatThrownBy(() -> loader.fromFile(file))
+                .hasMessageContainingAll("token.endpoint.url", "allow.plaintext");
+
+        Files.writeString(file, yaml + "\n    allow.plaintext: true");
+        assertThat(loader.fromFile(file).clusters()).hasSize(1);
+    }
+
+    @Test
     void a_mechanism_without_credentials_causes_a_warning() throws Exception {
         assertThat(load(CONFLUENT.replace("sasl.jaas", "#"), "own").warnings())
                 .singleElement()

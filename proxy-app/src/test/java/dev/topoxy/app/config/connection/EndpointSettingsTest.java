@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Follows the settings of a collector from the file to the requests that a server receives. */
 @Tag("long")
@@ -113,6 +114,23 @@ class EndpointSettingsTest {
         assertThatThrownBy(() -> load("url: 'http://127.0.0.1:1', " + settings))
                 .hasMessageContaining(message)
                 .hasMessageNotContaining("s3cret");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "url: 'http://203.0.113.7', token: s3cret",
+                "url: 'http://203.0.113.7', username: u, password: s3cret",
+                "url: 'http://203.0.113.7', headers: {api-key: s3cret}",
+                "url: 'http://127.0.0.1', token: s3cret, proxy: '203.0.113.7:3128'"
+            })
+    void credentials_only_go_to_another_machine_in_clear_if_a_setting_allows_it(String settings) throws Exception {
+        assertThatThrownBy(() -> load(settings))
+                .hasMessageContainingAll("otlp.url", "https", "allow.plaintext: true")
+                .hasMessageNotContaining("s3cret");
+
+        assertThat(load(settings + ", allow.plaintext: true").headers()).hasSize(1);
+        assertThat(load(settings.replace("http:", "https:")).headers()).hasSize(1);
     }
 
     private Path withKey(SelfSigned key, String name) throws IOException {
