@@ -27,6 +27,13 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot connect to a broker of cluster {{ $labels.cluster }}. Its log names the broker."
+      - alert: TopoxyBootstrapServersMoved
+        expr: topoxy_broker_problems{reason="bootstrap_moved"} > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "New clients of {{ $labels.instance }} wait, because the bootstrap servers of cluster {{ $labels.cluster }} lead to another Kafka cluster"
+          description: "Correct bootstrap.servers or its DNS names. To move all clients instead, restart Topoxy, but stop all gateways that share an address before you start one."
       - alert: TopoxyAuthenticationFails
         expr: sum by (instance, cluster) (rate(topoxy_connections_closed_total{reason="broker_login_failed"}[2m])) > 0
         for: 5m

@@ -13,6 +13,17 @@ tests:
         expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
         exp_samples: [{labels: '{alertname="TopoxySidecarUnused",instance="bypassed"}', value: 1}]
 
+  - name: clients that wait for a cluster raise an alert, but neither a standby nor a quick failover does
+    interval: 1m
+    input_series:
+      - {series: 'topoxy_broker_problems{instance="moved",cluster="c",reason="bootstrap_moved"}', values: 1x10}
+      - {series: 'topoxy_broker_problems{instance="failover",cluster="c",reason="bootstrap_moved"}', values: 0 1 0x8}
+      - {series: 'topoxy_broker_problems{instance="standby",cluster="c",reason="other_cluster"}', values: 1x10}
+    promql_expr_test:
+      - eval_time: 10m
+        expr: count by (alertname, instance) (count_over_time(ALERTS{alertstate="firing"}[10m]))
+        exp_samples: [{labels: '{alertname="TopoxyBootstrapServersMoved",instance="moved"}', value: 1}]
+
   - name: one gateway names the leading problem, and not its effects
     interval: 1m
     input_series:

@@ -47,9 +47,7 @@ final class ProxySection {
             "connect.timeout.ms",
             ValueTypes.millis(1, ValueTypes.HOUR_MS),
             "10000",
-            "Time limit for resolving the name of a broker, and for connecting to one of its addresses. In"
-                    + " a [failover](operations.md#failover-to-another-cluster), Topoxy also waits this long for the"
-                    + " current cluster to respond before it moves clients to the other cluster.");
+            "Time limit for resolving the name of a broker, and for connecting to one of its addresses.");
     private static final ConfigKey<Duration> HANDSHAKE_TIMEOUT = ConfigKey.of(
             "handshake.timeout.ms",
             ValueTypes.millis(1, ValueTypes.HOUR_MS),

@@ -76,7 +76,7 @@ public enum Metric {
             "topoxy_broker_problems",
             Kind.GAUGE,
             "Brokers and bootstrap servers that clients cannot use: `unreachable`, `login_failed` (Topoxy's SASL or TLS authentication fails), `loop` (leads back to Topoxy), `no_port` or `other_cluster`."
-                    + " `/readyz` and the log have the fix.",
+                    + " `bootstrap_moved` is 1 while [new clients wait](operations.md#failover-to-another-cluster). `/readyz` and the log have the fix.",
             "cluster",
             "reason"),
     RECEIVED_BYTES(

@@ -1,5 +1,6 @@
 package dev.topoxy.relay.parity;
 
+import static dev.topoxy.core.address.BrokerProblem.Kind.BOOTSTRAP_MOVED;
 import static dev.topoxy.core.address.BrokerProblem.Kind.LOGIN_FAILED;
 import static dev.topoxy.core.address.BrokerProblem.Kind.LOOP;
 import static dev.topoxy.core.address.BrokerProblem.Kind.NO_PORT;
@@ -15,6 +16,7 @@ import static dev.topoxy.relay.parity.Fault.TWO_ADDRESSES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.topoxy.core.address.BrokerProblem;
 import dev.topoxy.relay.parity.Fault.Outcome;
 import dev.topoxy.relay.parity.Stage.Producers;
 import dev.topoxy.testkit.CommandScreen;
@@ -23,6 +25,7 @@ import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -56,8 +59,11 @@ class DirectOrProxiedIT {
     /** The JDK enables it by default, and BoringSSL does not know it. */
     private static final String RARE_CIPHER = "TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384";
 
-    /** How much longer a failover may take through the proxy. It needs about 12 seconds; the rest is for a busy machine. */
-    private static final Duration MAX_EXTRA_PAUSE = Duration.ofSeconds(25);
+    /**
+     * How much longer a failover from a silent broker may take through the proxy. It needs about 32 seconds. The rest is
+     * for a busy machine, on which the proxy does not count its own delays.
+     */
+    private static final Duration MAX_EXTRA_PAUSE = Duration.ofSeconds(75);
 
     private static final String ONE_CLUSTER_PER_PORT =
             "a node's port leads to one cluster, and running clients come first";
@@ -87,15 +93,48 @@ class DirectOrProxiedIT {
                         .reportedAs(OTHER_CLUSTER, "restart Topoxy"),
                 new Fault("the bootstrap address is switched, and a new client replaces the running one", stage -> {
                             Front bootstrap = stage.at(BOOTSTRAP, stage.oldCluster());
-                            bothClusters(stage);
+                            Front old = bothClusters(stage);
                             Producers first = stage.startAndAwait();
                             bootstrap.switchTo(stage.newCluster());
-                            Producers next = stage.start();
                             stage.stop(first);
-                            stage.awaitFailover(next);
+                            Producers next = stage.start();
+                            assertWaitUntilStopOf(old, stage, List.of(next));
                             return next;
                         })
                         .withKafkaStore(),
+                new Fault(
+                                "two gateways share an address, one has a client, and the bootstrap address is switched",
+                                stage -> {
+                                    Front bootstrap = stage.at(BOOTSTRAP, stage.oldCluster());
+                                    Front old = bothClusters(stage);
+                                    stage.balanceOver(0);
+                                    stage.stop(stage.startAndAwait());
+                                    stage.balanceOver(1);
+                                    stage.startAndAwait();
+                                    stage.balanceOver(0, 1);
+                                    bootstrap.switchTo(stage.newCluster());
+                                    List<Producers> next = new ArrayList<>();
+                                    while (next.size() < 10) {
+                                        next.add(stage.start());
+                                    }
+                                    assertWaitUntilStopOf(old, stage, next);
+                                    return next.get(0);
+                                })
+                        .withTwoGateways(),
+                new Fault("a forgotten bootstrap server is of another cluster, and the old one pauses", stage -> {
+                            Front old = stage.at(OLD, stage.oldCluster());
+                            Producers running = stage.startAndAwait();
+                            stage.at(NEW, stage.newCluster());
+                            old.pause(Duration.ofSeconds(15));
+                            // New clients begin with each bootstrap server in turn.
+                            List<Producers> next = List.of(stage.start(), stage.start());
+                            stage.awaitProgress(
+                                    next.get(0).proxied(), next.get(1).proxied());
+                            assertThat(next).noneMatch(each -> stage.isInNewCluster(each.proxied()));
+                            assertThat(problems(stage.name, BOOTSTRAP_MOVED)).isZero();
+                            return running;
+                        })
+                        .bootstrappedAt(OLD, NEW),
                 new Fault("the bootstrap name is pointed at a cluster that does not respond yet", stage -> {
                             Front bootstrap = stage.at(BOOTSTRAP, stage.oldCluster());
                             stage.at(OLD, stage.oldCluster());
@@ -380,6 +419,32 @@ class DirectOrProxiedIT {
         return next;
     }
 
+    /**
+     * Checks that new producers reach neither cluster through the proxy, and that each gateway says so. Then stops the old
+     * cluster, which lets them all into the new one, where the direct producers are.
+     */
+    private void assertWaitUntilStopOf(Front old, Stage stage, List<Producers> next) throws Exception {
+        for (Producers each : next) {
+            Stage.awaitThat("records of " + each, () -> stage.isInNewCluster(each.direct()));
+        }
+        // Each takes over a second, which is how long a gateway waits before it looks for its cluster.
+        for (int i = 0; i < 4; i++) {
+            stage.awaitProgress(next.get(0).direct());
+        }
+        assertThat(next).extracting(each -> stage.outcome(each.proxied())).containsOnly(Outcome.NOWHERE);
+        for (String gateway : stage.gateways()) {
+            assertReported(gateway, new Fault.Report(BOOTSTRAP_MOVED, "restart Topoxy"));
+        }
+        assertThat(setup.readiness().body()).contains(stage.address(BOOTSTRAP) + " leads to another", "restart Topoxy");
+
+        old.stop();
+
+        next.forEach(stage::awaitFailover);
+        assertThat(next)
+                .flatMap(each -> stage.outcome(each.direct()), each -> stage.outcome(each.proxied()))
+                .containsOnly(Outcome.ONE_CLUSTER);
+    }
+
     /** Makes both clusters reachable at the addresses that they advertise. Returns the old one's. */
     private static Front bothClusters(Stage stage) throws IOException {
         stage.at(NEW, stage.newCluster());
@@ -481,7 +546,7 @@ class DirectOrProxiedIT {
         awaitOutcome(stage, producers.direct(), fault.directly);
         awaitOutcome(stage, producers.proxied(), fault.proxied);
         if (fault.report.isPresent()) {
-            assertReported(stage, fault.report.get());
+            assertReported(stage.name, fault.report.get());
         }
         assertThat(stage.outcome(producers.direct())).as("directly").isEqualTo(fault.directly);
         assertThat(stage.outcome(producers.proxied())).as("through the proxy").isEqualTo(fault.proxied);
@@ -500,22 +565,24 @@ class DirectOrProxiedIT {
         }
     }
 
-    private void assertReported(Stage stage, Fault.Report report) throws Exception {
-        String reason = report.kind().name().toLowerCase(Locale.ROOT);
-        Stage.awaitThat(
-                reason + " in the metrics of " + stage.name,
-                () -> setup.metrics().sum("topoxy_broker_problems", stage.name, reason) > 0);
+    private void assertReported(String cluster, Fault.Report report) throws Exception {
+        Stage.awaitThat(report.kind() + " in the metrics of " + cluster, () -> problems(cluster, report.kind()) > 0);
         HttpResponse<String> readiness = setup.readiness();
         assertThat(readiness.statusCode()).isEqualTo(200);
         assertThat(readiness.body())
-                .contains("degraded", "{\"condition\":\"broker addresses of " + stage.name + "\",\"ok\":false");
-        Stage.awaitThat("a warning", () -> !warnings(stage, report).isEmpty());
-        assertThat(warnings(stage, report)).hasSize(1);
+                .contains("degraded", "{\"condition\":\"broker addresses of " + cluster + "\",\"ok\":false");
+        Stage.awaitThat("a warning", () -> !warnings(cluster, report).isEmpty());
+        assertThat(warnings(cluster, report)).hasSize(1);
     }
 
-    private List<String> warnings(Stage stage, Fault.Report report) throws IOException {
+    private double problems(String cluster, BrokerProblem.Kind kind) throws Exception {
+        return setup.metrics()
+                .sum("topoxy_broker_problems", cluster, kind.name().toLowerCase(Locale.ROOT));
+    }
+
+    private List<String> warnings(String cluster, Fault.Report report) throws IOException {
         return setup.proxyLog().stream()
-                .filter(line -> line.contains(" WARN ") && line.contains(stage.name) && line.contains(report.fix()))
+                .filter(line -> line.contains(" WARN ") && line.contains(cluster) && line.contains(report.fix()))
                 .toList();
     }
 }

@@ -14,6 +14,7 @@ final class Fault {
     static final String NEW = "127.0.0.3";
     static final String BOOTSTRAP = "127.0.0.4";
     static final String BROKEN = "127.0.0.5";
+    static final String LOAD_BALANCER = "127.0.0.6";
 
     /** Resolves to {@link #BROKEN} and then {@link #OLD}. */
     static final String TWO_ADDRESSES = "two.test";
@@ -67,6 +68,7 @@ final class Fault {
     String newAdvertises = NEW;
     List<String> bootstrapHosts = List.of(BOOTSTRAP);
     boolean twoNodes;
+    boolean twoGateways;
     boolean sameClusterId;
     boolean kafkaStore;
     boolean movingBroker;
@@ -109,6 +111,12 @@ final class Fault {
     /** Uses both nodes of the twin cluster, at their own addresses, and the proxy's automatic ports. */
     Fault withTwoNodes() {
         twoNodes = true;
+        return this;
+    }
+
+    /** Gives the row two gateways, which share an address on {@link #LOAD_BALANCER}. */
+    Fault withTwoGateways() {
+        twoGateways = true;
         return this;
     }
 

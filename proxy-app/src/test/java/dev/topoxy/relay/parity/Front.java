@@ -12,10 +12,13 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLContext;
 
@@ -41,6 +44,9 @@ final class Front implements AutoCloseable {
 
     /** The connections of all fronts whose bytes are discarded. */
     private static final Set<Socket> frozen = ConcurrentHashMap.newKeySet();
+
+    /** When the bytes of a paused connection flow again, by {@link System#nanoTime}. */
+    private static final Map<Socket, Long> pausedUntil = new ConcurrentHashMap<>();
 
     private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Socket> firstClient = new CompletableFuture<>();
@@ -82,6 +88,7 @@ final class Front implements AutoCloseable {
     static Behavior forwardsTo(int port) {
         return client -> {
             ForwardedConnection.Bytes unlessFrozen = (bytes, count, to) -> {
+                sleepUntil(pausedUntil.getOrDefault(client, System.nanoTime()));
                 if (!frozen.contains(client)) {
                     to.write(bytes, 0, count);
                 }
@@ -91,6 +98,18 @@ final class Front implements AutoCloseable {
                 connection.ended().join();
             }
         };
+    }
+
+    private static void sleepUntil(long nanos) {
+        while (nanos - System.nanoTime() > 0) {
+            LockSupport.parkNanos(nanos - System.nanoTime());
+        }
+    }
+
+    /** Serves the connections in turn, as a load balancer does. */
+    static Behavior roundRobin(List<Behavior> targets) {
+        AtomicInteger next = new AtomicInteger();
+        return client -> targets.get(next.getAndIncrement() % targets.size()).serve(client);
     }
 
     /** Serves each connection after a delay. */
@@ -131,6 +150,17 @@ final class Front implements AutoCloseable {
     void freeze() throws IOException {
         listener.close();
         frozen.addAll(connections);
+    }
+
+    /** Holds back all bytes for a while, like a broker whose process is stopped and then continued. */
+    void pause(Duration time) {
+        long end = System.nanoTime() + time.toNanos();
+        Behavior usual = behavior;
+        behavior = client -> {
+            sleepUntil(end);
+            usual.serve(client);
+        };
+        connections.forEach(connection -> pausedUntil.put(connection, end));
     }
 
     /** Changes what new connections meet, as a change of DNS does. */

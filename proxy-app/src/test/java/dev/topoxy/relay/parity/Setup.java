@@ -115,7 +115,8 @@ final class Setup {
 
     private void startProxy(List<Stage> stages) throws IOException {
         String yaml = stages.stream()
-                .map(stage -> "  - " + stage.proxyConfig() + "\n")
+                .flatMap(stage -> stage.proxyConfigs().stream())
+                .map(cluster -> "  - " + cluster + "\n")
                 .collect(Collectors.joining("", "admin: {listen: '" + admin + "'}\nclusters:\n", ""));
         Path config = Files.writeString(directory.resolve("topoxy.yaml"), yaml);
         Files.deleteIfExists(proxyLog);

@@ -33,6 +33,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLServerSocket;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -70,6 +71,7 @@ final class Stage implements AutoCloseable {
     private final List<Front> fronts = new ArrayList<>();
     private final List<String> topics = new ArrayList<>();
     private final List<String> stopped = new ArrayList<>();
+    private final List<Front> loadBalancer = new ArrayList<>();
     private Runnable repair = () -> {};
 
     Stage(Setup setup, int number, Fault fault, Library library) {
@@ -77,7 +79,7 @@ final class Stage implements AutoCloseable {
         this.fault = fault;
         this.library = library;
         name = "fault%02d".formatted(number);
-        proxyPort = FreePorts.consecutive(fault.twoNodes ? ProxyProcess.PORTS : 1);
+        proxyPort = FreePorts.consecutive(fault.twoNodes || fault.twoGateways ? ProxyProcess.PORTS : 1);
     }
 
     String listener() {
@@ -117,22 +119,61 @@ final class Stage implements AutoCloseable {
         return settings;
     }
 
-    /** Returns the entry in {@code clusters}. The node has this stage's port, but on the proxy's address 127.0.0.1. */
-    String proxyConfig() {
+    /** Returns the names in {@code clusters}. The entries share no state, so each acts as a gateway of its own. */
+    List<String> gateways() {
+        return fault.twoGateways ? List.of(name + "a", name + "b") : List.of(name);
+    }
+
+    /** Returns the entries in {@code clusters}. A single gateway gives the node this stage's port, on 127.0.0.1. */
+    List<String> proxyConfigs() {
+        if (!fault.twoGateways) {
+            return List.of(proxyConfig(name, "listen: '" + proxyAddress() + "'", port));
+        }
+        String listen = "listen: '127.0.0.1:%d', advertised: '" + sharedAddress() + "'";
+        return IntStream.of(0, 1)
+                .mapToObj(i -> proxyConfig(gateways().get(i), listen.formatted(portOf(i)), portOf(i) + 1))
+                .toList();
+    }
+
+    /** Returns the bootstrap port of one of two gateways. The next port is that of the node. */
+    private int portOf(int gateway) {
+        return proxyPort + 2 * gateway;
+    }
+
+    private String sharedAddress() {
+        return Fault.LOAD_BALANCER + ":" + proxyPort;
+    }
+
+    /** Lets the load balancer send new connections to these gateways in turn. */
+    void balanceOver(int... gateways) throws IOException {
+        for (int offset : new int[] {0, 1}) {
+            if (loadBalancer.size() == offset) {
+                var address = new InetSocketAddress(Fault.LOAD_BALANCER, proxyPort + offset);
+                loadBalancer.add(add(Front.open(new ServerSocket(), address, Front.CLOSES)));
+            }
+            loadBalancer
+                    .get(offset)
+                    .switchTo(Front.roundRobin(IntStream.of(gateways)
+                            .mapToObj(gateway -> Front.forwardsTo(portOf(gateway) + offset))
+                            .toList()));
+        }
+    }
+
+    private String proxyConfig(String gateway, String listen, int nodePort) {
         String upstream = securitySettings().entrySet().stream()
                 .map(setting -> setting.getKey() + ": '" + setting.getValue() + "'")
                 .collect(Collectors.joining(", "));
         if (securitySettings().containsKey("ssl.keystore.location")) {
             upstream += ", client.login: shared";
         }
-        String ports = fault.twoNodes ? "" : ", brokers: {ports: {%d: %d}}".formatted(Setup.NODE, port);
+        String ports = fault.twoNodes ? "" : ", brokers: {ports: {%d: %d}}".formatted(Setup.NODE, nodePort);
         String store = fault.kafkaStore
                 ? ", topology.description: {group.streams.topology.description.class: kafka, plugin.config: {topic: "
                         + storeTopic() + ", replication.factor: 1, start.timeout.ms: 0}}"
                 : "";
         String monitor = fault.monitored ? "telemetry: {interval.ms: 1000}" : "monitor.applications: false";
-        return "{name: %s, bootstrap.servers: '%s', listen: '%s', %s, upstream: {%s}%s%s}"
-                .formatted(name, bootstrapServers(), proxyAddress(), monitor, upstream, ports, store);
+        return "{name: %s, bootstrap.servers: '%s', %s, %s, upstream: {%s}%s%s}"
+                .formatted(gateway, bootstrapServers(), listen, monitor, upstream, ports, store);
     }
 
     /** Runs {@code doctor} with the settings of the proxy, and checks its exit code. */
@@ -295,7 +336,7 @@ final class Stage implements AutoCloseable {
         Producers producers = new Producers(prefix + "-direct", prefix + "-proxied");
         setup.createTopics(List.of(producers.direct, producers.proxied), fault);
         start(producers.direct, bootstrapServers(), securitySettings(), settings);
-        start(producers.proxied, proxyAddress(), Map.of(), settings);
+        start(producers.proxied, fault.twoGateways ? sharedAddress() : proxyAddress(), Map.of(), settings);
         return producers;
     }
 
@@ -345,7 +386,7 @@ final class Stage implements AutoCloseable {
         Map<String, Duration> took = new ConcurrentHashMap<>();
         awaitThat("records of " + producers + " in the new cluster", () -> {
             Stream.of(producers.direct, producers.proxied)
-                    .filter(topic -> bytesIn(setup.newCluster(fault), topic) > 0)
+                    .filter(this::isInNewCluster)
                     .forEach(topic -> took.putIfAbsent(topic, Duration.ofNanos(System.nanoTime() - start)));
             return took.size() == 2;
         });
@@ -363,6 +404,10 @@ final class Stage implements AutoCloseable {
 
     private long bytes(String topic) {
         return bytesIn(setup.oldCluster(), topic) + bytesIn(setup.newCluster(fault), topic);
+    }
+
+    boolean isInNewCluster(String topic) {
+        return bytesIn(setup.newCluster(fault), topic) > 0;
     }
 
     Outcome outcome(String topic) {

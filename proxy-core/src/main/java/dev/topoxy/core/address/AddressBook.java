@@ -243,7 +243,7 @@ public final class AddressBook {
                     || listed.isEmpty()
                     || isBroker(server)
                     || listed.stream().anyMatch(this::isBroker);
-            return cluster.admit(clusterId, server, ipAddress, connectedNanos, hasKnownBrokers);
+            return cluster.admit(clusterId, server, ipAddress, connectedNanos, listed, hasKnownBrokers);
         }
     }
 
@@ -261,17 +261,16 @@ public final class AddressBook {
     }
 
     /**
-     * Forgets the known cluster and its brokers, if a search has shown that it is unused. Call this method only if no open
+     * Forgets the known cluster and its brokers, if a search has shown that it is gone. Call this method only if no open
      * connection has responded to the search.
      *
      * @param admissions the {@link #admissions} when the search began
      * @param responding the addresses at which a broker of any cluster has responded
-     * @param hasClients whether any client is connected to the cluster
      * @return whether the cluster was forgotten. If so, the caller must close all connections.
      */
-    public boolean forgetClusterIfUnused(long admissions, Collection<HostPort> responding, boolean hasClients) {
+    public boolean forgetClusterIfGone(long admissions, Collection<HostPort> responding) {
         synchronized (nodeByPort) {
-            if (admissions != cluster.admissions() || !cluster.forgetIfUnused(brokers(), responding, hasClients)) {
+            if (admissions != cluster.admissions() || !cluster.forgetIfGone(remainingBrokers(), responding)) {
                 return false;
             }
             nodes.clear();
@@ -325,6 +324,11 @@ public final class AddressBook {
     /** Returns the addresses of the brokers that were running when the cluster last listed them. */
     public List<HostPort> brokers() {
         return runningNodes().map(node -> node.getValue().broker).toList();
+    }
+
+    /** Returns the {@link #brokers} whose addresses no other cluster has taken over. */
+    public List<HostPort> remainingBrokers() {
+        return brokers().stream().filter(broker -> !cluster.isTakenOver(broker)).toList();
     }
 
     /** Returns whether the last connection to this address that reported a cluster has reported a different one. */

@@ -18,6 +18,8 @@ public record BrokerProblem(Kind kind, String message) {
         /** The proxy has no port for the broker's node id. */
         NO_PORT,
         /** The address leads to a different cluster than the one that clients use. */
-        OTHER_CLUSTER
+        OTHER_CLUSTER,
+        /** New clients wait, because the bootstrap servers have left the cluster that clients use. */
+        BOOTSTRAP_MOVED
     }
 }

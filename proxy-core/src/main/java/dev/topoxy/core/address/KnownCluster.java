@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,9 +31,8 @@ import org.slf4j.LoggerFactory;
  * <ol>
  *   <li>A new client reaches B. Its connection is closed, and so are those of its retries.
  *   <li>{@code ClusterSearch} asks all connections, brokers and bootstrap servers.
- *   <li>Once no client is connected to A, or nothing of A responds, the proxy {@linkplain #forgetIfUnused forgets} A.
- *       The client's next retry reaches B, which becomes the known cluster. If A is down, Kafka's Java client also starts
- *       again from its bootstrap servers (KIP-899).
+ *   <li>Once nothing of A responds, the proxy {@linkplain #forgetIfGone forgets} A, and the client's next retry makes B
+ *       the known cluster. That A has no client here is not enough, because it may have some at another gateway.
  * </ol>
  */
 final class KnownCluster {
@@ -53,7 +53,7 @@ final class KnownCluster {
 
     private static final int MAX_IP_ADDRESSES = 4096;
 
-    private record Sighting(String clusterId, long nanos) {}
+    private record Sighting(String clusterId, List<HostPort> brokers, long nanos) {}
 
     private final String name;
     private final List<HostPort> bootstrapServers;
@@ -122,11 +122,17 @@ final class KnownCluster {
      * Returns whether a connection may be used, when it reports a cluster id for the first time.
      *
      * @param connectedNanos when the connection was opened
+     * @param listed the addresses of the brokers in the response
      * @param hasKnownBrokers whether the connection's brokers can be those of the known cluster. The id alone does not
      *     show that, because ids are copied along with configuration files.
      */
     synchronized boolean admit(
-            String reported, HostPort server, HostPort ipAddress, long connectedNanos, boolean hasKnownBrokers) {
+            String reported,
+            HostPort server,
+            HostPort ipAddress,
+            long connectedNanos,
+            List<HostPort> listed,
+            boolean hasKnownBrokers) {
         if (id == null || (id.equals(reported) && hasKnownBrokers)) {
             if (successor != null) {
                 successor = null;
@@ -142,7 +148,7 @@ final class KnownCluster {
             admissions++;
             return true;
         }
-        Sighting before = others.put(server, new Sighting(reported, nanoClock.getAsLong()));
+        Sighting before = others.put(server, new Sighting(reported, listed, nanoClock.getAsLong()));
         if (before == null || !before.clusterId.equals(reported)) {
             log.warn("Cluster {}: {}", name, describe(server, reported));
         }
@@ -168,36 +174,34 @@ final class KnownCluster {
     }
 
     /**
-     * Forgets the known cluster if another cluster responds, and no client would use the known one without the proxy.
-     * That is the case if none of its brokers responds, or if it has neither a client nor a bootstrap server left.
-     *
-     * @param brokers the addresses of the known cluster's brokers
-     * @param responding the addresses at which a broker of any cluster has responded
-     * @param hasClients whether any client is connected to the known cluster
-     * @return whether the cluster was forgotten
+     * Returns whether another cluster has responded at an address, or has listed it as one of its brokers. The proxy cannot
+     * ask the broker there, because it may have no credentials.
      */
-    synchronized boolean forgetIfUnused(
-            Collection<HostPort> brokers, Collection<HostPort> responding, boolean hasClients) {
-        List<HostPort> mayBeKnown = responding.stream()
-                .filter(address -> !isSightedWithin(address, BELIEVE))
-                .toList();
-        boolean isDown = Collections.disjoint(brokers, mayBeKnown);
-        boolean isLeft = !hasClients && hasBeenLeft() && Collections.disjoint(bootstrapServers, mayBeKnown);
+    boolean isTakenOver(HostPort address) {
+        return others.entrySet().stream()
+                .filter(other -> isSightedWithin(other.getKey(), BELIEVE))
+                .anyMatch(other -> other.getKey().equals(address)
+                        || other.getValue().brokers.contains(address));
+    }
+
+    /**
+     * Forgets the known cluster if none of its brokers responds, but another cluster does. Returns whether it has.
+     *
+     * @param brokers the addresses that still belong to the known cluster's brokers
+     * @param responding the addresses at which a broker of any cluster has responded
+     */
+    synchronized boolean forgetIfGone(Collection<HostPort> brokers, Collection<HostPort> responding) {
         Optional<HostPort> next = responding.stream()
-                .filter(address -> !mayBeKnown.contains(address))
-                .filter(address -> isDown || (isLeft && bootstrapServers.contains(address)))
+                .filter(address -> isSightedWithin(address, BELIEVE))
                 .min(Comparator.comparingLong(this::nanosSinceSighting));
-        if (next.isEmpty()) {
+        if (next.isEmpty() || !Collections.disjoint(brokers, responding)) {
             return false;
         }
         log.warn(
-                "Cluster {}: cluster ID {} {}, so all clients move to the cluster at {}. If that is the wrong cluster,"
-                        + " correct bootstrap.servers.",
+                "Cluster {}: no broker of cluster ID {} responds, so all clients move to the cluster at {}. If that is"
+                        + " the wrong cluster, correct bootstrap.servers.",
                 name,
                 id,
-                isDown
-                        ? "has no broker that responds at its known address"
-                        : "has no client and no bootstrap server left",
                 next.get());
         id = null;
         successor = next.get();
@@ -221,11 +225,7 @@ final class KnownCluster {
                     each -> each);
         }
         Set<HostPort> all = new LinkedHashSet<>(servers);
-        // Only a client's connection shows the cluster of a broker, because the proxy may have no login. If a cluster
-        // was replaced at the same addresses, the retries of clients must therefore visit all of them.
-        brokers.stream()
-                .sorted(Comparator.comparing(broker -> isSightedWithin(broker, BELIEVE)))
-                .forEach(all::add);
+        all.addAll(brokers);
         List<HostPort> avoided =
                 all.stream().filter(each -> isSightedWithin(each, AVOID)).toList();
         if (!avoided.isEmpty()) {
@@ -265,23 +265,26 @@ final class KnownCluster {
         others.keySet().retainAll(addresses);
     }
 
-    /** Returns a problem for each of these addresses that leads to another cluster. */
+    /** Returns a problem for each of these addresses that leads to another cluster, and one more if new clients wait. */
     synchronized List<BrokerProblem> problemsAt(Collection<HostPort> addresses) {
-        return others.entrySet().stream()
+        List<BrokerProblem> problems = others.entrySet().stream()
                 .filter(other -> addresses.contains(other.getKey()) && isSightedWithin(other.getKey(), BELIEVE))
                 .map(other -> new BrokerProblem(
                         BrokerProblem.Kind.OTHER_CLUSTER, describe(other.getKey(), other.getValue().clusterId)))
-                .toList();
+                .collect(Collectors.toCollection(ArrayList::new));
+        if (!problems.isEmpty()
+                && hasBeenLeft()
+                && bootstrapServers.stream().allMatch(server -> leadsElsewhere(server) || failures.hasFailed(server))) {
+            problems.add(new BrokerProblem(BrokerProblem.Kind.BOOTSTRAP_MOVED, "New clients are waiting now."));
+        }
+        return problems;
     }
 
     private String describe(HostPort server, String otherId) {
-        String difference = otherId.equals(id)
-                ? " leads to other brokers with the same cluster ID " + id
-                        + ". Connected clients stay with the known brokers."
-                : " leads to another cluster, with ID " + otherId + ". Connected clients stay with cluster ID " + id
-                        + ".";
-        return server + difference
-                + " Unless a bootstrap server still leads there, new clients wait until those have disconnected."
-                + " Correct bootstrap.servers or its DNS names, or restart Topoxy to move all clients.";
+        String target = otherId.equals(id) ? "other brokers with the same cluster ID " : "another cluster, with ID ";
+        return server + " leads to " + target + otherId + ". Topoxy stays with the brokers of cluster ID " + id
+                + " until they are gone, and new clients wait unless a bootstrap server still leads there."
+                + " Correct bootstrap.servers or its DNS names. To move all clients instead, restart Topoxy,"
+                + " but stop all gateways that share an address before you start one.";
     }
 }

@@ -63,8 +63,7 @@ final class ClusterProxy {
             ClientHandshaker handshaker,
             SessionSettings sessionSettings,
             ClusterResources resources,
-            EventLoop eventLoop,
-            Duration connectTimeout) {
+            EventLoop eventLoop) {
         this.cluster = cluster;
         this.clusterQuota = clusterQuota;
         this.memory = memory;
@@ -74,7 +73,7 @@ final class ClusterProxy {
         listeners = new Listeners(cluster.name(), cluster.listen().address().host(), this::accept);
         AddressBook addresses = sessionSettings.addresses();
         addresses.onMoved(moved -> sessions.forEach(session -> session.closeIfMisdirected(moved)));
-        var search = new ClusterSearch(addresses, sessionSettings.connector(), sessions, eventLoop, connectTimeout);
+        var search = new ClusterSearch(addresses, sessionSettings.connector()::probe, sessions, eventLoop);
         addresses.onOtherCluster(search::request);
     }
 

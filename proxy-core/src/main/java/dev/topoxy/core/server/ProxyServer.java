@@ -297,8 +297,7 @@ public final class ProxyServer implements AutoCloseable {
                                 cluster.listener()),
                         cluster.listener()),
                 resources,
-                eventLoops.next(),
-                relay.connectTimeout());
+                eventLoops.next());
         open.add(created);
         return created;
     }

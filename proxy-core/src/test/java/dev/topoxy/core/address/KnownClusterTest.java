@@ -1,5 +1,7 @@
 package dev.topoxy.core.address;
 
+import static dev.topoxy.core.address.BrokerProblem.Kind.BOOTSTRAP_MOVED;
+import static dev.topoxy.core.address.BrokerProblem.Kind.OTHER_CLUSTER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -71,9 +73,9 @@ class KnownClusterTest {
         assertThat(reportedIds).containsOnly("old");
     }
 
-    /** Ends a search in which a client is connected, but its connection has not responded. */
+    /** Ends a search in which no open connection has responded. */
     private boolean isGoneIfOnlyTheseRespond(HostPort... addresses) {
-        return book.forgetClusterIfUnused(book.admissions(), List.of(addresses), true);
+        return book.forgetClusterIfGone(book.admissions(), List.of(addresses));
     }
 
     private void assertNewTakesOverAt(HostPort server) {
@@ -97,7 +99,7 @@ class KnownClusterTest {
             }
             assertThat(log.lines()).singleElement().asString().contains("kafka:9092", "ID new", "ID old", "restart");
         }
-        assertThat(book.problems()).extracting(BrokerProblem::kind).containsExactly(BrokerProblem.Kind.OTHER_CLUSTER);
+        assertThat(book.problems()).extracting(BrokerProblem::kind).containsExactly(OTHER_CLUSTER, BOOTSTRAP_MOVED);
     }
 
     @Test
@@ -146,17 +148,13 @@ class KnownClusterTest {
     }
 
     @Test
-    void a_running_cluster_without_clients_is_only_given_up_for_the_cluster_of_a_bootstrap_server() {
-        assertNewIsRejectedAt(OLD_1);
-        assertThat(book.forgetClusterIfUnused(book.admissions(), List.of(OLD_1, OLD_2), false))
-                .isFalse();
-        assertThat(book.forgetClusterIfUnused(book.admissions(), List.of(BOOTSTRAP, OLD_1, OLD_2), false))
-                .isFalse();
+    void a_cluster_is_gone_if_another_one_lists_all_its_responding_addresses_as_its_own() {
+        assertThatThrownBy(() -> respond(book, BOOTSTRAP, "new", OLD_1, NEW_2))
+                .isInstanceOf(OtherClusterException.class);
+        assertThat(book.candidates(NODE_1)).containsExactly(OLD_1);
 
-        assertNewIsRejectedAt(BOOTSTRAP);
-        assertThat(book.forgetClusterIfUnused(book.admissions(), List.of(BOOTSTRAP, OLD_2), false))
-                .isTrue();
-        assertNewTakesOverAt(BOOTSTRAP);
+        assertThat(isGoneIfOnlyTheseRespond(BOOTSTRAP, OLD_1, OLD_2)).isFalse();
+        assertThat(isGoneIfOnlyTheseRespond(BOOTSTRAP, OLD_1)).isTrue();
     }
 
     @Test
@@ -166,8 +164,10 @@ class KnownClusterTest {
         assertThatThrownBy(() -> respond(two, NEW_1, "new", NEW_1)).isInstanceOf(OtherClusterException.class);
 
         assertThat(two.candidates(ANY_NODE)).containsExactly(BOOTSTRAP, OLD_1, OLD_2, NEW_1);
-        assertThat(two.forgetClusterIfUnused(two.admissions(), List.of(OLD_2, NEW_1), false))
+        assertThat(two.forgetClusterIfGone(two.admissions(), List.of(OLD_2, NEW_1)))
                 .isFalse();
+        two.failures().failed(BOOTSTRAP);
+        assertThat(two.problems()).extracting(BrokerProblem::kind).containsExactly(OTHER_CLUSTER);
     }
 
     @Test
@@ -177,10 +177,12 @@ class KnownClusterTest {
         assertThatThrownBy(() -> respond(switched, BOOTSTRAP, "new", NEW_1)).isInstanceOf(OtherClusterException.class);
 
         assertThat(switched.candidates(ANY_NODE)).containsExactly(OLD_1, BOOTSTRAP);
-        assertThat(switched.forgetClusterIfUnused(switched.admissions(), List.of(BOOTSTRAP, OLD_1), false))
+        assertThat(switched.problems()).extracting(BrokerProblem::kind).containsExactly(OTHER_CLUSTER);
+
+        switched.failures().failed(OLD_1);
+        assertThat(switched.problems()).extracting(BrokerProblem::kind).containsExactly(OTHER_CLUSTER, BOOTSTRAP_MOVED);
+        assertThat(switched.forgetClusterIfGone(switched.admissions(), List.of(BOOTSTRAP, OLD_2)))
                 .isFalse();
-        assertThat(switched.forgetClusterIfUnused(switched.admissions(), List.of(BOOTSTRAP, OLD_2), false))
-                .isTrue();
     }
 
     @Test
@@ -258,8 +260,7 @@ class KnownClusterTest {
         long before = book.admissions();
         oldRespondsAt(OLD_1);
 
-        assertThat(book.forgetClusterIfUnused(before, List.of(BOOTSTRAP), false))
-                .isFalse();
+        assertThat(book.forgetClusterIfGone(before, List.of(BOOTSTRAP))).isFalse();
     }
 
     @Test
@@ -280,7 +281,7 @@ class KnownClusterTest {
                 .isInstanceOf(OtherClusterException.class);
 
         assertThat(book.brokers()).containsExactly(OLD_1, OLD_2);
-        assertThat(book.problems()).singleElement().asString().contains("kafka:9092", "same cluster ID");
+        assertThat(book.problems()).first().asString().contains("kafka:9092", "same cluster ID");
     }
 
     @Test

@@ -159,20 +159,17 @@ class FailoverTest {
         return client.send(FOR_ONE_NODE).next().isPresent();
     }
 
-    /** One after the other, the brokers would take longer than this test waits. */
     @Test
-    void silent_connections_and_many_silent_brokers_keep_nobody_with_a_dead_cluster() throws Exception {
-        addNodes(primary, 40);
+    void silent_connections_keep_nobody_with_a_dead_cluster() throws Exception {
+        addNodes(primary, 1);
         Wire idle = connectionToNode(0);
-        Wire waiting = connectionToNode(1);
+        Wire waiting = connectionToNode(0);
         waiting.send(METADATA).read();
         primary.isSilent = true;
         waiting.send(FOR_ONE_NODE);
         bootstrap.cluster = standby;
 
-        await().atMost(Duration.ofMinutes(1)).pollInSameThread().until(this::newClientIsServed);
-
-        assertThat(addresses.knownClusterId()).contains("standby");
+        awaitMoveToStandby();
         assertThat(idle.ended()).isTrue();
         assertThat(waiting.ended()).isTrue();
     }
@@ -194,53 +191,81 @@ class FailoverTest {
         assertThat(addresses.knownClusterId()).contains("primary");
     }
 
+    /** Retries for longer than it takes to leave a cluster that refuses connections. */
+    private void assertNewClientsWait() {
+        await().during(Duration.ofSeconds(3))
+                .atMost(Duration.ofMinutes(1))
+                .pollInSameThread()
+                .until(() -> {
+                    assertThat(newClientIsServed()).isFalse();
+                    return true;
+                });
+        assertThat(addresses.knownClusterId()).contains("primary");
+    }
+
+    private void awaitMoveToStandby() {
+        await().atMost(Duration.ofMinutes(1)).pollInSameThread().until(this::newClientIsServed);
+        assertThat(addresses.knownClusterId()).contains("standby");
+    }
+
     @Test
-    void new_clients_follow_the_bootstrap_server_if_no_client_is_connected_to_the_old_cluster() throws Exception {
+    void new_clients_wait_until_the_old_cluster_stops_although_nobody_is_connected() throws Exception {
         Address old = addNodes(primary, 1).get(0);
         assertThat(newClientIsServed()).isTrue();
         bootstrap.cluster = standby;
+        assertNewClientsWait();
 
-        await().atMost(Duration.ofMinutes(1)).pollInSameThread().until(this::newClientIsServed);
+        old.broker.close();
 
-        assertThat(addresses.knownClusterId()).contains("standby");
+        awaitMoveToStandby();
         assertThat(addresses.brokers()).doesNotContain(old.broker.address());
     }
 
     @Test
-    void new_clients_wait_until_the_last_client_has_left_the_old_cluster() throws Exception {
+    void connected_clients_reach_all_brokers_while_new_ones_wait() throws Exception {
         addNodes(primary, 2);
         Wire running = connectionToNode(0);
         bootstrap.cluster = standby;
 
-        await().atMost(Duration.ofMinutes(1)).pollInSameThread().until(() -> {
-            assertThat(newClientIsServed()).isFalse();
-            return primary.questionsOfProxy.get() >= 2;
-        });
-        assertThat(isServed(running)).isTrue();
-        try (Wire toOtherNode = Wire.to(ports.get(2))) {
-            assertThat(isServed(toOtherNode)).isTrue();
-        }
-        assertThat(addresses.knownClusterId()).contains("primary");
+        assertNewClientsWait();
 
-        running.close();
-        await().atMost(Duration.ofMinutes(1)).pollInSameThread().until(this::newClientIsServed);
-        assertThat(addresses.knownClusterId()).contains("standby");
+        assertThat(isServed(running)).isTrue();
+        assertThat(isServed(keep(Wire.to(ports.get(2))))).isTrue();
+    }
+
+    @Test
+    void new_clients_follow_a_cluster_that_is_created_again_at_addresses_that_are_no_bootstrap_servers()
+            throws Exception {
+        List<Address> nodes = addNodes(primary, 3);
+        assertThat(newClientIsServed()).isTrue();
+
+        standby.nodes = primary.nodes;
+        nodes.forEach(node -> node.cluster = standby);
+        bootstrap.cluster = standby;
+
+        awaitMoveToStandby();
+    }
+
+    @Test
+    void a_silent_connection_keeps_its_cluster_for_a_while_although_all_addresses_lead_to_another() throws Exception {
+        Address node = addNodes(primary, 1).get(0);
+        connectionToNode(0);
+        primary.isSilent = true;
+        standby.nodes = primary.nodes;
+        node.cluster = standby;
+        bootstrap.cluster = standby;
+
+        assertNewClientsWait();
     }
 
     @Test
     void a_client_whose_request_the_broker_holds_keeps_its_cluster() throws Exception {
-        Address node = addNodes(primary, 1).get(0);
+        addNodes(primary, 1);
         Wire waiting = connectionToNode(0);
         waiting.send(Frames.opaqueRequest(Frames.UNKNOWN_API, 0, HELD, 1));
         bootstrap.cluster = standby;
 
-        // The second probe shows that the first search has ended.
-        await().atMost(Duration.ofMinutes(1)).pollInSameThread().until(() -> {
-            assertThat(newClientIsServed()).isFalse();
-            return node.broker.accepted() >= 3;
-        });
-
-        assertThat(addresses.knownClusterId()).contains("primary");
+        assertNewClientsWait();
     }
 
     @Test

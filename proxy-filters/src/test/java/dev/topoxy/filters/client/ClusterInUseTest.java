@@ -90,7 +90,7 @@ class ClusterInUseTest {
         assertThat(serversOfNewClient(access, Map.of())).isEqualTo("primary:9092");
 
         int beforeFailover = access.recovery().generation();
-        assertThat(relay.forgetClusterIfUnused(relay.admissions(), List.of(BOOTSTRAP), false))
+        assertThat(relay.forgetClusterIfGone(relay.admissions(), List.of(BOOTSTRAP)))
                 .isTrue();
         applicationReaches(STANDBY, BOOTSTRAP);
         assertThat(serversOfNewClient(access, Map.of())).isEqualTo("standby:9092");
