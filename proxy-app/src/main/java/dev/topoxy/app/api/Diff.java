@@ -56,11 +56,22 @@ record Diff(
                 diff.toString());
     }
 
-    record Effect(String severity, String title, String text, List<String> storesLosingState, List<String> topics) {
+    record Effect(
+            String severity,
+            String title,
+            String text,
+            List<String> storesLosingState,
+            List<String> returningStores,
+            List<String> topics) {
 
         static Effect of(Consequence each) {
             return new Effect(
-                    each.severity().level(), each.title(), each.text(), each.storesLosingState(), each.topics());
+                    each.severity().level(),
+                    each.title(),
+                    each.text(),
+                    each.storesLosingState(),
+                    each.returningStores(),
+                    each.topics());
         }
     }
 

@@ -14,9 +14,9 @@ import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.topology.PartialTopologies;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.filters.topology.diff.ChangeVerdict;
-import dev.topoxy.filters.topology.diff.Consequence;
+import dev.topoxy.filters.topology.diff.EarlierRuns;
 import dev.topoxy.filters.topology.diff.InternalTopicSettings;
-import dev.topoxy.filters.topology.diff.PartialTopologyComparison;
+import dev.topoxy.filters.topology.diff.StoresAndInputs;
 import dev.topoxy.filters.topology.diff.TopologyDiff;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -36,13 +36,13 @@ record DiffApi(ClusterLookup clusters, Drawings drawings) {
      * @param applicationId group of the later version
      * @param sameGroup whether both versions belong to one group; differences between groups have no consequences,
      *     because each group has separate state and internal topics
-     * @param isRollback whether {@code to} had run before {@code from}, so that its changelogs already exist
+     * @param earlier the versions that had run before {@code from}, starting with the latest
      */
     private record Pair(
             GroupCatalog cluster,
             String applicationId,
             boolean sameGroup,
-            boolean isRollback,
+            List<DescriptionVersion> earlier,
             DescriptionVersion from,
             DescriptionVersion to) {
 
@@ -52,33 +52,29 @@ record DiffApi(ClusterLookup clusters, Drawings drawings) {
         }
 
         private PartialTopology topics(DescriptionVersion version) {
-            return version.partialTopology()
-                    .orElseGet(() -> PartialTopologies.of(cluster.reader().description(version, COPIES)));
+            return version.partialTopology().orElseGet(() -> PartialTopologies.of(description(version)));
         }
 
         TopologyDiff diff() {
-            TopologyDiff diff = isPartial() ? ofTopics() : ofDescriptions();
-            return sameGroup ? diff : with(List.of(), diff);
+            EarlierRuns runs = EarlierRuns.of(
+                    earlier.stream().anyMatch(each -> each.digest().equals(to.digest())),
+                    earlier,
+                    this::storesAndInputs);
+            ChangeVerdict verdict = isPartial()
+                    ? ChangeVerdict.ofTopics(applicationId, topics(from), topics(to), runs)
+                    : ChangeVerdict.ignoringPatterns(
+                            applicationId, description(from), description(to), InternalTopicSettings.UNKNOWN, runs);
+            return sameGroup ? verdict.diff() : verdict.diff().with(List.of());
         }
 
-        private TopologyDiff ofTopics() {
-            TopologyDiff diff = PartialTopologyComparison.between(applicationId, topics(from), topics(to));
-            ChangeVerdict verdict = new ChangeVerdict(diff, isRollback);
-            return with(diff.consequences().stream().map(verdict::judge).toList(), diff);
+        private StoresAndInputs storesAndInputs(DescriptionVersion version) {
+            return version.partialTopology()
+                    .map(topics -> StoresAndInputs.of(applicationId, topics))
+                    .orElseGet(() -> StoresAndInputs.of(description(version)));
         }
 
-        private TopologyDiff ofDescriptions() {
-            StreamsGroupTopologyDescription before = cluster.reader().description(from, COPIES);
-            StreamsGroupTopologyDescription after = cluster.reader().description(to, COPIES);
-            return isRollback
-                    ? ChangeVerdict.of(applicationId, before, after, InternalTopicSettings.UNKNOWN, true)
-                            .diff()
-                    : TopologyDiff.between(applicationId, before, after);
-        }
-
-        private static TopologyDiff with(List<Consequence> consequences, TopologyDiff diff) {
-            return new TopologyDiff(
-                    diff.subtopologies(), diff.globalNodes(), diff.globalStores(), diff.resources(), consequences);
+        private StreamsGroupTopologyDescription description(DescriptionVersion version) {
+            return cluster.reader().description(version, COPIES);
         }
 
         AdminResponse json() {
@@ -113,8 +109,8 @@ record DiffApi(ClusterLookup clusters, Drawings drawings) {
             if (isPartial()) {
                 return PartialDiagram.ofChange(topics(from), topics(to), applicationId);
             }
-            StreamsGroupTopologyDescription before = cluster.reader().description(from, COPIES);
-            StreamsGroupTopologyDescription after = cluster.reader().description(to, COPIES);
+            StreamsGroupTopologyDescription before = description(from);
+            StreamsGroupTopologyDescription after = description(to);
             return DiffDiagram.of(TopologyDiff.between(applicationId, before, after), before, after);
         }
 
@@ -155,8 +151,7 @@ record DiffApi(ClusterLookup clusters, Drawings drawings) {
                 .or(() -> document.allVersions().stream().findFirst())
                 .orElseThrow(() -> HttpException.notFound("No version of this group has run yet."));
         DescriptionVersion from = clusters.version(request, "from", document).orElse(before(document, to));
-        boolean isRollback = document.number(to) > 0 && document.number(to) < document.number(from);
-        return new Pair(clusters.groups(request), document.groupId(), true, isRollback, from, to);
+        return new Pair(clusters.groups(request), document.groupId(), true, document.runBefore(from), from, to);
     }
 
     /** Returns the version that the given version has replaced, or was meant to replace. */
@@ -177,7 +172,7 @@ record DiffApi(ClusterLookup clusters, Drawings drawings) {
                 cluster,
                 toGroup,
                 fromGroup.equals(toGroup),
-                false,
+                List.of(),
                 version(request, fromGroup, "from"),
                 version(request, toGroup, "to"));
     }

@@ -19,7 +19,7 @@ import java.util.Optional;
  * The topologies with which {@code topoxy check-topology} compares a new version of an application. A proxy provides
  * the running topology and the earlier versions. A file only provides the running topology.
  *
- * @param earlier the versions that have run before the running one
+ * @param earlier the versions that have run before the running one, starting with the latest
  * @param allowed the group's {@code topology.changes}; empty for a file, for the classic protocol, and if unknown
  * @param isSettingUnknown whether {@code topology.changes} applies to the group, but the proxy cannot tell its value
  */
@@ -53,7 +53,7 @@ record TopologyBaseline(
         List<GroupHistory.NumberedVersion> versions =
                 client.get(path + "/history", GroupHistory.class).versions();
         List<TopologyFile> earlier = new ArrayList<>();
-        for (int i = versions.size() - 1; i > 0; i--) {
+        for (int i = 1; i < versions.size(); i++) {
             // The version is gone if the history has changed since it was fetched.
             Optional<String> version =
                     client.find(path + "/topology?version=" + versions.get(i).number());

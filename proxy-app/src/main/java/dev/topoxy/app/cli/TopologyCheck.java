@@ -8,10 +8,11 @@ import dev.topoxy.filters.topology.TopologyNames;
 import dev.topoxy.filters.topology.diff.ChangeVerdict;
 import dev.topoxy.filters.topology.diff.Consequence;
 import dev.topoxy.filters.topology.diff.Consequence.Severity;
+import dev.topoxy.filters.topology.diff.EarlierRuns;
 import dev.topoxy.filters.topology.diff.InternalTopicSettings;
+import dev.topoxy.filters.topology.diff.StoresAndInputs;
 import dev.topoxy.filters.topology.diff.TopologyDiff;
 import dev.topoxy.filters.topology.file.TopologyFile;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,8 +28,8 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
  * deployment would be accepted.
  *
  * @param diff the changes with their consequences, including what the user has to do before a deployment
- * @param forecast whether a deployment would be accepted; empty if the group's {@code topology.changes} is unknown, or
- *     if the new version's clients would stop before they join
+ * @param forecast whether a deployment would be accepted; empty if the group's {@code topology.changes} is unknown,
+ *     if the new version's clients would stop before they join, or if it depends on the contents of changelogs
  * @param isReviewedByTopics whether {@code allow-safe} would see less than this check, because the application's clients
  *     send no description. There is no forecast then.
  * @param isSettingUnknown whether there is no forecast because the proxy cannot tell which setting applies
@@ -61,8 +62,9 @@ record TopologyCheck(
                 .findFirst();
         StreamsGroupTopologyDescription next =
                 rollback.orElseGet(() -> TopicPatterns.withMatches(namedLike(running, group, file), running));
-        ChangeVerdict verdict =
-                ChangeVerdict.of(group, running, next, InternalTopicSettings.UNKNOWN, rollback.isPresent());
+        EarlierRuns earlier =
+                EarlierRuns.of(rollback.isPresent(), baseline.earlier(), each -> StoresAndInputs.of(each.written()));
+        ChangeVerdict verdict = ChangeVerdict.of(group, running, next, InternalTopicSettings.UNKNOWN, earlier);
         boolean isReviewedByTopics = baseline.hasClientsWithoutDescription()
                 && baseline.allowed().equals(Optional.of(TopologyChanges.ALLOW_SAFE));
         TopologyCheck check = new TopologyCheck(
@@ -85,9 +87,18 @@ record TopologyCheck(
                 rejectionByBroker(running, next, verdict)
                         .map(toDo -> check.with(toDo).with(new Forecast(allowed, false)))
                         .orElseGet(() -> check.with(new Forecast(allowed, true)));
-            case ALLOW_SAFE -> check.with(new Forecast(allowed, verdict.isSafe()));
+            case ALLOW_SAFE ->
+                dependsOnChangelogs(verdict) ? check : check.with(new Forecast(allowed, verdict.isSafe()));
             case ALLOW -> check.with(new Forecast(allowed, verdict.severity() != Severity.IMPOSSIBLE));
         };
+    }
+
+    /** Returns whether only returning stores are unsafe. The review accepts them if it finds their changelogs empty. */
+    private static boolean dependsOnChangelogs(ChangeVerdict verdict) {
+        return !verdict.isSafe()
+                && verdict.consequences().stream()
+                        .allMatch(each -> each.severity().isSafe()
+                                || !each.returningStores().isEmpty());
     }
 
     private TopologyCheck with(Forecast known) {
@@ -95,15 +106,9 @@ record TopologyCheck(
     }
 
     private TopologyCheck with(Consequence toDo) {
-        List<Consequence> all = Stream.concat(Stream.of(toDo), diff.consequences().stream())
-                .sorted(Comparator.comparing(Consequence::severity))
-                .toList();
-        return new TopologyCheck(
-                new TopologyDiff(diff.subtopologies(), diff.globalNodes(), diff.globalStores(), diff.resources(), all),
-                isRollback,
-                forecast,
-                isReviewedByTopics,
-                isSettingUnknown);
+        List<Consequence> all =
+                Stream.concat(Stream.of(toDo), diff.consequences().stream()).toList();
+        return new TopologyCheck(diff.with(all), isRollback, forecast, isReviewedByTopics, isSettingUnknown);
     }
 
     /**

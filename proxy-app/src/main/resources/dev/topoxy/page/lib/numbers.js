@@ -147,7 +147,8 @@ export class ChangeNotes {
   constructor(app, drawing, consequences, incomplete) {
     this.globalFrames = new Set(drawing.frames.filter(({kind}) => kind === 'global').map(({id}) => id));
     this.topics = new Map(app.topics.map(topic => [topic.topic, topic]));
-    this.storeLosses = new Map(consequences.flatMap(each => each.storesLosingState.map(store => [store, each])));
+    this.storeLosses = new Set(consequences.flatMap(({storesLosingState}) => storesLosingState));
+    this.returningStores = new Set(consequences.flatMap(({returningStores = []}) => returningStores));
     this.topicLosses = new Set(consequences.filter(({severity}) => severity === 'critical').flatMap(({topics}) => topics));
     this.incomplete = incomplete;
   }
@@ -161,18 +162,20 @@ export class ChangeNotes {
   }
 
   store({name, change, frame}) {
+    const loses = this.storeLosses.has(name);
     if (this.globalFrames.has(frame)) {
-      // Its contents are those of its input topic, so nothing is lost.
-      return {note: change === 'added' ? 'new' : change === 'removed' ? 'no longer used' : 'kept'};
+      // Its contents are those of its input topic, unless they are mixed with those of an earlier one.
+      return loses && change !== 'removed' ? {note: 'data at risk', tone: 'loss'}
+        : {note: change === 'added' ? 'new' : change === 'removed' ? 'no longer used' : 'kept'};
     }
-    const loss = this.storeLosses.get(name);
-    if (loss === undefined) {
+    if (this.returningStores.has(name)) {
+      return loses ? {note: 'may have a gap', tone: 'loss'} : {note: 'earlier contents'};
+    }
+    if (!loses) {
       const kept = this.incomplete ? undefined : 'kept';
       return {note: change === 'added' ? 'new' : change === 'removed' ? 'no longer used' : kept};
     }
-    // Only a rollback has losses that are not critical.
-    const added = loss.severity === 'critical' ? 'starts empty' : 'earlier contents';
-    return {note: change === 'added' ? added : change === 'removed' ? 'contents lost' : 'data at risk', tone: 'loss'};
+    return {note: change === 'added' ? 'starts empty' : change === 'removed' ? 'contents lost' : 'data at risk', tone: 'loss'};
   }
 
   topic({name, role, change}) {

@@ -97,6 +97,21 @@ class CheckAgainstProxyTest extends AbstractApiTest {
     }
 
     @Test
+    void a_store_that_returns_with_a_gap_fails_the_check_which_cannot_see_whether_its_changelog_is_empty()
+            throws Exception {
+        allowedChanges = TopologyChanges.ALLOW_SAFE;
+        StreamsBuilder stateless = new StreamsBuilder();
+        stateless.stream("clicks").foreach((key, value) -> {});
+        deploy(counting("clicks"));
+        deploy(stateless.build());
+
+        Result again = check(counting("clicks"));
+
+        assertThat(again.exitCode()).as(again.output()).isEqualTo(4);
+        assertThat(again.output()).contains("clicks may come back with a gap").doesNotContain("the proxy would");
+    }
+
+    @Test
     void a_version_that_was_rejected_is_no_rollback() throws Exception {
         deploy(counting("clicks", "views"));
         reject("g", ClientTopology.of("g", counting("clicks")).description(), "It loses a store.");

@@ -56,9 +56,16 @@ class DiffApiTest extends AbstractApiTest {
         assertThat(json(groupPath("g") + "/diff")).isEqualTo(json(groupPath("g") + "/diff?from=3&to=2"));
         assertThat(json(groupPath("g") + "/diff?to=3")).isEqualTo(json(groupPath("g") + "/diff?from=2&to=3"));
         assertThat(get(groupPath("g") + "/diff.txt").body())
-                .contains("store-2 will continue with its earlier contents")
+                .contains("store-2 may come back with a gap", "store-3 will be removed")
                 .doesNotContain("start empty");
-        assertThat(get(groupPath("g") + "/diff.txt?to=3").body()).contains("store-3 will start empty");
+        assertThat(get(groupPath("g") + "/diff.txt?to=3").body())
+                .contains("store-3 may come back with a gap")
+                .doesNotContain("start empty");
+        assertThat(json(groupPath("g") + "/diff?to=3")
+                        .at("/consequenceDetails/0/returningStores/0")
+                        .asText())
+                .isEqualTo("store-3");
+        assertThat(get(groupPath("g") + "/diff.txt?from=1&to=2").body()).contains("store-2 will start empty");
     }
 
     @Test

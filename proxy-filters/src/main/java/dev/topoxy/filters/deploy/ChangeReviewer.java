@@ -230,7 +230,8 @@ final class ChangeReviewer {
                             joining,
                             running,
                             new RequiredTopics(joining, partitions).blockers(),
-                            LeftoverTopics.reuse(leftover.keySet(), empty)));
+                            LeftoverTopics.reuse(leftover.keySet(), empty),
+                            LeftoverTopics.withoutRecords(partitions, empty)));
         });
     }
 
@@ -319,7 +320,7 @@ final class ChangeReviewer {
             StreamsGroupTopologyDescription after,
             Call call) {
         Review review = comparison
-                .ofDescriptions(before, after, previous.hasRun(comparison.groupId(), after))
+                .ofDescriptions(before, after, previous.earlierRuns(comparison.groupId(), after))
                 .with(DescriptionVersion.pushed(call.context(), Uuid.ZERO_UUID, after, Instant.now()));
         return new Compared(review, Optional.of(TopologyNames.allTopics(before)));
     }

@@ -16,6 +16,8 @@ import dev.topoxy.filters.topology.DescriptionCodec;
 import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.filters.topology.TopologyDescriptionIds;
 import dev.topoxy.filters.topology.TopologyVersion;
+import dev.topoxy.filters.topology.diff.EarlierRuns;
+import dev.topoxy.filters.topology.diff.StoresAndInputs;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
 import java.time.Duration;
 import java.util.List;
@@ -200,7 +202,7 @@ final class PreviousDescriptions {
 
     /** Returns the descriptions with these digests, and fails if one is not stored. Blocks while the store reads them. */
     List<StreamsGroupTopologyDescription> withDigests(String groupId, Set<String> digests) {
-        List<DescriptionVersion> history = history(groupId);
+        List<DescriptionVersion> history = pushed(document(groupId));
         return digests.stream().map(digest -> find(digest, history)).toList();
     }
 
@@ -212,22 +214,29 @@ final class PreviousDescriptions {
                 .description();
     }
 
-    /** Returns whether a version has run before. Blocks while the store reads the group's history. */
-    boolean hasRun(String groupId, StreamsGroupTopologyDescription description) {
-        String digest = DescriptionDigest.of(description);
-        return history(groupId).stream().map(DescriptionVersion::digest).anyMatch(digest::equals);
+    /** Returns what has run before a new version. Blocks while the store reads the group's history. */
+    EarlierRuns earlierRuns(String groupId, StreamsGroupTopologyDescription next) {
+        String digest = DescriptionDigest.of(next);
+        Optional<GroupDocument> document = document(groupId);
+        return EarlierRuns.of(
+                pushed(document).stream().map(DescriptionVersion::digest).anyMatch(digest::equals),
+                document.map(GroupDocument::allVersions).orElse(List.of()),
+                version -> version.partialTopology()
+                        .map(topics -> StoresAndInputs.of(groupId, topics))
+                        .orElseGet(() -> StoresAndInputs.of(version.description())));
     }
 
-    /** Returns the versions that have run, as far as they are known. Blocks while the store reads them. */
-    private List<DescriptionVersion> history(String groupId) {
+    private static List<DescriptionVersion> pushed(Optional<GroupDocument> document) {
+        return document.map(GroupDocument::versions).orElse(List.of());
+    }
+
+    /** Returns the group's history, if it is known. Blocks while the store reads it. */
+    private Optional<GroupDocument> document(String groupId) {
         try {
-            return service.history()
-                    .flatMap(history -> history.document(groupId))
-                    .map(GroupDocument::versions)
-                    .orElse(List.of());
+            return service.history().flatMap(history -> history.document(groupId));
         } catch (RuntimeException e) {
             log.warn(groupId, "Cannot read the earlier topologies of group {}", LogText.quoted(groupId), e);
-            return List.of();
+            return Optional.empty();
         }
     }
 }

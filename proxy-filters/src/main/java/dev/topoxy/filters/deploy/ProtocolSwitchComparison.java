@@ -8,6 +8,7 @@ import dev.topoxy.filters.topology.TopologyNames;
 import dev.topoxy.filters.topology.diff.ChangeRule;
 import dev.topoxy.filters.topology.diff.ChangeVerdict;
 import dev.topoxy.filters.topology.diff.Consequence;
+import dev.topoxy.filters.topology.diff.EarlierRuns;
 import dev.topoxy.filters.topology.diff.GeneratedName;
 import dev.topoxy.filters.topology.diff.InternalTopicSettings;
 import dev.topoxy.filters.topology.diff.PartialTopologyComparison;
@@ -121,8 +122,8 @@ final class ProtocolSwitchComparison {
         List<Consequence> consequences = new ArrayList<>(new RequiredTopics(joining, partitions).blockers());
         reuse.ifPresent(consequences::add);
         consequences.addAll(running.description()
-                .flatMap(published ->
-                        description.map(pushed -> ChangeVerdict.of(groupId, published, pushed, settings(), false)
+                .flatMap(published -> description.map(
+                        pushed -> ChangeVerdict.of(groupId, published, pushed, settings(), EarlierRuns.UNKNOWN)
                                 .consequences()))
                 .orElseGet(this::ofTopics));
         return consequences;

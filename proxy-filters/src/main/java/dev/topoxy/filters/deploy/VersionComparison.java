@@ -7,6 +7,7 @@ import dev.topoxy.filters.topology.diff.ChangeRule;
 import dev.topoxy.filters.topology.diff.ChangeVerdict;
 import dev.topoxy.filters.topology.diff.Consequence;
 import dev.topoxy.filters.topology.diff.Consequence.Severity;
+import dev.topoxy.filters.topology.diff.EarlierRuns;
 import dev.topoxy.filters.topology.diff.GeneratedName;
 import dev.topoxy.filters.topology.diff.InternalTopicSettings;
 import dev.topoxy.filters.topology.diff.TopologyDiff;
@@ -28,6 +29,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
  * @param joining the topology in the join requests of the new version
  * @param blockers reasons why the new version cannot run, regardless of the running version
  * @param reuse the consequence of using topics that an earlier version has left behind
+ * @param emptyTopics the topics of the new version that are known to have no records
  */
 record VersionComparison(
         TopologyChanges allowed,
@@ -35,7 +37,8 @@ record VersionComparison(
         StreamsGroupHeartbeatRequestData.Topology joining,
         Running running,
         List<Consequence> blockers,
-        Optional<Consequence> reuse) {
+        Optional<Consequence> reuse,
+        Set<String> emptyTopics) {
 
     /** Limits the time and the heap for a comparison of topics, which runs on an event loop. */
     private static final int MAX_ELEMENTS = 1_000;
@@ -74,15 +77,12 @@ record VersionComparison(
         return consequences;
     }
 
-    /**
-     * Compares the descriptions of both versions.
-     *
-     * @param hasRun whether the new version has run before
-     */
+    /** Compares the descriptions of both versions. */
     Review ofDescriptions(
-            StreamsGroupTopologyDescription before, StreamsGroupTopologyDescription after, boolean hasRun) {
+            StreamsGroupTopologyDescription before, StreamsGroupTopologyDescription after, EarlierRuns earlier) {
         List<Consequence> consequences = withoutComparison();
-        ChangeVerdict verdict = ChangeVerdict.of(groupId, before, after, running.settings(joining), hasRun);
+        ChangeVerdict verdict = ChangeVerdict.of(
+                groupId, before, after, running.settings(joining), earlier.withEmptyTopics(emptyTopics));
         reuse.map(verdict::judge).ifPresent(consequences::add);
         consequences.addAll(verdict.consequences());
         return decide(consequences);

@@ -109,7 +109,7 @@ class ChangeReviewTest extends DeploymentFixture {
     }
 
     @Test
-    void only_the_same_version_continues_with_the_records_that_remain_after_a_rollback() {
+    void after_a_rollback_a_store_may_only_return_once_its_changelog_has_no_records() {
         start(OLD, "old");
         join(WITH_RETURNS, "new");
         leave("old");
@@ -124,7 +124,11 @@ class ChangeReviewTest extends DeploymentFixture {
 
         join(WITH_REFUNDS, "other");
         assertThat(beat("other").errorMessage())
-                .contains("they are not empty: shop-returns-changelog. Unless the new version needs their contents");
+                .contains("they are not empty: shop-returns-changelog.", "Unless the new version needs their contents");
+        join(WITH_RETURNS, "new");
+        assertThat(beat("new").errorMessage()).contains("returns may come back with a gap", "records of orders");
+
+        coordinator.lastOffsets.remove(RETURNS_CHANGELOG);
         join(WITH_RETURNS, "new");
         assertThat(beat("new").errorMessage()).isNull();
 

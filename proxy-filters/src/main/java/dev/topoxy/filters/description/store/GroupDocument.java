@@ -92,6 +92,15 @@ public record GroupDocument(
         return index < 0 ? all.stream().findFirst() : VersionLists.previous(all, index);
     }
 
+    /**
+     * Returns the versions that had run when the given one last became current, starting with the latest. Returns none
+     * for a version that has not run.
+     */
+    public List<DescriptionVersion> runBefore(DescriptionVersion version) {
+        List<DescriptionVersion> all = allVersions();
+        return all.contains(version) ? VersionLists.runBefore(all, all.indexOf(version)) : List.of();
+    }
+
     /** Returns the pushed version that became current last. */
     public DescriptionVersion current() {
         return versions.get(0);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The rules for the order and the numbers of a history's versions. Each list starts with the version that became current
@@ -53,6 +54,22 @@ final class VersionLists {
 
     static boolean mayHaveReturns(List<DescriptionVersion> versions) {
         return versions.stream().anyMatch(each -> !each.firstStoredAt().equals(each.storedAt()));
+    }
+
+    /**
+     * Returns the versions with a known start before that of the entry at an index, starting with the latest. They follow
+     * the entry, except for those that have moved to the front since.
+     */
+    static List<DescriptionVersion> runBefore(List<DescriptionVersion> versions, int index) {
+        Instant start = versions.get(index).storedAt();
+        Stream<DescriptionVersion> moved = versions.stream()
+                .limit(index)
+                .filter(each -> each.hasReturned() && each.firstStoredAt().isBefore(start));
+        Function<DescriptionVersion, Instant> lastStartBefore =
+                each -> versions.indexOf(each) < index ? each.firstStoredAt() : each.storedAt();
+        return Stream.concat(moved, versions.stream().skip(index + 1L))
+                .sorted(Comparator.comparing(lastStartBefore).reversed())
+                .toList();
     }
 
     /**

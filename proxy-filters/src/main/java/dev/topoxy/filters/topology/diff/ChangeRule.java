@@ -100,6 +100,26 @@ public enum ChangeRule {
             "It contains the records of %2$s, and the new version expects those of %3$s.",
             "Keep the store's inputs."),
 
+    /** A global store keeps its name, and so its directory on each instance's disk, but reads another topic. */
+    GLOBAL_STORE_FED_DIFFERENTLY(
+            POSSIBLE_LOSS,
+            REJECTED,
+            "%s may mix the rows of two topics",
+            "%d global stores may mix the rows of two topics",
+            "The global store was filled from %2$s. Instances that have it on disk keep those rows, and add the ones of"
+                    + " %3$s.",
+            "Use a global store with another name: see docs/deploying.md#stores-with-old-contents."),
+
+    /** An earlier version has filled a store, and other versions have read its input since. See {@link ReturningStores}. */
+    STORE_RETURNS_WITH_GAP(
+            POSSIBLE_LOSS,
+            REJECTED,
+            "%s may come back with a gap",
+            "%d stores may come back with a gap",
+            "It continues with the contents that an earlier version has left, unless its changelog topic was deleted,"
+                    + " and never gets the records of %2$s that were processed since.",
+            "If the gap matters, see docs/deploying.md#stores-with-old-contents."),
+
     /** A processor that the application has named is in both versions, but feeds a store in only one of them. */
     STORE_MOVED(
             POSSIBLE_LOSS,
@@ -169,7 +189,7 @@ public enum ChangeRule {
     /** The same operator has a store with another name, or with another generated number. */
     STORE_RENAMED(
             LOSS,
-            ACCEPTED,
+            REJECTED,
             "%s will start empty",
             "%d stores get new names and will start empty",
             "The contents of %2$s are not carried over, because the names differ.",
@@ -206,7 +226,7 @@ public enum ChangeRule {
     /** A store had no changelog of its own, and is now restored from one. */
     CHANGELOG_ADDED(
             LOSS,
-            ACCEPTED,
+            REJECTED,
             "%s will start empty",
             "%d stores get a changelog and will start empty",
             "The new version restores this store from the changelog topic %2$s, which the running version does not"
@@ -393,6 +413,17 @@ public enum ChangeRule {
             "The topologies are too large to compare",
             "Without the descriptions of both versions, each may have at most %s topics and subtopologies.",
             "Use Kafka Streams 4.4 for both versions."),
+
+    // Usually the offsets still exist, which is safe.
+
+    /** An earlier version has filled a store, and no version has read its inputs since. See {@link ReturningStores}. */
+    STORE_RETURNS(
+            UNLIKELY_LOSS,
+            REJECTED,
+            "%s comes back",
+            "It continues with what its changelog topic still contains. No version has read %2$s since, so the group's"
+                    + " offsets there expire after `offsets.retention.minutes`.",
+            "Check that they still exist, or the store gets records twice or misses some."),
 
     // Usually a table lookup is added or removed, which is safe. See StoreWriters.
 

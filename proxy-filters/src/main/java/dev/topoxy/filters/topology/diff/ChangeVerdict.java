@@ -1,13 +1,17 @@
 package dev.topoxy.filters.topology.diff;
 
 import dev.topoxy.filters.topology.DescriptionDigest;
+import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.filters.topology.TopicPatterns;
 import dev.topoxy.filters.topology.TopologyNames;
 import dev.topoxy.filters.topology.diff.Consequence.Severity;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
@@ -26,52 +30,76 @@ public record ChangeVerdict(TopologyDiff diff, boolean isRollback) {
 
     /**
      * Decides whether the next version is safe. A rollback is judged less strictly: it may lose the state that the
-     * running version has added, and may reuse the topics from its own earlier run.
+     * running version has added, and may reuse the topics from its own earlier run. It may not bring back a store with a
+     * gap.
      *
      * @param topics {@link InternalTopicSettings#UNKNOWN} if only the descriptions are known
-     * @param hasRun whether the history of the application contains the description of the next version
      */
     public static ChangeVerdict of(
             String applicationId,
             StreamsGroupTopologyDescription running,
             StreamsGroupTopologyDescription next,
             InternalTopicSettings topics,
-            boolean hasRun) {
-        TopologyDiff diff = TopologyDiff.between(applicationId, running, next, topics);
-        // A version that only changes topic settings has the same description as the running version. It is therefore
-        // in the history too, but is not a rollback.
-        boolean isRollback = hasRun && !DescriptionDigest.of(running).equals(DescriptionDigest.of(next));
-        List<Consequence> consequences = new ArrayList<>(diff.consequences());
-        if (isRollback) {
-            Set<String> needed = AbandonedTopics.feedingResultsOf(next, running);
-            Set<String> returning = Set.copyOf(diff.resources().stores().added());
-            consequences.replaceAll(each ->
-                    isAboutOneOf(each, returning) ? continues(each.stores().get(0)) : inRollback(each, needed));
-        }
+            EarlierRuns earlier) {
+        ChangeVerdict verdict = ignoringPatterns(applicationId, running, next, topics, earlier);
+        List<Consequence> consequences = new ArrayList<>(verdict.consequences());
         if (Stream.of(running, next).flatMap(TopologyNames::allNodes).anyMatch(TopologyNames::isPatternSource)) {
             consequences.add(ChangeRule.PATTERN_UNKNOWN.of());
         }
-        consequences.sort(Comparator.comparing(Consequence::severity));
-        return new ChangeVerdict(
-                new TopologyDiff(
-                        diff.subtopologies(), diff.globalNodes(), diff.globalStores(), diff.resources(), consequences),
-                isRollback);
+        return new ChangeVerdict(verdict.diff.with(consequences), verdict.isRollback);
     }
 
-    private static boolean isAboutOneOf(Consequence consequence, Set<String> stores) {
-        return consequence.rule().isEmpty() && consequence.stores().stream().anyMatch(stores::contains);
+    /** Like {@link #of}, but does not object to a topic pattern that a description lacks. Only use it for display. */
+    public static ChangeVerdict ignoringPatterns(
+            String applicationId,
+            StreamsGroupTopologyDescription running,
+            StreamsGroupTopologyDescription next,
+            InternalTopicSettings topics,
+            EarlierRuns earlier) {
+        TopologyDiff diff = TopologyDiff.between(applicationId, running, next, topics);
+        List<Consequence> consequences = new ReturningStores(
+                        applicationId, StoresAndInputs.of(running), StoresAndInputs.of(next), topics, earlier)
+                .correct(diff, stores -> inputsOf(stores, next));
+        // A version that only changes topic settings has the same description as the running version. It is therefore
+        // in the history too, but is not a rollback.
+        boolean isRollback =
+                earlier.includeNext() && !DescriptionDigest.of(running).equals(DescriptionDigest.of(next));
+        if (isRollback) {
+            Set<String> needed = AbandonedTopics.feedingResultsOf(next, running);
+            consequences.replaceAll(each -> inRollback(each, needed));
+        }
+        return new ChangeVerdict(diff.with(consequences), isRollback);
     }
 
-    /**
-     * Returns the consequence for a store that a rollback brings back. The caller uses it in place of the consequence
-     * "this store starts empty".
-     */
-    private static Consequence continues(String store) {
-        return new Consequence(
-                        Severity.INFO,
-                        Consequence.name(store) + " comes back",
-                        "It continues with what its changelog topic still contains. This is accepted in a rollback.")
-                .withStores(List.of(store));
+    /** Judges two versions of which only the topics are known, so that any input may feed any store. */
+    public static ChangeVerdict ofTopics(
+            String applicationId, PartialTopology running, PartialTopology next, EarlierRuns earlier) {
+        TopologyDiff diff = PartialTopologyComparison.between(applicationId, running, next);
+        Set<String> inputs = new TreeSet<>(next.sourceTopics());
+        List<Consequence> consequences = new ReturningStores(
+                        applicationId,
+                        StoresAndInputs.of(applicationId, running),
+                        StoresAndInputs.of(applicationId, next),
+                        InternalTopicSettings.UNKNOWN,
+                        earlier)
+                .correct(diff, stores -> stores.stream().collect(Collectors.toMap(store -> store, any -> inputs)));
+        if (earlier.includeNext()) {
+            consequences.replaceAll(each -> inRollback(each, Set.of()));
+        }
+        return new ChangeVerdict(diff.with(consequences), earlier.includeNext());
+    }
+
+    /** Returns the input topics that feed each store. */
+    private static Map<String, Set<String>> inputsOf(Set<String> stores, StreamsGroupTopologyDescription description) {
+        TopologyGraph graph = new TopologyGraph(description);
+        Map<String, Set<String>> inputs = new HashMap<>();
+        for (List<String> batch : Feeders.batches(stores)) {
+            Feeders.Names feeding = new Feeders(graph, batch, graph::possibleWriters).inputs();
+            for (int number = 0; number < batch.size(); number++) {
+                inputs.put(batch.get(number), feeding.of(number));
+            }
+        }
+        return inputs;
     }
 
     /**

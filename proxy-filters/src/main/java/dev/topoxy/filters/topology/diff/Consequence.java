@@ -84,6 +84,15 @@ public record Consequence(
                 .orElse(List.of());
     }
 
+    /** Returns the stores that the running version does not fill, and that continue with an earlier version's contents. */
+    public List<String> returningStores() {
+        return breaks(ChangeRule.STORE_RETURNS) || breaks(ChangeRule.STORE_RETURNS_WITH_GAP) ? stores : List.of();
+    }
+
+    boolean breaks(ChangeRule other) {
+        return rule.equals(Optional.of(other));
+    }
+
     /** Returns whether Topoxy cannot see if the change really does this harm. */
     public boolean isGuess() {
         return rule.map(ChangeRule::harm)
@@ -104,17 +113,11 @@ public record Consequence(
         return new Consequence(severity, title, text, rule, stores, topics, Optional.of(edit));
     }
 
-    /**
-     * Returns this consequence downgraded to information, for a rollback. The text omits the fix, and the title does
-     * not claim that a store starts empty, because the store resumes from its earlier changelog.
-     */
+    /** Returns this consequence downgraded to information, for a rollback. The text omits the fix. */
     Consequence acceptedInRollback() {
-        ChangeRule broken = rule.orElseThrow();
-        boolean continues = broken == ChangeRule.STORE_RENAMED || broken == ChangeRule.CHANGELOG_ADDED;
-        String accepted = continues ? name(stores.get(0)) + " will continue with its earlier contents" : title;
         return new Consequence(
                 Severity.INFO,
-                accepted,
+                title,
                 reason() + "This is accepted in a rollback.",
                 rule,
                 stores,

@@ -11,8 +11,6 @@ import dev.topoxy.filters.topology.diff.TopologyGraph.Vertex;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,17 +54,13 @@ final class ConsequenceFinder {
         this.topics = topics;
     }
 
-    List<Consequence> find(
-            List<SubtopologyDiff> subtopologies,
-            ResourceChanges resources,
-            NameChanges globalStores,
-            NodeChanges globalNodes) {
+    List<Consequence> find(List<SubtopologyDiff> subtopologies, ResourceChanges resources, NameChanges globalStores) {
         StoreConsequences stores =
                 new StoreConsequences(applicationId, before, after, matchedStores, topics, renumbering);
         consequences.addAll(stores.find(resources.stores(), nodes));
         addRepartitionTopics(resources.internalTopics());
         addInputsAndOutputs(resources, stores.refilledTables());
-        addGlobalStores(globalStores, globalNodes);
+        addGlobalStores(globalStores);
         addRestoredState(subtopologies);
         addUnusedTopics(resources);
         consequences.sort(Comparator.comparing(Consequence::severity));
@@ -150,7 +144,7 @@ final class ConsequenceFinder {
         }
     }
 
-    private void addGlobalStores(NameChanges stores, NodeChanges nodes) {
+    private void addGlobalStores(NameChanges stores) {
         for (String store : stores.added()) {
             addAboutGlobal(
                     store, " is a new global store", "Each instance reads the complete input topic before it starts.");
@@ -161,23 +155,29 @@ final class ConsequenceFinder {
                     " will be removed",
                     "Nothing is lost, because the input topic of a global store has the same contents.");
         }
-        Set<String> changed = new LinkedHashSet<>();
-        stores.renamed().forEach(store -> changed.add(store.after()));
-        Set<String> changedNodes = new HashSet<>();
-        nodes.changed().forEach(node -> changedNodes.add(node.after()));
-        for (Vertex vertex : after.vertices) {
-            if (vertex.isGlobal() && vertex.kind == NodeKind.SOURCE && changedNodes.contains(vertex.name.text())) {
-                vertex.successors.forEach(processor -> changed.addAll(processor.stores));
+        for (NameChanges.Renaming store : stores.renamed()) {
+            addAboutGlobal(
+                    store.after(),
+                    " will be read again",
+                    "The global store has a new name. Each instance reads the complete topic before it starts.");
+        }
+        for (String store : after.names(Vertex::isGlobal, vertex -> vertex.stores)) {
+            Set<String> oldTopics = topicsOfGlobal(store, before);
+            Set<String> newTopics = topicsOfGlobal(store, after);
+            if (!oldTopics.isEmpty() && !oldTopics.equals(newTopics)) {
+                consequences.add(
+                        ChangeRule.GLOBAL_STORE_FED_DIFFERENTLY.ofStore(store, names(oldTopics), names(newTopics)));
             }
         }
-        stores.added().forEach(changed::remove);
-        for (String store : changed) {
-            addAboutGlobal(
-                    store,
-                    " will be read again",
-                    "The global store has a new name or input topic. Each instance reads the complete topic"
-                            + " before it starts.");
-        }
+    }
+
+    /** Returns the topics of a global store; none if the version has no such store. */
+    private static Set<String> topicsOfGlobal(String store, TopologyGraph graph) {
+        List<Vertex> sources = graph.users(store).stream()
+                .filter(Vertex::isGlobal)
+                .flatMap(processor -> processor.predecessors.stream())
+                .toList();
+        return TopologyGraph.names(sources, source -> source.topics);
     }
 
     private void addAboutGlobal(String store, String predicate, String text) {

@@ -143,7 +143,7 @@ final class GraphComparison {
                 stores);
         ResourceChanges resources = resourceChanges(before.vertices, after.vertices);
         List<Consequence> consequences = new ConsequenceFinder(applicationId, before, after, stores, topics, nodes)
-                .find(diffs, resources, globalStores, globalNodes);
+                .find(diffs, resources, globalStores);
         return new TopologyDiff(diffs, globalNodes, globalStores, resources, consequences);
     }
 

@@ -37,6 +37,19 @@ public final class LeftoverTopics {
     }
 
     /**
+     * Returns the topics that are known to have no records.
+     *
+     * @param partitions partition counts; 0 if a topic does not exist
+     * @param empty whether each leftover topic is empty; topics that could not be checked are omitted
+     */
+    public static Set<String> withoutRecords(Map<String, Integer> partitions, Map<String, Boolean> empty) {
+        return partitions.entrySet().stream()
+                .filter(topic -> topic.getValue() == 0 || empty.getOrDefault(topic.getKey(), false))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+
+    /**
      * Returns the consequence of using topics again, or empty if there is none. Topics that could not be checked are
      * only reported if no topic is known to have records.
      *

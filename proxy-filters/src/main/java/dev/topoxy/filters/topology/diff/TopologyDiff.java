@@ -1,6 +1,7 @@
 package dev.topoxy.filters.topology.diff;
 
 import dev.topoxy.filters.topology.DescriptionDigest;
+import java.util.Comparator;
 import java.util.List;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
@@ -49,6 +50,14 @@ public record TopologyDiff(
         TopologyGraph newGraph = new TopologyGraph(after);
         boolean same = DescriptionDigest.of(before).equals(DescriptionDigest.of(after));
         return new GraphComparison(applicationId, same ? newGraph : new TopologyGraph(before), newGraph).diff(topics);
+    }
+
+    /** Returns the same differences with other consequences, which may be in any order. */
+    public TopologyDiff with(List<Consequence> others) {
+        List<Consequence> sorted = others.stream()
+                .sorted(Comparator.comparing(Consequence::severity))
+                .toList();
+        return new TopologyDiff(subtopologies, globalNodes, globalStores, resources, sorted);
     }
 
     /** Returns the severity of the most serious consequence. */

@@ -14,7 +14,9 @@ class PatternSourcesTest {
     private static List<ChangeRule> broken(String runningTopics, String nextTopics) {
         StreamsGroupTopologyDescription running = counting(runningTopics);
         StreamsGroupTopologyDescription next = TopicPatterns.withMatches(counting(nextTopics), running);
-        return ChangeVerdict.of("app", running, next, InternalTopicSettings.UNKNOWN, false).consequences().stream()
+        return ChangeVerdict.of("app", running, next, InternalTopicSettings.UNKNOWN, EarlierRuns.UNKNOWN)
+                .consequences()
+                .stream()
                 .flatMap(each -> each.rule().stream())
                 .toList();
     }
@@ -50,7 +52,11 @@ class PatternSourcesTest {
     @Test
     void a_verdict_never_runs_a_pattern_because_a_client_could_have_sent_it() {
         ChangeVerdict verdict = ChangeVerdict.of(
-                "app", counting("ferries"), counting(asTopic(".*")), InternalTopicSettings.UNKNOWN, false);
+                "app",
+                counting("ferries"),
+                counting(asTopic(".*")),
+                InternalTopicSettings.UNKNOWN,
+                EarlierRuns.UNKNOWN);
 
         assertThat(verdict.isSafe()).isFalse();
     }

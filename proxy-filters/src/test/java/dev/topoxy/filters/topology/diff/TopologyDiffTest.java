@@ -273,7 +273,7 @@ class TopologyDiffTest {
         assertThat(summary(TopologyDiff.between("app", none, one)))
                 .containsExactly("WARNING ref is a new input topic", "INFO products is a new global store");
         assertThat(summary(TopologyDiff.between("app", one, moved)))
-                .containsExactly("WARNING ref2 is a new input topic", "INFO products will be read again");
+                .containsExactly("LOSS products may mix the rows of two topics", "WARNING ref2 is a new input topic");
     }
 
     @Test

@@ -1,6 +1,8 @@
 package dev.topoxy.filters.topology.diff;
 
 import dev.topoxy.filters.testkit.ClientTopology;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
@@ -13,8 +15,22 @@ final class Verdicts {
     private Verdicts() {}
 
     static ChangeVerdict of(ClientTopology running, ClientTopology next, boolean hasRun) {
+        return hasRun ? after(List.of(next, running), next) : of(running, next, EarlierRuns.UNKNOWN);
+    }
+
+    /** Judges a version after these deployments, of which the last one is running. */
+    static ChangeVerdict after(List<ClientTopology> deployed, ClientTopology next) {
+        List<ClientTopology> history = new ArrayList<>(deployed);
+        Collections.reverse(history);
+        return of(
+                history.get(0),
+                next,
+                EarlierRuns.of(history.contains(next), history, each -> StoresAndInputs.of(each.description())));
+    }
+
+    private static ChangeVerdict of(ClientTopology running, ClientTopology next, EarlierRuns earlier) {
         InternalTopicSettings settings = InternalTopicSettings.of(running(running), next.joined());
-        return ChangeVerdict.of(APPLICATION, running.description(), next.description(), settings, hasRun);
+        return ChangeVerdict.of(APPLICATION, running.description(), next.description(), settings, earlier);
     }
 
     private static StreamsGroupDescribeResponseData.Topology running(ClientTopology version) {

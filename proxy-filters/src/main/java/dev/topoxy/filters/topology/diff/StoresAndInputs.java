@@ -1,0 +1,39 @@
+package dev.topoxy.filters.topology.diff;
+
+import dev.topoxy.filters.topology.PartialTopology;
+import dev.topoxy.filters.topology.TopologyNames;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.GlobalStore;
+
+/**
+ * What a version of an application leaves behind for later versions: the stores that it has filled, and the topics in
+ * which it has moved the group's offsets.
+ *
+ * @param stores the stores that are not global
+ * @param inputs the topics that tasks read. Global stores commit no offsets, so their topics are not among them.
+ * @param globalStores the topics of each global store
+ */
+public record StoresAndInputs(Set<String> stores, Set<String> inputs, Map<String, Set<String>> globalStores) {
+
+    public static StoresAndInputs of(StreamsGroupTopologyDescription description) {
+        Map<String, Set<String>> globalStores = new HashMap<>();
+        for (GlobalStore global : description.globalStores()) {
+            global.processor()
+                    .stores()
+                    .forEach(store -> globalStores.put(store, TopologyNames.topicsOf(global.source())));
+        }
+        return new StoresAndInputs(
+                TopologyNames.stores(description.subtopologies()),
+                TopologyNames.sourceTopics(description.subtopologies()),
+                globalStores);
+    }
+
+    /** Returns what is known of a version without a description. */
+    public static StoresAndInputs of(String applicationId, PartialTopology topology) {
+        return new StoresAndInputs(
+                Set.copyOf(topology.loggedStores(applicationId)), Set.copyOf(topology.sourceTopics()), Map.of());
+    }
+}
