@@ -1,7 +1,7 @@
 import {html, render, useEffect, useLayoutEffect, useRef, useState} from './lib/preact.js';
 import {getText, whenUnauthorized} from './lib/api.js';
 import {CallerContext} from './lib/caller.js';
-import {useEvents, useJson} from './lib/live.js';
+import {useEvents, useJson, useStale} from './lib/live.js';
 import {encode, readable} from './lib/names.js';
 import {currentRoute, useRoute} from './lib/router.js';
 import {lazy} from './components/lazy.js';
@@ -34,11 +34,11 @@ function title({view, application, tab}) {
 /** Everything except the login: the top bar, and the view for the current address. */
 function Page() {
   const route = useRoute();
-  const list = useJson('clusters', {everyMs: 60_000});
+  const list = useJson('clusters');
   const clusters = list.data?.clusters.map(each => each.cluster) ?? [];
   const cluster = route.cluster ?? clusters[0];
   const live = useEvents(...cluster === undefined ? [] : livePaths(cluster, route));
-  const stale = live.status === 'lost' && live.data !== undefined;
+  const stale = useStale();
 
   const loaded = live.data !== undefined;
   useEffect(() => {
@@ -66,8 +66,8 @@ function Page() {
         event.preventDefault();
         document.getElementById('main').focus();
       }}>Skip to content</a>
-      <${TopBar} clusters=${clusters} cluster=${cluster} route=${route} live=${live} />
-      ${stale && html`<${StaleBanner} live=${live} />`}
+      <${TopBar} clusters=${clusters} cluster=${cluster} route=${route} live=${live} stale=${stale} />
+      ${stale?.reason && html`<${StaleBanner} source=${stale} />`}
       ${live.data?.shortages && html`<${ShortageBanner} shortages=${live.data.shortages} />`}
       ${cluster === undefined
         ? html`
@@ -81,7 +81,7 @@ function Page() {
 }
 
 function SignedIn() {
-  const caller = useJson('caller', {everyMs: 60_000});
+  const caller = useJson('caller');
   return html`<${CallerContext.Provider} value=${caller.data}><${Page} /></${CallerContext.Provider}>`;
 }
 

@@ -42,7 +42,7 @@ abstract class LineageCases extends PageCases {
         // In a large cluster, the list contains only the most urgent applications.
         browser.evaluate("window.fetch = (send => (path, options) => path.includes('/events')"
                 + " ? Promise.resolve(new Response(new ReadableStream({start: stream =>"
-                + " stream.enqueue(new TextEncoder().encode('data: {\"applications\": []}\\n\\n'))})))"
+                + " stream.enqueue(new TextEncoder().encode('data: {\"time\": \"2026-01-01T00:00:00Z\", \"applications\": []}\\n\\n'))})))"
                 + " : send(path, options))(window.fetch);0");
         browser.evaluate("location.hash = '#/" + RunningShop.CLUSTER + "/lineage'");
         awaitCount(4, ".drawing .application");
@@ -55,7 +55,7 @@ abstract class LineageCases extends PageCases {
         open("");
         // Updates the drawing all the time. As many updates fail as the test says.
         browser.evaluate("window.failures = 0; window.updates = 0;"
-                + " window.setTimeout = (set => (call, ms) => set(call, ms === 30000 ? 100 : ms))(window.setTimeout);"
+                + " window.setTimeout = (set => (call, ms) => set(call, ms >= 10000 && ms <= 30000 ? 100 : ms))(window.setTimeout);"
                 + " window.fetch = (send => (path, options) => path.endsWith('/drawing')"
                 + " && (window.updates++, window.failures > 0) && window.failures--"
                 + " ? Promise.reject(new Error('offline')) : send(path, options))(window.fetch);0");

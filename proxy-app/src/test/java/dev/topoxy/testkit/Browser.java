@@ -163,6 +163,11 @@ public final class Browser implements AutoCloseable {
         return response.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     }
 
+    /** Runs a script in each page that is opened from now on, before the page's own scripts. */
+    public void runBeforeEachPage(String script) {
+        call("Page.addScriptToEvaluateOnNewDocument", Map.of("source", script));
+    }
+
     public void open(String url) {
         call("Page.navigate", Map.of("url", url));
     }

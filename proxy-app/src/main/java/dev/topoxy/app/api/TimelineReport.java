@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param durable whether the events survive a restart of the proxy
  * @param incomplete why events may be missing; null if the timeline is complete
+ * @param lag the samples of the lag, or its peaks if they reach further back
+ * @param recentLag the samples, if {@code lag} has the peaks
  * @param events the events, oldest first
  */
 public record TimelineReport(
@@ -32,38 +34,44 @@ public record TimelineReport(
         boolean durable,
         @Nullable String incomplete,
         Lag lag,
+        @Nullable Lag recentLag,
         List<Event> events) {
 
-    /** The lag at regular intervals until the end of the report. Unknown values are null. */
-    public record Lag(long intervalMs, List<@Nullable Long> records) {
+    /**
+     * The lag at regular intervals until the end of the report. Unknown values are null.
+     *
+     * @param start the time of the first sample, or the start of the first peak's interval; null without values
+     * @param peaks whether each value is the highest of its interval, and not a sample
+     */
+    public record Lag(@Nullable Instant start, long intervalMs, boolean peaks, List<@Nullable Long> records) {
 
-        /**
-         * Returns the lag from the fine-grained recent history. Falls back to the coarser values of the last day if
-         * they reach noticeably further back within the requested length.
-         */
-        private static Lag of(ApplicationTimeline timeline, Optional<MetricsHistory> history, Duration length) {
-            Lag day = of(timeline.lag().until(timeline.time()), DayOfLag.STEP, length);
-            return history.map(known -> of(
-                            IntStream.range(0, known.lag().length)
-                                    .mapToObj(i -> known.lag()[i])
-                                    .toList(),
-                            known.interval(),
-                            length))
-                    .filter(hour -> !hour.records.isEmpty() && hour.spanMs() + 2 * day.intervalMs >= day.spanMs())
-                    .orElse(day);
+        private static Lag peaks(ApplicationTimeline timeline, Duration length) {
+            Instant last = DayOfLag.startOfStep(timeline.time());
+            return of(timeline.lag().until(timeline.time()), last, DayOfLag.STEP, true, length);
         }
 
-        private static Lag of(List<Float> values, Duration interval, Duration length) {
+        private static Lag samples(MetricsHistory history, Duration length) {
+            float[] lag = history.lag();
+            List<Float> values =
+                    IntStream.range(0, lag.length).mapToObj(i -> lag[i]).toList();
+            return of(values, history.end(), history.interval(), false, length);
+        }
+
+        private static Lag of(List<Float> values, Instant last, Duration interval, boolean peaks, Duration length) {
             List<@Nullable Long> records = new ArrayList<>();
             values.stream()
                     .skip(Math.max(0, values.size() - Math.max(1, length.dividedBy(interval))))
                     .dropWhile(value -> value.isNaN())
                     .forEach(value -> records.add(value.isNaN() ? null : Math.round((double) value)));
-            return new Lag(interval.toMillis(), records);
+            Instant start = records.isEmpty() ? null : last.minus(interval.multipliedBy(records.size() - 1));
+            return new Lag(start, interval.toMillis(), peaks, records);
         }
 
-        private long spanMs() {
-            return intervalMs * records.size();
+        /** Returns whether the first interval ends before other values start. */
+        private boolean precedes(Lag other) {
+            return start != null
+                    && other.start != null
+                    && !start.plusMillis(intervalMs).isAfter(other.start);
         }
     }
 
@@ -121,13 +129,17 @@ public record TimelineReport(
         String omitted = timeline.timeline().omittedUntil().isAfter(from)
                 ? "There were too many events. Some of the most frequent kinds are left out."
                 : gap.orElse(null);
+        Lag peaks = Lag.peaks(timeline, length);
+        Optional<Lag> samples = history.map(known -> Lag.samples(known, length)).filter(lag -> !lag.records.isEmpty());
+        Lag lag = samples.filter(recent -> !peaks.precedes(recent)).orElse(peaks);
         return new TimelineReport(
                 application,
                 from,
                 timeline.time(),
                 timeline.durable(),
                 timeline.loaded() ? omitted : "The store cannot be read yet, so earlier events may be missing.",
-                Lag.of(timeline, history, length),
+                lag,
+                lag.peaks ? samples.orElse(null) : null,
                 timeline.timeline().events().stream()
                         .filter(event -> event.last().isAfter(from))
                         .map(event -> Event.of(event, timeline.isOpen(event)))

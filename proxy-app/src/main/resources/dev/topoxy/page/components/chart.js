@@ -1,5 +1,5 @@
 import {html, useEffect, useRef, useState} from '../lib/preact.js';
-import {clock} from '../lib/format.js';
+import {clock, duration} from '../lib/format.js';
 
 const HEIGHT = 94;
 
@@ -62,17 +62,19 @@ function options(element, events, tone, onCursor) {
 /**
  * A chart of values over time. The value under the pointer is shown above it.
  *
- * @param end time of the last value
+ * @param points list of `{time, value}`
+ * @param intervalMs the usual time between two points
  * @param format converts a value to text
  * @param events list of `{time, text}`
  */
-export function Chart({values, end, intervalMs, label, format, tone = '', events = []}) {
+export function Chart({points, intervalMs, label, format, tone = '', events = []}) {
   const element = useRef();
   const plot = useRef();
   const currentEvents = useRef(events);
   const [cursor, setCursor] = useState();
   currentEvents.current = events;
-  const times = values.map((value, i) => (end - (values.length - 1 - i) * intervalMs) / 1000);
+  const times = points.map(({time}) => time / 1000);
+  const values = points.map(({value}) => value);
   const data = useRef();
   data.current = [times, values];
 
@@ -98,13 +100,16 @@ export function Chart({values, end, intervalMs, label, format, tone = '', events
       plot.current = undefined;
     };
   }, [tone]);
-  useEffect(() => plot.current?.setData(data.current), [end]);
+  useEffect(() => plot.current?.setData(data.current), [points]);
 
   const value = cursor === undefined ? undefined : values[cursor];
   return html`
     <figure class="chart">
       <div ref=${element} role="img" aria-label=${label} />
-      <div class="time-range number"><span>${clock(times[0] * 1000)}</span><span>now</span></div>
+      <div class="time-range number">
+        <span>${clock(points[0].time)}</span><span>a sample every ${duration(intervalMs)}</span>
+        <span>${clock(points.at(-1).time, true)}</span>
+      </div>
       <figcaption class="number" hidden=${value === undefined || value === null}>
         ${value !== undefined && value !== null && html`${clock(times[cursor] * 1000, true)} <b>${format(value)}</b>`}
       </figcaption>

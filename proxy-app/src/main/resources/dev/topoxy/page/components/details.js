@@ -8,6 +8,7 @@ import {useJson} from '../lib/live.js';
 import {threadName} from '../lib/members.js';
 import {encode, readable} from '../lib/names.js';
 import {href, setParams} from '../lib/router.js';
+import {endingWith, historyPoints} from '../lib/series.js';
 import {Estimate, unknownSince} from './amount.js';
 import {Chart} from './chart.js';
 import {Icon} from './icons.js';
@@ -15,7 +16,6 @@ import {State} from './state.js';
 import {Name, Sentence} from './text.js';
 
 const HISTORY_MINUTES = 30;
-const HISTORY_EVERY_MS = 10_000;
 const KINDS = {input: 'Topic', output: 'Topic', internal: 'Internal topic'};
 const STEP_KINDS = {source: 'Source', sink: 'Sink'};
 
@@ -95,23 +95,24 @@ function Partitions({partitions, troubled, tone, app, cluster}) {
     </table>`;
 }
 
-function LagChart({cluster, app, topic, tone}) {
+function LagChart({cluster, app, topic, lag, tone}) {
   const path = `clusters/${encode(cluster)}/applications/${encode(app.application)}/history?minutes=${HISTORY_MINUTES}`;
-  const {data} = useJson(app.lagHistory && path, {everyMs: HISTORY_EVERY_MS});
+  const {data} = useJson(app.lagHistory && path);
   const lags = new Map(Object.entries(data?.lagByTopic ?? {})).get(topic);
   if (lags === undefined || lags.every(lag => lag === null)) {
     return html`<div class="chart" />`;
   }
+  const recent = historyPoints(data, lags, Date.parse(data.end) - HISTORY_MINUTES * 60_000);
+  const all = endingWith(recent, data.intervalMs, app, lag);
   // Without older values, for example after a start of the proxy, the chart starts with the first one.
-  const first = lags.findIndex(lag => lag !== null);
-  const values = lags.slice(Math.max(first, lags.length - Math.ceil(HISTORY_MINUTES * 60_000 / data.intervalMs)));
+  const points = all.slice(all.findIndex(({value}) => value !== null));
   const event = app.rebalances.find(({cause}) => cause !== 'assignment');
   const events = event === undefined ? [] : [{
     time: Date.parse(event.time),
     text: `${readable(event.instances?.[0] ?? 'a member', 24)} ${event.cause.replace('_', ' ')}, ${clock(event.time)}`,
   }];
   return html`
-    <${Chart} key=${topic} values=${values} end=${Date.parse(data.end)} intervalMs=${data.intervalMs} tone=${tone}
+    <${Chart} key=${topic} points=${points} intervalMs=${data.intervalMs} tone=${tone}
         events=${events}
         format=${value => amount(value) + ' behind'}
             label=${`Records behind in the last ${HISTORY_MINUTES} minutes`} />`;
@@ -142,7 +143,7 @@ function TopicDetails({shape, drawing, notes, app, cluster}) {
       ${topic.lag !== undefined && html`
         <${Big} value=${amount(topic.lag)} text=${'records behind' + (topic.estimates?.includes('lag') ? ', estimated' : '')}
             tone=${tone} />
-        <${LagChart} cluster=${cluster} app=${app} topic=${shape.name} tone=${tone} />`}
+        <${LagChart} cluster=${cluster} app=${app} topic=${shape.name} lag=${topic.lag} tone=${tone} />`}
       ${topic.unknownPartitions !== undefined && html`
         <p class="reason">The lag is ${unknownSince(app.lagUnknown?.since)}. <${Sentence} text=${app.lagUnknown?.reason} /></p>`}
       ${topic.lag === undefined && topic.unknownPartitions === undefined && shape.role !== 'output' && html`

@@ -6,14 +6,12 @@ import {Command} from './command.js';
 import {Icon, Mark} from './icons.js';
 import {Sentence} from './text.js';
 
-const REFRESH_MS = 5000;
 const ICONS = {joined: 'plus', left: 'minus', timed_out: 'close', rebalance: 'swap', error: 'bolt',
   reset: 'swap', repeat: 'swap', version: 'application'};
 
 /** Loads the last minutes of the timeline of an application, and keeps them up to date. */
 export function useTimeline(cluster, application, minutes) {
-  return useJson(`clusters/${encode(cluster)}/applications/${encode(application)}/timeline?minutes=${minutes}`,
-    {everyMs: REFRESH_MS});
+  return useJson(`clusters/${encode(cluster)}/applications/${encode(application)}/timeline?minutes=${minutes}`);
 }
 
 /** Says how a problem has ended. */

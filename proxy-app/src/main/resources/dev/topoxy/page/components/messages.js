@@ -4,13 +4,17 @@ import {html, useEffect, useState} from '../lib/preact.js';
 import {age, clock} from '../lib/format.js';
 import {Sentence} from './text.js';
 
-function Countdown({until}) {
+function useNow() {
   const [now, setNow] = useState(Date.now());
   useEffect(() => {
     const timer = setInterval(() => setNow(Date.now()), 500);
     return () => clearInterval(timer);
   }, []);
-  const seconds = Math.ceil((until - now) / 1000);
+  return now;
+}
+
+function Countdown({until}) {
+  const seconds = Math.ceil((until - useNow()) / 1000);
   return seconds > 0 ? `Trying again in ${age(seconds * 1000)}.` : 'Trying again.';
 }
 
@@ -40,16 +44,17 @@ export function NotLoaded({what, source}) {
     : html`<${Failure} title=${`The ${what} cannot be loaded`} source=${source} />`;
 }
 
-export function StaleBanner({live}) {
+/** Says how old the oldest data on the page is, and why. */
+export function StaleBanner({source}) {
   return html`
     <div class="stale-banner" role="alert">
       <span>
-        <b>No update since ${clock(live.receivedAt)}.</b> ${live.error.message}${' '}
+        <b>No update since ${clock(source.asOf)}.</b> <${Sentence} text=${source.reason} />${' '}
         <span aria-live="off">
-          The numbers below are ${age(Date.now() - live.receivedAt)} old. <${Countdown} until=${live.retryAt} />
+          What you see is up to ${age(useNow() - source.asOf)} old. <${Countdown} until=${source.retryAt} />
         </span>
       </span>
-      <button class="button" type="button" onClick=${live.retry}>Try now</button>
+      <button class="button" type="button" onClick=${source.retry}>Try now</button>
     </div>`;
 }
 

@@ -1,11 +1,11 @@
-import {html, useEffect, useLayoutEffect, useRef, useState} from '../lib/preact.js';
-import {getJson} from '../lib/api.js';
+import {html, useEffect, useRef, useState} from '../lib/preact.js';
 import {listing} from '../lib/format.js';
+import {useJson} from '../lib/live.js';
 import {encode, readable} from '../lib/names.js';
 import {navigate} from '../lib/router.js';
 import {useShortcut} from '../lib/shortcuts.js';
 import {Icon} from './icons.js';
-import {Name} from './text.js';
+import {Name, Sentence} from './text.js';
 
 const PAUSE_MS = 120;
 const MAX_PER_KIND = 10;
@@ -20,6 +20,12 @@ function separateStores(results) {
   return results.flatMap(result => result.kind === 'store'
     ? result.applications.map(application => ({...result, applications: [application]}))
     : [result]);
+}
+
+/** A store's name is also part of the name of its changelog, but who types it exactly means the store. */
+function exactFirst(results, query) {
+  const isExact = ({name}) => name.toLowerCase() === query.toLowerCase();
+  return results.toSorted((one, other) => isExact(other) - isExact(one));
 }
 
 function mayHaveMore(results) {
@@ -38,14 +44,30 @@ function target(cluster, {kind, name, applications}) {
     : {cluster, application: applications[0], params: {node}};
 }
 
+/** Returns the source of the results for a query. It is only requested after a pause in typing. */
+function useResults(cluster, query) {
+  const [settled, setSettled] = useState('');
+  useEffect(() => {
+    const timer = setTimeout(() => setSettled(query), PAUSE_MS);
+    return () => clearTimeout(timer);
+  }, [query]);
+  const isAsked = query !== '' && query === settled && cluster !== undefined;
+  return useJson(isAsked ? `clusters/${encode(cluster)}/search?query=${encode(query)}` : undefined);
+}
+
 /** Finds applications, topics and stores, by mouse or with the keyboard. */
 export function Search({cluster, open, onOpen}) {
   const input = useRef();
   const [text, setText] = useState('');
-  const [results, setResults] = useState();
-  const [selected, setSelected] = useState(0);
-  const [focused, setFocused] = useState(false);
+  // Arrow keys and Enter may come before the results do.
+  const [moves, setMoves] = useState(0);
   const [entered, setEntered] = useState(false);
+  const [focused, setFocused] = useState(false);
+  const query = focused ? text.trim() : '';
+  const source = useResults(cluster, query);
+  const results = source.data && exactFirst(separateStores(source.data.results), query);
+  const count = results?.length ?? 0;
+  const selected = count === 0 ? 0 : (moves % count + count) % count;
 
   useShortcut('/', event => {
     event.preventDefault();
@@ -53,40 +75,27 @@ export function Search({cluster, open, onOpen}) {
     input.current.focus();
   });
   useEffect(() => open && input.current.focus(), [open]);
-  useLayoutEffect(() => {
-    // Enter must not open a result for the previous text.
-    setResults(undefined);
-    setEntered(false);
-    if (text.trim() === '' || cluster === undefined) {
-      return undefined;
-    }
-    const controller = new AbortController();
-    const timer = setTimeout(async () => {
-      try {
-        const found = await getJson(`clusters/${encode(cluster)}/search?query=${encode(text.trim())}`, controller.signal);
-        setResults(separateStores(found.results));
-        setSelected(0);
-      } catch {
-        // A newer search has started, or the top bar already shows that the proxy does not respond.
-      }
-    }, PAUSE_MS);
-    return () => {
-      clearTimeout(timer);
-      controller.abort();
-    };
-  }, [text, cluster]);
-  // Enter may come before the results do.
+  // Once the page has said that the search fails, nobody expects it to open a result.
   useEffect(() => {
-    if (entered && results?.length > 0) {
-      choose(results[selected]);
+    if (entered && (results !== undefined || source.overdue)) {
+      setEntered(false);
+      if (count > 0) {
+        choose(results[selected]);
+      }
     }
-  }, [entered, results]);
+  });
   useEffect(() => {
     document.getElementById('search-result-' + selected)?.scrollIntoView({block: 'nearest'});
   }, [selected]);
 
+  function type(typed) {
+    setText(typed);
+    setMoves(0);
+    setEntered(false);
+  }
+
   function close() {
-    setText('');
+    type('');
     onOpen(false);
     input.current.blur();
   }
@@ -97,20 +106,18 @@ export function Search({cluster, open, onOpen}) {
   }
 
   function keyDown(event) {
-    const count = results?.length ?? 0;
     if (event.key === 'Escape') {
       event.stopPropagation();
       close();
-    } else if (count > 0 && (event.key === 'ArrowDown' || event.key === 'ArrowUp')) {
+    } else if (event.key === 'ArrowDown' || event.key === 'ArrowUp') {
       event.preventDefault();
-      setSelected((selected + (event.key === 'ArrowDown' ? 1 : count - 1)) % count);
+      setMoves(before => before + (event.key === 'ArrowDown' ? 1 : -1));
     } else if (event.key === 'Enter') {
       setEntered(true);
     }
   }
 
-  const shown = focused && results !== undefined;
-  const listed = shown && results.length > 0;
+  const listed = count > 0;
   return html`
     <div class=${open ? 'search open' : 'search'}>
       <label class="search-field">
@@ -119,16 +126,18 @@ export function Search({cluster, open, onOpen}) {
             aria-label="Search applications, topics and stores" aria-expanded=${String(listed)}
             aria-controls=${listed ? 'search-results' : undefined}
             aria-activedescendant=${listed ? 'search-result-' + selected : undefined} value=${text}
-            onInput=${event => setText(event.target.value)} onKeyDown=${keyDown} onFocus=${() => setFocused(true)}
+            onInput=${event => type(event.target.value)} onKeyDown=${keyDown} onFocus=${() => setFocused(true)}
             onBlur=${() => {
               setFocused(false);
+              setEntered(false);
               setTimeout(() => input.current !== document.activeElement && onOpen(false), 200);
             }} />
         <kbd>/</kbd>
       </label>
-      ${shown && html`
+      ${query !== '' && html`
         <div class="search-results">
-          ${results.length === 0 && html`<p role="status">No matches.</p>`}
+          ${!listed && html`
+            <p role="status"><${Sentence} text=${results === undefined ? source.reason ?? 'Searching…' : 'No matches.'} /></p>`}
           ${listed && html`
             <ul id="search-results" role="listbox" aria-label="Results">
               ${results.map((result, i) => html`
@@ -138,7 +147,8 @@ export function Search({cluster, open, onOpen}) {
                   <${Icon} name=${result.kind} /><${Name} of=${result.name} /><small>${explanation(result)}</small>
                 </li>`)}
             </ul>`}
-          ${mayHaveMore(results) && html`<p>Only the first ${MAX_PER_KIND} of each kind are shown. Type more of the name.</p>`}
+          ${listed && mayHaveMore(results) && html`
+            <p class="more">Only the first ${MAX_PER_KIND} of each kind are shown. Type more of the name.</p>`}
         </div>`}
     </div>`;
 }

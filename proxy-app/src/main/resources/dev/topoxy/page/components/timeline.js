@@ -1,5 +1,8 @@
 import {html} from '../lib/preact.js';
 import {amount, clock, duration} from '../lib/format.js';
+import {timeOf} from '../lib/live.js';
+import {endingWith, historyPoints} from '../lib/series.js';
+import {segments} from './sparkline.js';
 import {Name} from './text.js';
 
 const MAX_INTERRUPTIONS = 8;
@@ -44,27 +47,24 @@ function presence(name, current, rebalances, now) {
   return periods;
 }
 
-function Lag({history, minutes, tone}) {
-  const values = history?.lag.slice(-Math.ceil(minutes * 60_000 / history.intervalMs)) ?? [];
-  const known = values.filter(value => value !== null);
-  if (known.length < 2) {
-    return null;
-  }
-  const most = Math.max(100, ...known);
-  const points = values.map((value, i) => [1000 * i / (values.length - 1), 44 - (value ?? 0) / most * 40, value])
-    .filter(([, , value]) => value !== null)
-    .map(([x, y]) => x.toFixed(1) + ' ' + y.toFixed(1));
-  const line = 'M' + points.join('L');
-  return html`
+function Lag({history, app, start, place, tone}) {
+  const points = history ? endingWith(historyPoints(history, history.lag, start), history.intervalMs, app, app.lag) : [];
+  const values = points.map(({value}) => value);
+  const most = Math.max(100, ...values);
+  const lines = segments(values, (value, i) => [(10 * place(points[i].time)).toFixed(1), (44 - value / most * 40).toFixed(1)]);
+  const path = line => 'M' + line.map(point => point.join(' ')).join('L');
+  return lines.length > 0 && html`
     <svg class="sparkline ${tone}" viewBox="0 0 1000 46" preserveAspectRatio="none" aria-hidden="true">
-      <path class="area" d="${line}V46H${points[0].split(' ')[0]}z" />
-        <path class="line" d=${line} vector-effect="non-scaling-stroke" />
+      <title>A sample every ${duration(history.intervalMs)}</title>
+      ${lines.map(line => html`
+        <path class="area" d="${path(line)}V46H${line[0][0]}z" />
+        <path class="line" d=${path(line)} vector-effect="non-scaling-stroke" />`)}
     </svg>`;
 }
 
 /** Memberships, interruptions and lag of an application on one time axis. The table below it has the same events. */
 export function Timeline({app, instances, history, minutes}) {
-  const now = Date.parse(app.time);
+  const now = Math.max(Date.parse(app.time), timeOf(app));
   const start = now - minutes * 60_000;
   const place = time => Math.min(100, Math.max(0, (time - start) / (now - start) * 100));
   const span = (from, to) => ({'--from': place(from) + '%', '--width': place(to) - place(from) + '%'});
@@ -91,7 +91,7 @@ export function Timeline({app, instances, history, minutes}) {
       <div class="label lag-label">
         <b>Records behind</b>${app.lag !== undefined && html` <span
           class="number ${tone && 'text-' + tone}">${amount(app.lag)}</span>`}</div>
-      <div class="track lag"><${Lag} history=${history} minutes=${minutes} tone=${tone} /></div>
+      <div class="track lag"><${Lag} history=${history} app=${app} start=${start} place=${place} tone=${tone} /></div>
       <div class="group">Instances</div>
       ${[...names].slice(0, 40).map(name => html`
         <div class="label"><b><${Name} of=${name} length=${40} /></b></div>
@@ -118,7 +118,7 @@ export function Timeline({app, instances, history, minutes}) {
       })}
       <div class="axis">
         ${ticks.map(time => html`<span style=${{'--from': place(time) + '%'}}>${clock(time)}</span>`)}
-        <span style=${{'--from': '100%'}}>now</span>
+        <span style=${{'--from': '100%'}}>${clock(now)}</span>
       </div>
       <div class="events">
         ${recent.map(({number, time}) => html`<span key=${number} style=${{'--from': place(Date.parse(time)) + '%'}}>

@@ -2,6 +2,7 @@ import {html, useState} from '../lib/preact.js';
 import {setToken} from '../lib/api.js';
 import {useCaller} from '../lib/caller.js';
 import {clock, zone} from '../lib/format.js';
+import {timeOf} from '../lib/live.js';
 import {readable} from '../lib/names.js';
 import {href, navigate} from '../lib/router.js';
 import {withStorage} from '../lib/storage.js';
@@ -63,9 +64,17 @@ function switchTheme() {
   dispatchEvent(new Event('themechange'));
 }
 
-export function TopBar({clusters, cluster, route, live}) {
+function statusOf(live, stale) {
+  if (live.data === undefined) {
+    return live.overdue ? 'lost' : 'connecting';
+  }
+  return stale ? 'stale' : 'live';
+}
+
+export function TopBar({clusters, cluster, route, live, stale}) {
   const [searching, setSearching] = useState(false);
-  const [className, text] = STATUS[live.status === 'lost' && live.data !== undefined ? 'stale' : live.status];
+  const [className, text] = STATUS[statusOf(live, stale)];
+  const time = live.data && timeOf(live.data);
   return html`
     <header class="top-bar">
       <a class="logo" href=${href({cluster})} aria-label="Topoxy, all applications">
@@ -88,7 +97,7 @@ export function TopBar({clusters, cluster, route, live}) {
       </button>
       <span class="live ${className}">
         <span role="status"><span class="beat" aria-hidden="true" /><span class="text">${text}</span></span>
-        ${live.data && html`<span class="time quiet number">${clock(live.receivedAt, true)} ${zone(live.receivedAt)}</span>`}
+        ${live.data && html`<span class="time quiet number" title="Time of the figures">${clock(time, true)} ${zone(time)}</span>`}
       </span>
       <${Account} />
       <button class="icon-button" type="button" aria-label="Switch between light and dark" onClick=${switchTheme}>

@@ -14,14 +14,16 @@ const RESULTS = {
 
 const SOURCES = {described: 'In its topology', observed: 'Seen in its requests or offsets', guessed: 'Guessed from a name'};
 
+/** Kafka's limit for the number of partitions. */
+const MAX_PARTITIONS = 2 ** 31 - 1;
+
 const TONES = {fine: '', unknown: 'warning'};
 
 function words(constant) {
   return constant.replace('_', ' ');
 }
 
-function Uses({users: {uses, hasUnknownWriter}, cluster}) {
-  const now = new Date().toISOString();
+function Uses({users: {uses, hasUnknownWriter}, cluster, now}) {
   return html`
     <ul class="topic-uses">
       ${uses.map(({application, role, source, lastSeen}) => html`
@@ -35,8 +37,12 @@ function Uses({users: {uses, hasUnknownWriter}, cluster}) {
     ${!hasUnknownWriter && uses.length === 0 && html`<p class="reason">Topoxy knows no user.</p>`}`;
 }
 
-function Change({source, subject}) {
+function Change({path, subject}) {
+  const source = useJson(path);
   const change = source.data?.change;
+  if (source.error?.status === 400) {
+    return html`<p class="reason warning" role="alert"><${Sentence} text=${source.error.message} /></p>`;
+  }
   return change === undefined ? html`<${NotLoaded} what="answer" source=${source} />` : html`
     <p class="topic-result" role="status"><b>${RESULTS[change.result](subject)}</b></p>
     ${change.impacts.map(({application, outcome, reason}) => html`
@@ -45,39 +51,45 @@ function Change({source, subject}) {
 }
 
 /** Who uses a topic, and what more partitions or its deletion would break. It only asks, and changes nothing. */
-export function TopicUsers({cluster, topic}) {
+export function TopicUsers({cluster, topic, now}) {
   const path = `clusters/${encode(cluster)}/topics/${encode(topic)}`;
   const [check, setCheck] = useState();
   const source = useJson(path);
-  const checked = useJson(check && path + check.query);
+
+  /** Each check gets a new key, so that it asks again, and never shows the answer to an earlier one. */
+  function ask(query, subject) {
+    setCheck({key: (check?.key ?? 0) + 1, path: path + query, subject});
+    source.retry();
+  }
 
   function checkPartitions(event) {
     event.preventDefault();
-    const count = event.target.elements.partitions.value;
-    setCheck({query: '?ifPartitions=' + encode(count), subject: `an increase to ${count} partitions`});
+    const count = event.target.elements.partitions.valueAsNumber;
+    ask('?ifPartitions=' + count, `an increase to ${count} partitions`);
   }
 
-  const users = checked.data ?? source.data;
+  const users = source.data;
   if (users === undefined) {
     return html`<${NotLoaded} what="answer" source=${source} />`;
   }
   const partitions = users.partitions ?? 1;
   return html`
     <h3>Used by</h3>
-    <${Uses} users=${users} cluster=${cluster} />
+    <${Uses} users=${users} cluster=${cluster} now=${now} />
     <h3>What would a change break?</h3>
     <form class="topic-change" onSubmit=${checkPartitions}>
       <label>
         ${users.partitions === undefined ? 'Raise to' : `From ${partitions} to`}${' '}
-        <input name="partitions" type="number" min=${partitions + 1} defaultValue=${2 * partitions} required />
+        <input name="partitions" type="number" min=${partitions + 1} max=${MAX_PARTITIONS} defaultValue=${2 * partitions}
+            required />
         ${' '}partitions
       </label>
       <button class="button" type="submit" aria-label="Check the increase">Check</button>
       <span>Delete the topic</span>
       <button class="button" type="button" aria-label="Check the deletion"
-          onClick=${() => setCheck({query: '?ifDeleted=true', subject: 'the deletion'})}>Check</button>
+          onClick=${() => ask('?ifDeleted=true', 'the deletion')}>Check</button>
     </form>
-    ${check !== undefined && html`<${Change} source=${checked} subject=${check.subject} />`}
+    ${check !== undefined && html`<${Change} ...${check} />`}
     <h3>What may be missing</h3>
     ${[...users.gaps, ...users.limits].map(text => html`<p class="topic-gap"><${Sentence} text=${text} /></p>`)}`;
 }

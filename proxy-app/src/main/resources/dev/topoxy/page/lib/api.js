@@ -2,13 +2,15 @@
 
 import {withStorage} from './storage.js';
 
+export const NO_RESPONSE = 'The proxy does not respond.';
+
 const SILENCE_MS = 45_000;
 const FIRST_EVENT_MS = 5_000;
 let token = withStorage(() => sessionStorage.getItem('token')) ?? '';
 let onUnauthorized = () => {};
 
 /** An error response, or a proxy that does not respond. If it is `permanent`, another attempt would fail, too. */
-export class ApiError extends Error {
+class ApiError extends Error {
   constructor(message, status, retryAfterSeconds, permanent = false) {
     super(message);
     this.status = status;
@@ -34,7 +36,7 @@ async function request(path, signal, body) {
     const headers = token === '' ? {} : {Authorization: 'Bearer ' + token};
     response = await fetch('api/v1/' + path, {method: body === undefined ? 'GET' : 'POST', body, signal, headers, redirect: 'manual'});
   } catch (error) {
-    throw signal?.aborted ? error : new ApiError('The proxy does not respond.');
+    throw signal?.aborted ? error : new ApiError(NO_RESPONSE);
   }
   if (!response.ok) {
     const problem = await response.json().catch(() => ({}));
@@ -46,25 +48,21 @@ async function request(path, signal, body) {
     }
     const retryAfter = response.headers.get('Retry-After');
     // Without a detail, the response may come from a reverse proxy while Topoxy restarts.
-    const permanent = response.status === 503 && retryAfter === null && problem.detail !== undefined;
+    const permanent = [400, 503].includes(response.status) && retryAfter === null && problem.detail !== undefined;
     throw new ApiError(problem.detail ?? 'The proxy responded with status ' + response.status + '.', response.status,
         Number(retryAfter), permanent);
   }
   return response;
 }
 
-export async function getJson(path, signal) {
-  return (await request(path, signal)).json();
-}
-
-/** Like {@link getJson}, but fails if the proxy stays silent. */
-export async function pollJson(path, signal) {
+/** Like {@link getText}, but fails if the proxy stays silent. */
+export async function pollText(path, signal) {
   const silence = new AbortController();
   const timer = setTimeout(() => silence.abort(), SILENCE_MS);
   try {
-    return await getJson(path, AbortSignal.any([signal, silence.signal]));
+    return await getText(path, AbortSignal.any([signal, silence.signal]));
   } catch (error) {
-    throw silence.signal.aborted ? new ApiError('The proxy does not respond.') : error;
+    throw silence.signal.aborted ? new ApiError(NO_RESPONSE) : error;
   } finally {
     clearTimeout(timer);
   }

@@ -58,8 +58,8 @@ function ApplicationDetails({shape, drawing, app, cluster}) {
 /** All applications of a cluster, connected by the topics that they write and read. */
 export function Lineage({cluster, route, live}) {
   const base = `clusters/${encode(cluster)}/lineage`;
-  const source = useJson(base + '/drawing', {everyMs: 30_000});
-  const users = useJson(base, {everyMs: 30_000});
+  const source = useJson(base + '/drawing');
+  const users = useJson(base);
   const notes = useMemo(() => new LineageNotes(live.data, topicUsers(users.data)), [live.data, users.data]);
   const selected = route.params.node;
   const drawing = source.data;
@@ -92,7 +92,9 @@ export function Lineage({cluster, route, live}) {
           selected=${selected}
           onSelect=${node => setParams({node})}>${content}</${Stage}>
       ${topic !== undefined && html`
-        <${Panel} name=${topic} kind="Topic"><${TopicUsers} key=${topic} cluster=${cluster} topic=${topic} /></${Panel}>`}
+        <${Panel} name=${topic} kind="Topic">
+          <${TopicUsers} key=${topic} cluster=${cluster} topic=${topic} now=${live.data?.time ?? Date.now()} />
+        </${Panel}>`}
       ${found !== undefined && html`
         <${ApplicationDetails} shape=${found.shape} drawing=${drawing} cluster=${cluster}
             app=${notes.applications.get(found.shape.name)} />`}

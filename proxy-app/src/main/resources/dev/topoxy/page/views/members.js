@@ -222,7 +222,7 @@ function Rebalances({rebalances, now, kind}) {
 /** Instances, threads and tasks of an application, and what happened to them. */
 export function Members({cluster, app, params}) {
   const path = `clusters/${encode(cluster)}/applications/${encode(app.application)}/history?minutes=60`;
-  const history = useJson(app.lagHistory && path, {everyMs: 10_000});
+  const history = useJson(app.lagHistory && path);
   const minutes = PERIODS.find(each => String(each) === params.minutes) ?? usefulPeriod(history.data);
   const instances = useMemo(() => instancesOf(app), [app]);
   useEffect(() => {

@@ -92,7 +92,7 @@ export function Summary({cluster, app}) {
       <${Discovered} app=${app} />
       <div>
         <${Panel} title="Records behind" action=${html`<${CatchUp} app=${app} />`}>
-          ${timeline === undefined ? html`<div class="lag-chart" />` : html`<${LagChart} timeline=${timeline} />`}
+          ${timeline === undefined ? html`<div class="lag-chart" />` : html`<${LagChart} timeline=${timeline} app=${app} />`}
         </${Panel}>
         <${Inputs} app=${app} cluster=${cluster} />
         <p class="footnote">

@@ -54,7 +54,8 @@ export function Timeline({cluster, app, params}) {
                   onClick=${() => setParams({hours: value})}>${label}</button>`)}
           </div>
         </header>
-        ${timeline === undefined ? html`<div class="lag-chart" />` : html`<${LagChart} timeline=${timeline} highlighted=${pointed} />`}
+        ${timeline === undefined ? html`<div class="lag-chart" />`
+          : html`<${LagChart} timeline=${timeline} app=${app} highlighted=${pointed} />`}
       </section>
       ${timeline === undefined ? html`<${NotLoaded} what="timeline" source=${source} />` : html`
         <div class="list-head"><h2>Events</h2><${Filters} events=${timeline.events} current=${show} /></div>

@@ -6,7 +6,6 @@ import {LiveNumbers, topicUsers} from '../lib/numbers.js';
 import {brief, nodeOf, placeOf} from '../lib/problems.js';
 import {navigate, setParams} from '../lib/router.js';
 import {useShortcut} from '../lib/shortcuts.js';
-import {isPushed} from '../lib/versions.js';
 import {Details} from '../components/details.js';
 import {Drawing} from '../components/drawing/drawing.js';
 import {Icon, Mark} from '../components/icons.js';
@@ -19,8 +18,6 @@ import {Stage} from '../components/stage.js';
 import {Caution, Sentence} from '../components/text.js';
 
 const PHONE = '(max-width: 760px)';
-const REFRESH_MS = 30_000;
-const LEARNING_MS = 5000;
 const EMPTY = {shapes: [], frames: [], edges: []};
 
 function useMedia(query) {
@@ -63,7 +60,7 @@ function Problems({app, cluster, selected}) {
 
 /** Why there is no drawing. A topology that is too large for one is shown as text. */
 function NoDrawing({source, group, revision, children}) {
-  const {data: text} = useText(source.error.permanent ? group + '/topology.txt' : undefined, {revision});
+  const {data: text} = useText(source.error.permanent ? group + '/topology.txt' : undefined, revision);
   if (source.error.status !== 404) {
     return html`
       <${Failure} title="The topology cannot be drawn" source=${source} />
@@ -94,11 +91,10 @@ export function Topology({cluster, app, params}) {
   // The drawing includes the outputs that only the traffic shows.
   const outputs = (app.topics ?? []).filter(({kind}) => kind === 'output').map(({topic}) => topic);
   const revision = [app.version?.storedAt, ...outputs.sort()].join();
-  // Unless the clients push a description, more of the same version becomes known over time.
-  const source = useJson(group + '/drawing', {revision, everyMs: isPushed(app) ? undefined : LEARNING_MS});
+  const source = useJson(group + '/drawing', revision);
   const publish = html`<${PublishButton} group=${group} application=${app.application} onPublished=${source.retry} />`;
   // The drawing does not need the lineage. Requesting that afterwards shows the drawing sooner.
-  const lineage = useJson((source.data ?? source.error) && base + 'lineage', {everyMs: REFRESH_MS});
+  const lineage = useJson((source.data ?? source.error) && base + 'lineage');
   const users = useMemo(() => topicUsers(lineage.data), [lineage.data]);
   const notes = useMemo(() => new LiveNumbers(app, users), [app, users]);
   const phone = useMedia(PHONE);

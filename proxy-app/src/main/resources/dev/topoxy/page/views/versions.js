@@ -124,7 +124,7 @@ function CopyText({load}) {
 }
 
 function ChangeDrawing({group, from, to, app, consequences, incomplete}) {
-  const source = useJson(diffPath(group + '/drawing', from, to), {revision: to.digest});
+  const source = useJson(diffPath(group + '/drawing', from, to), to.digest);
   // Without the consequences, a store that loses its state would look harmless.
   const drawing = consequences && source.data;
   const notes = useMemo(
@@ -169,7 +169,7 @@ function Comparison({group, versions, from, to, app}) {
   const againstRunning = from.number === (to.planned === undefined ? to.running ?? from.number : app.version?.number);
   // Before a deployment, the proxy also compares the settings of internal topics.
   const checked = againstRunning && to.planned?.allowed !== undefined ? to.planned : undefined;
-  const source = useJson(checked === undefined ? path : undefined, {revision: to.digest});
+  const source = useJson(checked === undefined ? path : undefined, to.digest);
   const consequences = checked?.consequences ?? source.data?.consequenceDetails;
   const reason = againstRunning ? to.reason : undefined;
   // Stored descriptions lack these settings, so they may not explain the reason.
@@ -221,9 +221,8 @@ function NotCompared({group, app}) {
 export function Versions({cluster, app, params}) {
   const group = `clusters/${encode(cluster)}/groups/${encode(app.application)}`;
   const planned = plannedVersion(app);
-  const source = useJson(group + '/history', {
-    revision: [app.version?.storedAt, app.version?.origin, planned?.state, planned?.digest].join(),
-  });
+  const revision = [app.version?.storedAt, app.version?.origin, planned?.state, planned?.digest].join();
+  const source = useJson(group + '/history', revision);
   const publish = !isPushed(app)
     && html`<${PublishButton} group=${group} application=${app.application} onPublished=${source.retry} />`;
   const missing = source.error?.status === 404;

@@ -24,7 +24,8 @@ class ExplanationTest {
         String text = start + "$ reboot " + "x".repeat(100) + " $ reboot";
         Event event =
                 new Event("problem", "", "critical", now, now, 1, "ended", false, "Stopped", text, "true", List.of());
-        var timeline = new TimelineReport("shop", now, now, true, null, new Lag(0, List.of()), List.of(event));
+        var timeline = new TimelineReport(
+                "shop", now, now, true, null, new Lag(null, 0, false, List.of()), null, List.of(event));
 
         assertThat(Explanation.of("main", Optional.empty(), timeline).lines().map(String::strip))
                 .anyMatch(line -> line.contains("$ reboot"))
@@ -37,7 +38,7 @@ class ExplanationTest {
         return Explanation.of(
                 "main",
                 Optional.of(JsonRecords.read(JsonRecords.parse(response.replace('\'', '"')), ApplicationDetails.class)),
-                new TimelineReport("shop", now, now, true, null, new Lag(0, List.of()), List.of()));
+                new TimelineReport("shop", now, now, true, null, new Lag(null, 0, false, List.of()), null, List.of()));
     }
 
     @Test

@@ -30,7 +30,7 @@ public final class DayOfLag {
      * Creates a series from values that are given oldest first. The last value belongs to the step that contains the
      * given time.
      */
-    static DayOfLag of(Instant end, List<Float> lags) {
+    public static DayOfLag of(Instant end, List<Float> lags) {
         float[] values = new float[lags.size()];
         IntStream.range(0, values.length).forEach(i -> values[i] = lags.get(i));
         return new DayOfLag(step(end), values);
@@ -38,6 +38,11 @@ public final class DayOfLag {
 
     private static long step(Instant time) {
         return time.getEpochSecond() / STEP.toSeconds();
+    }
+
+    /** Returns the start of the step that contains a time. */
+    public static Instant startOfStep(Instant time) {
+        return Instant.ofEpochSecond(step(time) * STEP.toSeconds());
     }
 
     /** Merges two series by taking the higher value in each step. The result covers the day before the given time. */

@@ -1,0 +1,272 @@
+package dev.topoxy.app.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.app.drawing.Described;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Everything on the page follows the facts, or is marked as stale. */
+@Tag("rest")
+class FreshPageTest extends AbstractPageTest {
+
+    private static final Path PAGE = Path.of("src/main/resources/dev/topoxy/page");
+    private static final String STATUS = ".live .text";
+    private static final String CHECK_DELETION = ".topic-change button[type=button]";
+
+    /** Each view and panel, with the element that shows one of the changes of {@link #changeFacts}. */
+    enum View {
+        OVERVIEW("main", ".application-table", "newcomer", "app.js", "views/overview.js"),
+        UNMONITORED("main", ".application-table", "newcomer", "views/unmonitored.js"),
+        SEARCH("main", ".search-results ul", "newcomer", "components/search.js"),
+        SUMMARY(SHOP, ".chart-caption", "42 k at", "views/application.js", "views/summary.js"),
+        TIMELINE(SHOP + "/timeline", ".chart-caption", "42 k at", "views/timeline.js", "components/events.js"),
+        TOPOLOGY(SHOP + "/topology", ".drawing", "third", "views/topology.js"),
+        OUTLINE(SHOP + "/topology?view=outline", ".outline", "third"),
+        DETAILS(SHOP + "/topology?node=t:payments", ".details:has(.chart canvas)", "42 k", "components/details.js"),
+        MEMBERS(SHOP + "/members", ".timeline:has(.sparkline)", "42 k", "views/members.js"),
+        VERSIONS(SHOP + "/versions", ".versions:has(.drawing)", "third", "views/versions.js"),
+        LINEAGE("main/lineage", ".drawing", "newcomer", "views/lineage.js"),
+        LINEAGE_APPLICATION("main/lineage?node=a:shop", ".details", "42 k"),
+        TOPIC_USERS("main/lineage?node=t:invoices", ".topic-uses", "newcomer", "components/topic-users.js"),
+        TOPIC_CHECK("main/lineage?node=t:invoices", ".details:has(.topic-result)", "newcomer: ");
+
+        private final String place;
+        private final String element;
+        private final String changedText;
+
+        @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
+        private final List<String> modules;
+
+        View(String place, String element, String changedText, String... modules) {
+            this.place = place;
+            this.element = element;
+            this.changedText = changedText;
+            this.modules = List.of(modules);
+        }
+    }
+
+    private void open(View view) {
+        open(view.place, "main");
+        switch (view) {
+            case SEARCH -> browser.type(".search input", "o");
+            case UNMONITORED -> browser.evaluate("proxy.edit = (path, data) => ({...data, monitoringOff: true}); 0");
+            case MEMBERS -> browser.evaluate("""
+                proxy.edit = (path, data) => data.members && {...data, members: [
+                  {member: 'm1', instance: 'shop-0', state: 'running', active: [], standby: [], warmup: []}]}; 0
+                """);
+            case TOPIC_CHECK -> {
+                await(CHECK_DELETION);
+                browser.click(CHECK_DELETION);
+            }
+            default -> {}
+        }
+        pass(2);
+        await(view.element);
+    }
+
+    private void changeFacts() throws Exception {
+        metrics.lag(minutesAgo -> 42_000);
+        push("newcomer", new Uuid(2, 1), Described.small("invoices", "count", "counts", "reports"));
+        push("shop", new Uuid(1, 3), Described.small("payments", "third", "sums", "invoices"));
+        model.diagnose();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_view_follows_the_facts_and_is_stale_while_any_of_its_responses_is_held(View view) throws Exception {
+        open(view);
+        assertThat(text(view.element)).doesNotContain(view.changedText);
+        changeFacts();
+        pass(12);
+        awaitText(view.element, view.changedText);
+
+        // Only what the view still shows is requested again.
+        browser.evaluate("proxy.requests = proxy.requests.filter(path => /applications(\\/shop)?$/.test(path))");
+        pass(12);
+        List<String> paths = texts(browser.evaluate("[...new Set(proxy.requests)]"));
+        assertThat(paths).contains("api/v1/clusters", "api/v1/caller");
+        for (String path : view == View.OVERVIEW
+                ? paths
+                : paths.stream().filter(each -> each.contains("/main/")).toList()) {
+            assertThat(text(STATUS)).as("before %s is held", path).isEqualTo("Live");
+            browser.evaluate("proxy.holds = path => path === `" + path + "`; 0");
+            pass(24);
+            assertThat(text(STATUS)).as("while %s is held", path).isEqualTo("Stale");
+            assertThat(text(".stale-banner")).contains("The proxy does not respond.");
+
+            browser.evaluate("proxy.holds = () => false; 0");
+            pass(2);
+            await(".live-now");
+            // After a slow response, the page waits longer.
+            pass(30);
+        }
+    }
+
+    @Test
+    void each_view_and_panel_is_tested_and_loads_its_data_in_the_shared_way() throws IOException {
+        List<String> shown = modulesWith("use(Json|Text|Events)\\(|<aside|<\\$\\{Main}|<main");
+        // These show no data.
+        shown.removeAll(List.of(
+                "lib/live.js", "components/lazy.js", "components/main.js", "views/login.js", "views/manual.js"));
+
+        assertThat(Stream.of(View.values()).flatMap(view -> view.modules.stream()))
+                .as("the modules that the constants of View name")
+                .containsExactlyInAnyOrderElementsOf(shown);
+        assertThat(modulesWith("\\b(fetch|getText|pollText|serverSentEvents|EventSource)\\("))
+                .as("the shared way, and those that preload a drawing, copy a text and show the manual")
+                .containsExactlyInAnyOrder(
+                        "lib/api.js", "lib/live.js", "app.js", "views/versions.js", "views/manual.js");
+    }
+
+    private static List<String> modulesWith(String code) throws IOException {
+        List<String> found = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(PAGE)) {
+            for (Path file :
+                    files.filter(each -> each.toString().endsWith(".js")).toList()) {
+                if (Pattern.compile(code).matcher(Files.readString(file)).find()) {
+                    found.add(PAGE.relativize(file).toString().replace('\\', '/'));
+                }
+            }
+        }
+        return found;
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"OVERVIEW", "SUMMARY"})
+    void events_and_keep_alives_do_not_make_an_old_diagnosis_live(View view) {
+        open(view);
+        for (int seconds = 0; seconds < 40; seconds += 2) {
+            pass(2);
+            assertThat(text(STATUS)).isEqualTo("Live");
+        }
+        String time = text(".live .time");
+
+        browser.evaluate("proxy.diagnoses = false");
+        pass(30);
+
+        assertThat(text(STATUS)).isEqualTo("Stale");
+        assertThat(text(".live .time")).isEqualTo(time);
+        assertThat(text(".stale-banner")).contains("no newer diagnosis");
+        browser.evaluate("proxy.diagnoses = true");
+        pass(2);
+        await(".live-now");
+    }
+
+    @Test
+    void a_pause_of_the_proxy_ends_with_its_next_diagnosis_and_the_age_counts_on_until_then() {
+        open(SHOP, ".figures");
+        browser.evaluate("proxy.diagnoses = false; proxy.holds = () => true; 0");
+        pass(12);
+        awaitText(".stale-banner", "12 s old");
+        pass(28);
+        awaitText(".stale-banner", "40 s old");
+
+        browser.evaluate("proxy.holds = () => false; 0");
+        pass(4);
+
+        assertThat(text(STATUS)).isEqualTo("Stale");
+        awaitText(".stale-banner", "44 s old");
+    }
+
+    @Test
+    void a_proxy_that_hangs_just_before_a_diagnosis_is_not_said_to_lack_one() {
+        open(SHOP, ".figures");
+        browser.evaluate("proxy.diagnoses = false");
+        pass(12);
+        browser.evaluate("proxy.holds = path => path.endsWith('/shop'); 0");
+
+        pass(10);
+        assertThat(text(STATUS)).isEqualTo("Stale");
+        assertThat(text(".stale-banner")).doesNotContain("diagnosis");
+        pass(2);
+        awaitText(".stale-banner", "The proxy does not respond.");
+    }
+
+    @Test
+    void a_check_asks_again_and_does_not_show_the_earlier_answer_meanwhile() throws Exception {
+        open(View.TOPIC_CHECK);
+        changeFacts();
+        browser.evaluate("proxy.holds = path => path.includes('ifDeleted'); 0");
+
+        browser.click(CHECK_DELETION);
+
+        browser.await("!document.querySelector('.topic-result')");
+        browser.evaluate("proxy.holds = () => false; 0");
+        pass(2);
+        awaitText(".details", "newcomer: ");
+    }
+
+    @Test
+    void a_panel_drops_what_the_caller_may_no_longer_see() {
+        open(View.TOPIC_USERS);
+        browser.evaluate(
+                "proxy.edit = path => path.includes('/topics/') ? {httpStatus: 404, detail: 'Gone.'} : null; 0");
+
+        pass(12);
+
+        assertThat(text(".details")).contains("Gone.").doesNotContain("shop");
+    }
+
+    @Test
+    void a_search_that_hangs_says_so_and_opens_nothing_later() {
+        open("main", ".application-table");
+        browser.evaluate("proxy.holds = path => path.includes('/search'); 0");
+        browser.type(".search input", "shop");
+        browser.press("Enter");
+        browser.await("proxy.requests.some(path => path.includes('/search'))");
+        assertThat(text(".search-results")).contains("Searching");
+
+        pass(14);
+        awaitText(".search-results", "The proxy does not respond.");
+        browser.evaluate("proxy.holds = () => false; 0");
+        pass(2);
+
+        await(".search-results li");
+        browser.evaluate("new Promise(done => requestAnimationFrame(() => setTimeout(done, 200)))");
+        assertThat(browser.evaluate("location.hash").textValue()).isEqualTo("#/main");
+    }
+
+    @Test
+    void after_a_restart_the_chart_ends_at_the_current_lag_and_keeps_each_peak_at_its_time() throws IOException {
+        open("main", ".application-table");
+        browser.evaluate("""
+            proxy.edit = (path, data) => path.includes('/timeline') ? {...data,
+              lag: {start: '2026-12-17T02:55:00Z', intervalMs: 300000, peaks: true, records: [9000, 500, 500, 34000]},
+              recentLag: {start: '2026-12-17T03:08:00Z', intervalMs: 10000, peaks: false,
+                records: Array.from({length: 28}, (unused, i) => i === 18 ? 34000 : 300)}} : null;
+            location.hash = '#/%s/timeline?hours=1';
+            """.formatted(SHOP));
+
+        awaitText(".chart-caption", "600 at");
+        assertThat(text(".chart-caption")).contains("sample every 10 s", "highest lag", "5 min");
+        assertThat(pointAt("02:57:00")).contains("at most 9,000");
+        assertThat(pointAt("03:10:20")).contains(":20 300 records");
+        assertThat(pointAt("03:12:39")).contains(":40 600 records");
+        assertThat(pointAt("03:11:00")).contains(":00 34,000 records");
+        browser.screenshot(Path.of("target", "page", "restart.png"));
+    }
+
+    /** Points at a time of the chart, which reaches from 02:55:00 to 03:12:40, and returns the text that appears. */
+    private String pointAt(String time) {
+        browser.evaluate("""
+            (() => {
+              const at = text => Date.parse(`2026-12-17T${text}Z`) - Date.parse('2026-12-17T02:55:00Z');
+              const plot = document.querySelector('.lag-chart .plot');
+              const {left, width} = plot.getBoundingClientRect();
+              plot.dispatchEvent(new PointerEvent('pointermove', {clientX: left + width * at('%s') / at('03:12:40')}));
+            })()
+            """.formatted(time));
+        return text(".lag-chart .cursor");
+    }
+}
